@@ -16,6 +16,18 @@ public static class Restoration
     {
         var events = ImmutableArray.CreateBuilder<JournalEvent>();
         var voters = backup.Configuration;
+        if (voters?.VoterOn(backup.Node) is { } named && named.Replica != backup.Id)
+        {
+            // It was made on another node. From here on it stands for an old state of this node's replica, so that an operator can go on with it.
+            events.AddRange(backup.Condense().Select(e => e switch
+            {
+                ReplicaCreated => new ReplicaCreated(named.Replica),
+                ReplicaStarted => new ReplicaStarted(Math.Max(backup.StartCounter, named.StartCounter)),
+                _ => e,
+            }));
+            backup = events.Aggregate(backup, (replica, e) => replica.Apply(e));
+        }
+
         if (before?.Committed is { } newer && newer.ClusterId == voters?.ClusterId && newer.Version > voters.Version)
         {
             voters = newer.VoterOn(backup.Node) is null ? newer : newer with { Voters = newer.Voters.SetItem(backup.Node, new Voter(backup.Node, backup.Id, 0)) };
