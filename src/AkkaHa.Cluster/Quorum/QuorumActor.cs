@@ -45,7 +45,7 @@ public sealed class QuorumActor : ReceiveActor
     private void Command(IQuorumRequest request)
     {
         var (asker, patience) = (Sender, _node.Times.AuthorityTtl + _node.Times.StatusTimeout);
-        var late = new CommandRefused($"{_node.Self}: no CRM answered; whether the command is committed is not known. Ask for the quorum status before giving it again.");
+        var late = new CommandRefused($"{_node.Self}: no CRM answered; whether the command is committed is not known. Ask for the quorum status before giving it again.") { MayBeCommitted = true };
         Context.ActorOf(Props.Create(() => new CrmRequestActor(_crm, request, patience, asker, late)));
     }
 }
