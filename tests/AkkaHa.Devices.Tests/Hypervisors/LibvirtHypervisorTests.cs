@@ -153,6 +153,48 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
     }
 
     [Fact]
+    public async Task A_copy_that_libvirt_makes_after_its_start_was_given_up_waits_while_libvirt_is_silent_and_is_ended_on_QEMUs_word()
+    {
+        await using var late = await LateCopy.MakeAsync(daemons);
+
+        Assert.Equal(RunState.Incoming, await late.StateAsync(isSilent: true));
+        await late.EndedAsync();
+    }
+
+    [Fact]
+    public async Task A_late_copy_that_somebody_has_resumed_lives_on_and_is_taken_for_running_once_it_was_seen_to()
+    {
+        await using var late = await LateCopy.MakeAsync(daemons);
+        await Real.RunAsync("virsh", "-c", daemons.UriOf("pve1"), "resume", "vm-102");
+
+        Assert.Equal(RunState.Incoming, await late.StateAsync(isSilent: true));
+        Assert.Equal(RunState.Running, await late.StateAsync(isSilent: false));
+        Assert.Equal(RunState.Unknown, await late.StateAsync(isSilent: true));
+    }
+
+    [Fact]
+    public async Task A_late_copy_is_let_run_by_the_next_start()
+    {
+        await using var late = await LateCopy.MakeAsync(daemons);
+        await late.StateAsync(isSilent: true);
+
+        Assert.Equal(StartVerdict.AlreadyRunning, (await late.Hypervisor.SpawnPausedAsync(late.Definition, Real.Token(2))).Verdict);
+        Assert.Equal(RunState.Prelaunch, await late.StateAsync(isSilent: false));
+        Assert.True((await late.Hypervisor.ContinueAsync(Id)).Runs);
+        Assert.Equal(RunState.Unknown, await late.StateAsync(isSilent: true));
+    }
+
+    [Fact]
+    public async Task A_copy_that_a_later_daemon_had_to_take_for_running_is_ended_when_QEMU_says_that_it_never_ran()
+    {
+        await using var late = await LateCopy.MakeAsync(daemons);
+        await late.RestartDaemonAsync();
+
+        Assert.Equal(RunState.Unknown, await late.StateAsync(isSilent: true));
+        await late.EndedAsync();
+    }
+
+    [Fact]
     public async Task A_guest_that_somebody_has_migrated_with_virsh_is_found_where_it_went()
     {
         using var folder = new TempFolder();
@@ -249,5 +291,66 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
     {
         CanaryDisk.Create(folder["e.raw"]);
         return new VmDefinition(Id, Guid.Parse("6a3ff6a5-6f0a-4e4c-b9c1-0d1c3d6e0102"), [new VmDisk(folder["e.raw"]) { Bus = DiskBus.Ide }]) { MemoryMib = 16 };
+    }
+
+    /// <summary>A paused domain whose <c>create</c> reached the real libvirt only after the driver had given it up.</summary>
+    private sealed class LateCopy : IToolRunner, IAsyncDisposable
+    {
+        private readonly TempFolder _folder = new();
+        private readonly LibvirtSettings _settings;
+        private ToolCommand? _create;
+        private bool _isSilent;
+
+        private LateCopy(string uri)
+        {
+            _settings = new LibvirtSettings(Real.Pve1, uri, _folder["run"]) { Timeouts = new() { Command = Real.Patience } };
+            Definition = Canary(_folder);
+            Hypervisor = new LibvirtHypervisor(_settings, this, Real.Time);
+        }
+
+        public VmDefinition Definition { get; }
+
+        public LibvirtHypervisor Hypervisor { get; private set; }
+
+        public static async Task<LateCopy> MakeAsync(LibvirtDaemons daemons)
+        {
+            await daemons.ReadyAsync("pve1");
+            var late = new LateCopy(daemons.UriOf("pve1"));
+            Assert.Equal(StartVerdict.Unreachable, (await late.Hypervisor.SpawnPausedAsync(late.Definition, Real.Token(1))).Verdict);
+            await Real.EventuallyAsync(() => Real.Tools.RunAsync(late._create!), created => created.Succeeded, "the late copy");
+            return late;
+        }
+
+        public Task<ToolResult> RunAsync(ToolCommand command, CancellationToken cancellationToken = default)
+        {
+            if (command.Arguments.Contains("create"))
+                _create = command;
+            else if (!_isSilent)
+                return Real.Tools.RunAsync(command, cancellationToken);
+            return Task.FromResult(new ToolResult(new ProcessExit(1, null), TimedOut: true, "", "", command.Timeout));
+        }
+
+        public async Task<RunState?> StateAsync(bool isSilent)
+        {
+            _isSilent = isSilent;
+            var guests = await Hypervisor.ListAsync();
+            _isSilent = false;
+            return guests.SingleOrDefault(guest => guest.Id == Id)?.State;
+        }
+
+        public async Task EndedAsync() => await Real.EventuallyAsync(() => StateAsync(isSilent: false), state => !state.HasValue, "the end of the copy");
+
+        public async Task RestartDaemonAsync()
+        {
+            await Hypervisor.DisposeAsync();
+            Hypervisor = new LibvirtHypervisor(_settings, this, Real.Time);
+        }
+
+        public async ValueTask DisposeAsync()
+        {
+            await Hypervisor.KillAsync(Id);
+            await Hypervisor.DisposeAsync();
+            _folder.Dispose();
+        }
     }
 }

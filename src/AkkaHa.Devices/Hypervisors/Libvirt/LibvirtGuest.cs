@@ -8,6 +8,15 @@ internal sealed class LibvirtGuest(string name, string domain, Guid uuid, Watche
     /// <summary>What libvirt calls it.</summary>
     public string Domain => domain;
 
+    /// <summary>Whether it is known to be no leftover of a start: it has run, or is about to be let run.</summary>
+    public bool IsClaimed { get; set; }
+
+    /// <summary>Whether it was reported while libvirt could not tell if it had begun.</summary>
+    public bool WasInDoubt { get; set; }
+
+    /// <summary>Whether it was killed because it had never begun.</summary>
+    public bool IsLeftOver { get; set; }
+
     /// <summary>Ends with the migration that this daemon has begun, and tells whether the guest has left by it.</summary>
     public Task<bool> Departure { get; set; } = Task.FromResult(false);
 

@@ -56,6 +56,22 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
     /// <inheritdoc />
     public async Task<StartOutcome> SpawnPausedAsync(VmDefinition definition, Token token, CancellationToken cancellationToken = default)
     {
+        _spawning[definition.GuestName] = true;
+        try
+        {
+            var outcome = await SpawnAsync(definition, token, cancellationToken).ConfigureAwait(false);
+            if (outcome.Guest is { State: RunState.Prelaunch } && Find(definition.Id) is { } guest)
+                Claim(guest);
+            return outcome;
+        }
+        finally
+        {
+            _spawning.TryRemove(definition.GuestName, out _);
+        }
+    }
+
+    private async Task<StartOutcome> SpawnAsync(VmDefinition definition, Token token, CancellationToken cancellationToken)
+    {
         if (await ObstacleAsync(definition, cancellationToken).ConfigureAwait(false) is { } obstacle)
             return obstacle;
         try
@@ -66,6 +82,8 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
             Forget(SendingOf(definition.GuestName));
             // Libvirt goes on with what it has begun, whoever asked for it: its answer is waited for, and what it made is ended then.
             var created = await CreateAsync(DomainXml.Of(definition, token, _settings)).ConfigureAwait(false);
+            if (!created.IsHeard)
+                _givenUp[(definition.GuestName, token)] = true;
             cancellationToken.ThrowIfCancellationRequested();
             if (created.Problem is null && Find(definition.Id) is { } guest)
                 return new StartOutcome(StartVerdict.Started, $"{definition.Id} is spawned and paused (process {guest.Process.Id}).", guest.Report(RunState.Prelaunch));
@@ -106,6 +124,7 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
     {
         if (Find(id) is not { } guest)
             return new StartOutcome(StartVerdict.Failed, $"{id} cannot be continued: it does not live on this node.");
+        Claim(guest);
         try
         {
             var resumed = await _virsh.RunAsync(_settings.Timeouts.Spawn, cancellationToken, "resume", guest.Domain).ConfigureAwait(false);
@@ -180,7 +199,7 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
         // Nodes of a lab may share one table of processes: what another libvirt runs is no guest of this one. While this one is silent, all count.
         foreach (var guest in arrived.Where(guest => stats.Problem is not null || states.ContainsKey(guest.Domain)))
             Take(guest);
-        var reports = await Task.WhenAll(_guests.Values.Select(async guest => guest.Report(states.GetValueOrDefault(guest.Domain) switch
+        var reports = await Task.WhenAll(_guests.Values.Select(async guest => guest.Report(Judge(guest, states.GetValueOrDefault(guest.Domain) switch
         {
             // Libvirt tells what it heard last; a process that stands still says nothing.
             _ when ProcessStat.IsStopped(guest.Process.Id) => RunState.Unknown,
@@ -189,7 +208,7 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
             RunState.Incoming when File.Exists(SendingOf(guest.Name)) => RunState.Paused,
             RunState.Running => HasRun(guest),
             var told => told,
-        }))).ConfigureAwait(false);
+        })))).ConfigureAwait(false);
         return [.. reports.Where(report => _guests.TryGetValue(report.Name, out var guest) && !guest.Process.HasExited).OrderBy(report => report.Name, StringComparer.Ordinal)];
     }
 
@@ -319,6 +338,8 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
         var (reason, why) = guest switch
         {
             _ when hasLeft => (GuestExitReason.MigratedAway, "the guest lives on another node now"),
+            // A kill that nobody has ordered would be taken for the end of the node's lease.
+            { IsLeftOver: true } => (GuestExitReason.Crashed, "a start had left it paused while libvirt was silent, and it never ran"),
             { KillSent: true } => (GuestExitReason.Killed, "this node killed it"),
             { StopAsked: true } => (GuestExitReason.Stopped, "it was asked to shut down"),
             _ => (GuestExitReason.Crashed, "it crashed, was ended by hand or switched itself off; libvirt's log of the domain tells which"),
