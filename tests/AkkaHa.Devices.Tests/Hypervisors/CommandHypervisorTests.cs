@@ -3,6 +3,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Tests.Storage;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
@@ -139,7 +140,32 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
         Assert.Equal(Real.Token(5), Assert.Single(await _hypervisor.ListAsync()).Token);
         Assert.True(File.Exists(_folder["run/vm-101.guest.json"]), "the record is not written again");
         Assert.Equal(StopVerdict.Stopped, (await _hypervisor.StopAsync(Id, Real.Patience)).Verdict);
-        Assert.False(File.Exists(_folder["boot/vm-101.guest.json"]));
+        await Real.EventuallyAsync(() => File.Exists(_folder["boot/vm-101.guest.json"]), there => !there, "the end of the copy");
+    }
+
+    [Fact]
+    public async Task While_the_data_directory_hangs_guests_are_told_and_killed_and_none_is_started_and_afterwards_it_catches_up()
+    {
+        await using var disk = await HangingFolder.StartAsync(_folder);
+        await _hypervisor.DisposeAsync();
+        _hypervisor = new CommandHypervisor(
+            new ExecCommands([_folder["guest"]]), new CommandSettings(_folder["run"]) { SecondDirectory = Path.Combine(disk.Path, "boot") }, Real.Tools, Real.Time);
+        await StartAsync();
+        Assert.True(LivingGuests.AnyRecorded(_folder["hanging/boot"]));
+        disk.Hang(true);
+
+        var starting = InTime(() => _hypervisor.SpawnPausedAsync(Definition with { Id = ResourceId.Vm(102) }, Real.Token(6)));
+        await disk.HeldAsync();
+
+        Assert.Equal(RunState.Running, Assert.Single(await InTime(() => _hypervisor.ListAsync())).State);
+        Assert.Equal(StopVerdict.Killed, (await InTime(() => _hypervisor.KillAsync(Id))).Verdict);
+        Assert.Equal((StartVerdict.Unreachable, null), ((await starting).Verdict, (await starting).Guest));
+        Assert.False(LivingGuests.AnyRecorded(_folder["run"]));
+        disk.Hang(false);
+        await Real.EventuallyAsync(() => LivingGuests.AnyRecorded(_folder["hanging/boot"]), any => !any, "the end of the copies");
+
+        // A call may hang before it returns its task.
+        static Task<T> InTime<T>(Func<Task<T>> call) => Task.Run(call).WaitAsync(Real.Patience);
     }
 
     [Fact]
@@ -150,7 +176,7 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
         Directory.Delete(_folder["boot"], recursive: true);
 
         Assert.Equal(RunState.Running, Assert.Single(await _hypervisor.ListAsync()).State);
-        Assert.True(File.Exists(_folder["boot/vm-101.guest.json"]), "the record is not written again");
+        await Real.EventuallyAsync(() => File.Exists(_folder["boot/vm-101.guest.json"]), there => there, "a new copy of the record");
         Assert.Equal(StopVerdict.Stopped, (await _hypervisor.StopAsync(Id, Real.Patience)).Verdict);
     }
 
@@ -214,7 +240,7 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
         foreach (var folder in new[] { "run", "boot" })
             File.Delete(_folder[folder]);
         Assert.Single(await _hypervisor.ListAsync());
-        Assert.True(File.Exists(_folder["boot/vm-101.guest.json"]), "the record is not written when it can be");
+        await Real.EventuallyAsync(() => File.Exists(_folder["boot/vm-101.guest.json"]), there => there, "the copy of the record");
     }
 
     [Fact]

@@ -32,7 +32,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch
         _settings = settings;
         _tools = tools;
         _time = time;
-        _records = new GuestRecords(settings.SecondDirectory is { } second ? [settings.RunDirectory, second] : [settings.RunDirectory]);
+        _records = new GuestRecords(settings.RunDirectory, settings.SecondDirectory, time);
         _monitoring = MonitorAsync();
     }
 
@@ -73,12 +73,12 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch
         {
             record = new GuestRecord(definition, token);
             record = record with { StartArguments = _commands.Call(GuestAction.Start, record, _settings.StartTimeout).Arguments, Command = _commands.Origin };
-            _records.Write(record);
             turn.IsOwn = true;
+            await _records.WriteAsync(record, cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or TimeoutException)
         {
-            return new StartOutcome(StartVerdict.Failed, $"{definition.Id} is not started: its record cannot be written ({e.Message}).");
+            return new StartOutcome(e is TimeoutException ? StartVerdict.Unreachable : StartVerdict.Failed, $"{definition.Id} is not started: its record cannot be written ({e.Message}).");
         }
 
         return new StartOutcome(StartVerdict.Started, $"{definition.Id} is ready to be started.", Guest(record, RunState.Paused));
@@ -99,7 +99,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch
             if (result is { Succeeded: true } && status == GuestStatus.Running)
             {
                 turn.Runs = true;
-                _records.Keep(record with { HasStarted = true });
+                await _records.KeepAsync(record with { HasStarted = true }).ConfigureAwait(false);
                 return new StartOutcome(StartVerdict.Started, $"{id} runs.", Guest(record, RunState.Running));
             }
 
@@ -188,7 +188,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch
             return null;
         }
 
-        return Adopt(record, turn, status);
+        return await AdoptAsync(record, turn, status).ConfigureAwait(false);
     }
 
     private async Task<RunningGuest?> SearchStrangerAsync(GuestRecord record, Turn turn, CancellationToken cancellationToken)
@@ -204,15 +204,15 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch
             (status, problem) = await AskAgainAsync(record, cancellationToken).ConfigureAwait(false);
         return status switch
         {
-            GuestStatus.Running => Adopt(record, turn, status),
+            GuestStatus.Running => await AdoptAsync(record, turn, status).ConfigureAwait(false),
             GuestStatus.Unknown => throw new IOException($"whether {record.Definition.Id} was started by hand cannot be told. {problem}"),
             _ => null,
         };
     }
 
-    private RunningGuest Adopt(GuestRecord record, Turn turn, GuestStatus status)
+    private async Task<RunningGuest> AdoptAsync(GuestRecord record, Turn turn, GuestStatus status)
     {
-        _records.Keep(record with { HasStarted = true });
+        await _records.KeepAsync(record with { HasStarted = true }).ConfigureAwait(false);
         turn.Runs = true;
         return Guest(record, status == GuestStatus.Running ? RunState.Running : RunState.Unknown);
     }
@@ -225,6 +225,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch
     {
         await _disposed.CancelAsync().ConfigureAwait(false);
         await _monitoring.ConfigureAwait(false);
+        await _records.SettleAsync().ConfigureAwait(false);
         _watchers.Clear();
     }
 
@@ -307,7 +308,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch
         var (status, doubt) = await (hasEnded ? StatusAsync(record, CancellationToken.None) : SureStatusAsync(record, CancellationToken.None)).ConfigureAwait(false);
         if (hasEnded ? status is GuestStatus.Running or GuestStatus.Unknown : status != GuestStatus.NotRunning || _commands.StopsWhatDoesNotRun)
             return new StopOutcome(StopVerdict.Failed, $"{record.Definition.Id} must be taken for running. {problem} {doubt}".TrimEnd());
-        _records.Remove(record.Definition.Id);
+        await _records.RemoveAsync(record.Definition.Id).ConfigureAwait(false);
         return new StopOutcome(action == GuestAction.Stop ? StopVerdict.Stopped : StopVerdict.Killed, $"{record.Definition.Id} does not run any more.");
     }
 
