@@ -54,6 +54,7 @@ public static class FreshAnswers
             && ((seen.SoughtSince.TryGetValue(id, out var since) && seen.Now - since >= Patience) || !reports.Any(report => report is null || IsMissing(report, state.Resources[id], seen)));
     }
 
+    // A name holds only the low bits of the epoch's number, and each new generation adds a million to that.
     private static bool IsFresh(long round, Observations seen) =>
-        round >> TimeBits == seen.Epoch.Number && Round(seen) - round <= (long)Age.TotalMilliseconds;
+        round >> TimeBits == Round(seen) >> TimeBits && Round(seen) - round <= (long)Age.TotalMilliseconds;
 }

@@ -32,6 +32,15 @@ public sealed class FreshAnswersTests
     }
 
     [Fact]
+    public void Answers_count_after_many_new_generations_too()
+    {
+        _cluster.Epoch = new Epoch(9_000_001, Cluster.Node(2), 1);
+        _cluster.Kill(1);
+
+        Assert.Single(Starts(Seen(TimeSpan.Zero, answered: Searches(Seen(TimeSpan.Zero))[0].Round)));
+    }
+
+    [Fact]
     public void An_answer_for_an_earlier_start_does_not_count_for_the_next_one()
     {
         _cluster.Kill(1);
