@@ -33,6 +33,10 @@ public sealed partial class ScenarioRun
         // A rule names resources that are there already. What it keeps apart starts once it stands, and need not move again.
         var apart = _scenario.Resources.Where(r => r.Requested == RequestedState.Started
             && _scenario.Affinity.Any(a => a.Kind == AffinityKind.Apart && a.Resources.Contains(r.Id))).ToList();
+        // Where guests that belong together start depends on all of them, so none starts before their rule stands.
+        var isHeld = _scenario.Affinity.Any(a => a.Kind == AffinityKind.Together);
+        if (isHeld)
+            await Insist(new SetArmed(false, "guests and their rules are being added"));
         foreach (var resource in _scenario.Resources)
         {
             // What is in error got there on its own node: it has tried no other one.
@@ -47,6 +51,8 @@ public sealed partial class ScenarioRun
                 new RuleName(string.Create(CultureInfo.InvariantCulture, $"rule{number + 1}")), rule.Kind, rule.Strict, [.. rule.Resources])));
         }
 
+        if (isHeld)
+            await Insist(new SetArmed(true, ""));
         foreach (var resource in apart)
             await Insist(new SetRequested(resource.Id, RequestedState.Started));
         foreach (var resource in _scenario.Resources.Where(r => r.IsInError))

@@ -56,7 +56,9 @@ public sealed record PlacementDecision(ResourceId Resource, Candidate? Chosen, I
         var preferred = group is null ? ""
             : rank.Priority >= Rank.OutOfGroup ? $"no node of group {group} can run it, and "
             : FormattableString.Invariant($"group {group} gives it priority {rank.Priority}, and ");
-        var where = rank.Away == 0 ? "it ran there last" : FormattableString.Invariant($"it has the fewest guests ({rank.Running}) of the best nodes");
+        var where = rank.Away == 0 ? "it ran there last"
+            : rank.AtHome > 0 ? "what belongs with it ran there last"
+            : FormattableString.Invariant($"it has the fewest guests ({rank.Running}) of the best nodes");
         return $"{node}: {preferred}{where}{(rank.Failed > 0 ? ", though a start failed there" : "")}";
     }
 }

@@ -12,6 +12,7 @@ public sealed partial class PlacementRound
         var failed = HasFailedOn(resource, slot) ? 1 : 0;
         var partial = 0;
         var absent = 0;
+        var atHome = 0;
         if (!view.Unit.IsEmpty)
         {
             foreach (var member in view.Unit)
@@ -19,6 +20,9 @@ public sealed partial class PlacementRound
                 priority += Rank.PriorityOf(_state.GroupOf(member.Definition), slot.Name);
                 if (HasFailedOn(member, slot))
                     failed = 1;
+                // Guests that start together go where most of them belong, whichever of them is placed first.
+                if (member.Owner is null && member.LastNode == slot.Name)
+                    atHome++;
             }
 
             absent = view.Unit.Length - view.UnitOn.GetValueOrDefault(slot.Index) + (Occupies(resource, slot) ? 0 : 1);
@@ -27,7 +31,7 @@ public sealed partial class PlacementRound
 
         return new Rank(
             partial, failed, priority, absent, view.SoftOn(slot.Index), resource.LastNode == slot.Name ? 0 : 1,
-            slot.Running - (Occupies(resource, slot) ? 1 : 0));
+            slot.Running - (Occupies(resource, slot) ? 1 : 0), atHome);
     }
 
     private bool HasFailedOn(ResourceRecord resource, NodeSlot slot) =>

@@ -10,7 +10,8 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// <param name="Soft">How many soft rules the node goes against.</param>
 /// <param name="Away">0 on the node that it ran on last.</param>
 /// <param name="Running">How many guests run there.</param>
-public readonly record struct Rank(int Partial, int Failed, long Priority, int Absent, int Soft, int Away, int Running) : IComparable<Rank>
+/// <param name="AtHome">How many of the guests that are to start together with it ran on the node last.</param>
+public readonly record struct Rank(int Partial, int Failed, long Priority, int Absent, int Soft, int Away, int Running, int AtHome = 0) : IComparable<Rank>
 {
     /// <summary>The priority of a node that is not in the group; sums of some thousand still fit.</summary>
     public const long OutOfGroup = 1L << 40;
@@ -28,7 +29,7 @@ public readonly record struct Rank(int Partial, int Failed, long Priority, int A
         if (order == 0)
             order = Soft.CompareTo(other.Soft);
         if (order == 0)
-            order = Away.CompareTo(other.Away);
+            order = (Away - AtHome).CompareTo(other.Away - other.AtHome);
         return order == 0 ? Running.CompareTo(other.Running) : order;
     }
 
