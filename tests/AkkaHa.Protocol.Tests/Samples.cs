@@ -126,7 +126,7 @@ internal static class Samples
 
     private static readonly VoterIdentity _voter = new(_pve1, _uuid, 3);
     private static readonly Configuration _configuration = new(2, 11, _voters) { ClusterId = _uuid };
-    private static readonly Proof _proof = new(_boot, ProofKind.Operator, "root@pve1", 12);
+    private static readonly Proof _proof = new(_boot, ProofKind.Operator, "root@pve1", 12) { IsForced = true };
 
     private static readonly ImmutableSortedDictionary<NodeName, Acknowledgement> _acknowledged =
         ImmutableSortedDictionary<NodeName, Acknowledgement>.Empty.Add(_pve1, new Acknowledgement(_uuid, _epoch, 41));
@@ -191,7 +191,7 @@ internal static class Samples
             IsQuarantined = true,
             IsFencingApproved = true,
             DoubtedDevices = ["bmc1"],
-            Power = new PowerRequest(IsOn: true, 38, Open: true),
+            Power = new PowerRequest(IsOn: true, 38, Open: true) { WasOn = true },
             Losses = [_time],
             LeaseFreeSince = 39,
             Condemned = new Condemnation(_vm, _time, "it does not die"),
@@ -233,6 +233,8 @@ internal static class Samples
             IsSplit = true,
             IsElsewhere = true,
             IsAskedTwice = true,
+            UnseenSince = _time,
+            EarlyEnds = 2,
         }),
         Groups = ImmutableSortedDictionary<GroupName, ResourceGroup>.Empty.Add(_group.Name, _group),
         Affinity = RuleBook.Of([_rule]),
@@ -259,12 +261,14 @@ internal static class Samples
         new ApproveFencing(_pve1),
         new JudgeDevice(_pve1, "bmc1", IsBelieved: true, "it was tested"),
         new SwitchPower(_pve1, On: true, "an operator asked"),
+        new SwitchPower(_pve1, On: false, "an operator asked") { At = _time },
+        new NoticePower(_pve1, "bmc", 39),
         new EndPower(_pve1, 38, "pve1 is on"),
         new RearmBoot(_session, 41),
         new RecordIncident("pve1", "it is a clone"),
         new StartFence(_boot),
         new ProveBoot(_proof) { AsksHosts = true },
-        new AddResource(_definition, RequestedState.Ignored) { Node = _pve1 },
+        new AddResource(_definition, RequestedState.Ignored) { Node = _pve1, AsksTwice = true },
         new AddResource(_definition with { Group = null, Failback = null, BootOrder = null, Rto = null }, RequestedState.Started),
         new RemoveResource(_vm) { Purge = true },
         new SetRequested(_vm, RequestedState.Stopped),
@@ -286,7 +290,7 @@ internal static class Samples
         new RemoveAffinity(_rule.Name),
         new ReleaseGuest(_vm, _session, _token, ReleaseCause.StartFailed, "no storage") { Failure = FailureCause.Storage, At = _time },
         new OrderStop(_vm) { IsAgain = true },
-        new ReleaseGuest(_vm, _session, _token, ReleaseCause.Died, "it crashed") { MayLiveOn = true, LostLately = [_session.Boot] },
+        new ReleaseGuest(_vm, _session, _token, ReleaseCause.Died, "it crashed") { MayLiveOn = true, IsEarly = true, LostLately = [_session.Boot] },
         new ReleaseGuest(_vm, _session, _token, ReleaseCause.Stopped, null),
         new ParkResource(_vm, "it would not stop"),
         new ClearError(_vm),
@@ -300,7 +304,7 @@ internal static class Samples
         new ReleaseNode(_pve1),
         new ReplaceMachine(_pve1),
         new SetArmed(false, "a switch is replaced"),
-        new SetArmed(true, "the switch is replaced") { Unwatched = [_vm] },
+        new SetArmed(true, "the switch is replaced") { Unwatched = [_vm], AsksTwice = true },
         new DeclareSplit(_vm, [_session, _session]),
         new LeaveStorage(_vm, "nfs", _pve2),
         new LeaveStorage(_vm, "nfs", null),

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.Membership;
+using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Membership;
@@ -25,6 +26,7 @@ public sealed partial class CrmActor
             var node = m.Reading.Member.Node;
             See(AwaitedPower.Found(_seen, _leadership?.Committed ?? ClusterState.Empty, node, m.Devices, m.Reading.AskedAt, _node.Hears(node)));
         });
+        Receive<OffHostRead>(m => See(_seen.WithOffHost(m.Node, m.AsOf, m.OnBy, Now)));
         Receive<ConfirmOff>(OnConfirmOff);
         Receive<WordHeard>(m =>
         {
@@ -49,6 +51,16 @@ public sealed partial class CrmActor
             Context.ActorOf(Props.Create(() => new PowerLossActor(node, reading, AwaitedPower.Times, AwaitedPower.Pause)), $"power-of-{name}");
         }
     }
+
+    private void ReadOffHosts(ClusterState committed, IEnumerable<NodeRecord> hosts)
+    {
+        var node = _node;
+        foreach (var host in hosts.Where(h => Context.Child($"return-of-{h.Name}").IsNobody()))
+            Context.ActorOf(Props.Create(() => new PowerReturnActor(node, host, committed)), $"return-of-{host.Name}");
+    }
+
+    // A proof is as good as a reading: the guests that waited for it do not wait for a dead controller once more.
+    private Observations ProvenOff(NodeName node) => _seen.WithOffHost(node, _leadership?.Committed.AppliedIndex ?? -1, onBy: null, Now);
 
     private void OnConfirmOff(ConfirmOff word)
     {
@@ -82,7 +94,7 @@ public sealed partial class CrmActor
         }
 
         Refuse(word.Node, Confirmation.IsRepeated);
-        var confirmation = Confirmation.Of(state, word.Node, word.By, _leadership.Leader.Epoch, Now);
+        var confirmation = Confirmation.Of(state, word.Node, word.By, _leadership.Leader.Epoch, Now) with { IsForced = word.IsForced };
         _confirmations[word.Node] = (confirmation, asker);
         foreach (var voter in configuration.Voters.Keys.Where(_node.Nodes.ContainsKey))
             Context.ActorSelection(_node.PathOn(voter, ActorNames.Grants)).Tell(confirmation.Question);
@@ -97,6 +109,7 @@ public sealed partial class CrmActor
         if (confirmation.IsBelieved)
         {
             _confirmations.Remove(answer.Question.Boot.Node);
+            _seen = ProvenOff(answer.Question.Boot.Node);
             if (HasAuthority)
                 Offer([confirmation.Command], open.Asker, confirmation.By);
             else

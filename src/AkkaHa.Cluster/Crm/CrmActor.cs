@@ -64,7 +64,7 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
         _sent = new SentOrders(node.Times.OrderRetry);
         _searches = new SentSearches(node.Times.OrderRetry);
         _slow = new SlowRounds(node.Times.StopTimeout);
-        _seen = _seen.LookAgain(node.Manager, Now);
+        _seen = _seen.LookAgain(node.Manager, Now) with { OffHosts = new OffHosts([.. node.FenceLevels.Keys]) };
         _campaigns = new Campaigns(new CampaignSettings(node.Self, node.Voters, node.Times.AuthorityTtl, node.Times.ResignAfter), Now);
         _fencing = Context.ActorOf(Props.Create(() => new FencingSupervisor(node, events)), "fencing");
         _bounds = Context.ActorOf(Props.Create(() => new BoundActor(node)), "bounds");
@@ -77,7 +77,7 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
             See(_seen.WithMembers(view.Members, view.Unreachable, view.Absences, Now));
         });
         Receive<NodeReport>(report => See(_seen.WithReport(report, Now, _auditor.IsSuspicious)));
-        Receive<FenceProven>(m => See(_seen.WithProof(m.Proof)));
+        Receive<FenceProven>(m => See(ProvenOff(m.Proof.Boot.Node).WithProof(m.Proof)));
         Receive<BoundProgress>(m => _boundProgress[m.Node] = m.Text);
         Receive<FenceProgress>(m => _fenceProgress[m.Node] = m.Text);
         Receive<Submit>(submit => LookAtDisks(submit with { Command = DiskPlaces.Complete(submit.Command, [.. _node.Storages.Select(probe => probe.Storage)]) }));
@@ -235,6 +235,7 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
             _events.Tell(new RecordEvent(EventKinds.ResourceWaiting, guest.Id.ToString(), guest.Text, leadership.Leader.Epoch));
         var sought = Plan.Sought(leadership.Committed, seen, _node.Manager.Placement);
         _seen = _seen.WithSought(sought, now);
+        ReadOffHosts(leadership.Committed, seen.OffHosts.Due(leadership.Committed, sought, seen));
         foreach (var search in _searches.Due(GuestSearch.Open(leadership.Committed, seen, sought), now))
             TellLrm(search.Session.Node, search);
         foreach (var session in Orders.ToBeReopened(leadership.Committed, seen))

@@ -105,6 +105,7 @@ internal static class StatusReport
             NodeCondition.Lost => fencing.GetValueOrDefault(name, "") is { Length: > 0 } progress ? progress : LostNodes.WaitsFor(record, view.Members.Contains(name)),
             NodeCondition.Offline when record.Power is { Open: true } power =>
                 fencing.GetValueOrDefault(name, "") is { Length: > 0 } switching ? switching : $"is to be switched {(power.IsOn ? "on" : "off")}",
+            NodeCondition.Offline when record is { IsOnAgain: true, Power.IsOn: true, Identity.Length: > 0 } => "may be on again; its daemon has not come up",
             NodeCondition.Offline when record.Proof is { Kind: ProofKind.CleanLeave } => "left cleanly",
             NodeCondition.Offline when record.Proof is { } proof => $"proven off by {proof.By}{(record.Identity.Length == 0 ? NodeStatus.AwaitsMachine : "")}",
             _ => "",

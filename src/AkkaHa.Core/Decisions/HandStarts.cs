@@ -12,7 +12,12 @@ public static class HandStarts
     // HA takes seconds. A person who waits longer may start the guest by hand.
     private static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(30);
 
-    /// <summary>Whether such hosts have to be asked before the guest is started. Where the clock was set back since it went, it may have been away for long.</summary>
+    /// <summary>Whether a person had the time. Where the clock was set back since the guest went, it may have been away for long.</summary>
+    public static bool IsLate(ResourceRecord resource, DateTimeOffset now) => IsLongAgo(resource.AwaySince, now) || IsLongAgo(resource.UnseenSince, now);
+
+    /// <summary>Whether such hosts have to be asked before the guest is started.</summary>
     public static bool MustSeek(ClusterState state, ResourceId id, DateTimeOffset now) =>
-        state.Resources[id].AwaySince is { } since && (now - since >= LateAfter || now < since) && ClusterStateMachine.Refusal(state, new SeekGuest(id)) is null;
+        !LiveBoots.Silent(state.Nodes).IsEmpty && IsLate(state.Resources[id], now) && ClusterStateMachine.Refusal(state, new SeekGuest(id)) is null;
+
+    private static bool IsLongAgo(DateTimeOffset? since, DateTimeOffset now) => now - since >= LateAfter || now < since;
 }

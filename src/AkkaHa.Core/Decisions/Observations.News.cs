@@ -75,6 +75,9 @@ public sealed partial record Observations
     public Observations WithoutPowerOf(NodeName node, TimeSpan askedAt, bool answers) =>
         Members.Contains(node) || answers || (Absences.TryGetValue(node, out var absence) && absence.Since > askedAt) ? this : this with { WithoutPower = WithoutPower.Add(node) };
 
+    /// <inheritdoc cref="OffHosts.With" />
+    public Observations WithOffHost(NodeName node, long asOf, string? onBy, TimeSpan now) => this with { OffHosts = OffHosts.With(node, asOf, onBy, now) };
+
     /// <summary>These resources are asked for now.</summary>
     public Observations WithSought(IEnumerable<ResourceRecord> sought, TimeSpan now)
     {

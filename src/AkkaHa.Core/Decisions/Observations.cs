@@ -45,6 +45,9 @@ public sealed partial record Observations
     /// <summary>Nodes whose fence devices have read off since they are no members.</summary>
     public ImmutableSortedSet<NodeName> WithoutPower { get; init; } = [];
 
+    /// <summary>What the fence devices say of hosts that the log takes for off.</summary>
+    public OffHosts OffHosts { get; init; } = OffHosts.None;
+
     /// <summary>Resources that were not to be migrated a moment ago: they are let be for a while.</summary>
     public ImmutableSortedSet<ResourceId> PausedMoves { get; init; } = [];
 

@@ -21,6 +21,9 @@ public sealed record Confirmation(BoundCase Case, string By, Configuration Confi
 
     private TimeSpan AskedAt { get; init; }
 
+    /// <inheritdoc cref="Proof.IsForced" />
+    public bool IsForced { get; init; }
+
     /// <summary>The word about a node that is lost, by a committed state in which nothing speaks against it (<see cref="Refusal"/>).</summary>
     public static Confirmation Of(ClusterState committed, NodeName name, string by, Epoch epoch, TimeSpan now)
     {
@@ -82,7 +85,7 @@ public sealed record Confirmation(BoundCase Case, string By, Configuration Confi
     public bool IsLate(TimeSpan now) => now - AskedAt > _patience;
 
     /// <summary>The proof for the log. The person who gives it may have started a guest by hand before.</summary>
-    public ProveBoot Command => new(new Proof(Case.Boot, ProofKind.Operator, $"the word of {By}", Case.DenialIndex)) { AsksHosts = true };
+    public ProveBoot Command => new(new Proof(Case.Boot, ProofKind.Operator, $"the word of {By}", Case.DenialIndex) { IsForced = IsForced }) { AsksHosts = true };
 
     /// <summary>Why the word is not taken, as a sentence.</summary>
     public string Doubt => IsContradicted

@@ -36,6 +36,7 @@ public static class ClusterStateMachine
             StartFence c => NodeTransitions.Apply(state, entry, c),
             ProveBoot c => NodeTransitions.Apply(state, entry, c),
             SwitchPower c => PowerTransitions.Apply(state, entry, c),
+            NoticePower c => PowerTransitions.Apply(state, entry, c),
             EndPower c => PowerTransitions.Apply(state, c),
             ApproveFencing c => NodeTransitions.Apply(state, c),
             JudgeDevice c => NodeTransitions.Apply(state, c),

@@ -50,4 +50,7 @@ public sealed record SetArmed(bool Armed, string Why) : LogCommand
     /// The guests that are to run, and of which their nodes do not say so while the cluster is armed again: nobody watched where somebody may have started them meanwhile.
     /// </summary>
     public ImmutableSortedSet<ResourceId> Unwatched { get; init; } = [];
+
+    /// <inheritdoc cref="AddResource.AsksTwice" />
+    public bool AsksTwice { get; init; }
 }

@@ -51,7 +51,7 @@ internal static class MaintenanceTransitions
         if (command.Armed == state.IsArmed)
             return state;
         if (command.Armed)
-            return MayRunTransitions.AfterDisarming(state with { DisarmedSince = null }, command.Unwatched, entry.Index);
+            return MayRunTransitions.AfterDisarming(state with { DisarmedSince = null }, command, entry.Index);
         // From here on, and before any node is told, no time proves these boots dead.
         var nodes = state.Nodes.Values.Where(n => n.IsOnline).ToImmutableSortedDictionary(n => n.Name, n => n with { LeaseFreeSince = entry.Index });
         return state with { DisarmedSince = entry.Index, Nodes = state.Nodes.SetItems(nodes) };

@@ -31,6 +31,7 @@ internal static class MayRunTransitions
     public static ResourceRecord Adopt(ResourceRecord resource, Session session, Token token) => resource with
     {
         AwaySince = null,
+        UnseenSince = null,
         Actual = ActualState.Started,
         Owner = session,
         Token = token,
@@ -47,15 +48,15 @@ internal static class MayRunTransitions
     /// HA did not know of the guest, or did not watch it: every boot that is not proven dead may run it, until it answers afresh or is proven.
     /// </summary>
     public static ResourceRecord Unwatched(ClusterState state, ResourceRecord resource, long index) =>
-        Ask(resource, LiveBoots.Of(state.Nodes), index);
+        Ask(resource.Owner is null ? resource.LongUnseen() : resource, LiveBoots.Of(state.Nodes), index);
 
     /// <summary>The cluster was disarmed, and nobody watched these guests. A migration that is under way tells of its own where they are.</summary>
-    public static ClusterState AfterDisarming(ClusterState state, IEnumerable<ResourceId> ids, long index)
+    public static ClusterState AfterDisarming(ClusterState state, SetArmed arming, long index)
     {
-        foreach (var id in ids)
+        foreach (var id in arming.Unwatched)
         {
             if (state.Resources.TryGetValue(id, out var resource) && resource.Migration is null)
-                state = state.With(Settle(state, Unwatched(state, resource, index)));
+                state = state.With(Settle(state, Unwatched(state, resource.LongUnseen() with { IsAskedTwice = resource.IsAskedTwice || (arming.AsksTwice && resource.Owner is null) }, index)));
         }
 
         return state;
@@ -72,7 +73,7 @@ internal static class MayRunTransitions
     public static ResourceRecord WantedAgain(ClusterState state, ResourceRecord resource, long stoppedAt, long index)
     {
         ImmutableSortedSet<Boot> lost = [.. from node in state.Nodes.Values where (node is { Condition: NodeCondition.Lost, Admitted: not null, HoldsStrangers: true } && node.DenialIndex > stoppedAt) || node.HostMayBeOn select node.Admitted!.Value];
-        return resource is { Owner: null, MayRun.IsEmpty: true } && !lost.IsEmpty ? Ask(resource, lost, index) : resource;
+        return resource.Owner is not null ? resource : resource.MayRun.IsEmpty && !lost.IsEmpty ? Ask(resource.LongUnseen(), lost, index) : resource.LongUnseen();
     }
 
     /// <summary>
@@ -85,13 +86,11 @@ internal static class MayRunTransitions
     public static ClusterState AskHosts(ClusterState before, ClusterState state, long index)
     {
         var hosts = LiveBoots.Silent(state.Nodes).Union(state.Nodes.Values.Where(node => node is { Condition: NodeCondition.Lost, Admitted: not null, HoldsStrangers: true }).Select(node => node.Admitted!.Value));
-        if (hosts.IsEmpty)
-            return state;
         foreach (var (id, resource) in state.Resources)
         {
             var isReleased = before.Resources[id] is { MayRun.IsEmpty: false } held && !ReferenceEquals(held, resource);
             if (isReleased && resource is { IsWanted: true, Owner: null } && resource.MayRun.All(resource.Unheard.Contains))
-                state = state.With(Settle(state, Ask(resource, hosts, index)));
+                state = state.With(hosts.IsEmpty ? resource.LongUnseen() : Settle(state, Ask(resource.LongUnseen(), hosts, index)));
         }
 
         return state;
@@ -259,7 +258,10 @@ internal static class MayRunTransitions
 
     // A source that did not answer may have run on by itself, and written, after its guest had arrived: what arrived is older than its disk then.
     private static ResourceRecord LeaveDead(ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot) =>
-        Leave(state, entry, resource, boot, isWhole: false);
+        Leave(state, entry, EndedUnnoticed(resource, boot) ? resource.LongUnseen() : resource, boot, isWhole: false);
+
+    // Its boot was never taken for lost, as when all nodes were without power: nobody knows when it went.
+    private static bool EndedUnnoticed(ResourceRecord resource, Boot boot) => resource.Actual == ActualState.Started && resource.Owner?.Boot == boot;
 
     /// <summary>A boot is lost: what it may run waits for a proof.</summary>
     /// <param name="state">The state before.</param>
@@ -302,7 +304,7 @@ internal static class MayRunTransitions
                 if (guest?.State == GuestState.Departed && resource.Migration is null && resource.Owner?.Boot == session.Boot)
                     state = state.With(MovedAway(state, entry, resource, session.Boot, report.FindsCopies));
                 else if (report.FindsCopies && resource is { Actual: ActualState.Started, Migration: null } && resource.Owner?.Boot == session.Boot)
-                    state = state.With(Ended(state, entry, resource, session.Boot));
+                    state = state.With(Ended(state, entry, resource.LongUnseen(), session.Boot));
                 else if (report.FindsCopies && !isOld && IsLastUnheard(state, resource, session.Boot))
                     state = state.With(Ended(state, entry, resource, session.Boot));
                 else if (resource.MayRun.Contains(session.Boot) && !isOld)

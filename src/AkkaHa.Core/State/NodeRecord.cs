@@ -51,6 +51,9 @@ public sealed record Proof(Boot Boot, ProofKind Kind, string By, long DenialInde
     // Stands between the name of a device and that of the member that used it for the CRM.
     private const string UsedBy = " used by ";
 
+    /// <summary>Whether an operator gave it whatever the fence devices read.</summary>
+    public bool IsForced { get; init; }
+
     /// <summary>How a device is called that another node than the CRM's has used.</summary>
     public static string Relayed(string device, NodeName by) => device + UsedBy + by;
 
@@ -97,8 +100,14 @@ public sealed record NodeRecord(NodeName Name, string Identity, NodeCondition Co
     public bool HostMayBeOn => HoldsStrangers && Condition == NodeCondition.Offline && Proof is { } proof && proof.Boot == Admitted
         && (IsOnAgain || (proof.Kind is ProofKind.Bound or ProofKind.CleanLeave && Leaving is null or { Kind: LeaveKind.Reboot }));
 
+    /// <summary>Whether the log knows of nothing that could run there. Only its fence devices can tell that it has power again.</summary>
+    public bool IsTakenForOff => Condition == NodeCondition.Offline && Proof is { } proof && proof.Boot == Admitted && !HostMayBeOn;
+
+    /// <summary>The newest entry that tells of the power of an offline node: a reading from before it is out of date.</summary>
+    public long OffIndex => Math.Max(Math.Max(ProvenIndex, Proof?.DenialIndex ?? 0), Power?.Index ?? 0);
+
     /// <summary>Whether it was switched on since it was proven to be off, and its daemon has not been heard yet.</summary>
-    public bool IsOnAgain => Power is { IsOn: true, Open: false } on && on.Index > ProvenIndex;
+    public bool IsOnAgain => Power is { IsOn: true, Open: false } or { WasOn: true } && Power.Index > ProvenIndex;
 
     /// <summary>The entry that a proof that it is off must name; null while none is asked for. What proved it off before it was switched on proves nothing after that.</summary>
     public long? ProvableIndex => HostMayBeOn && IsOnAgain ? Power!.Index : DenialIndex ?? (HostMayBeOn ? Proof!.DenialIndex : null);

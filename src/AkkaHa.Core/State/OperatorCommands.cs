@@ -12,6 +12,9 @@ public sealed record AddResource(ResourceDefinition Definition, RequestedState R
 {
     /// <summary>The node that it is configured on; null where the rules alone choose.</summary>
     public NodeName? Node { get; init; }
+
+    /// <summary>Whether the nodes are asked twice (<see cref="ResourceRecord.IsAskedTwice"/>). False in entries of earlier versions.</summary>
+    public bool AsksTwice { get; init; }
 }
 
 /// <summary>Takes a resource out of HA's care. While a copy may be alive it stays as a tombstone.</summary>

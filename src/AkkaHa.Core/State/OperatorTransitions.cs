@@ -33,6 +33,7 @@ internal static class OperatorTransitions
             LastNode = command.Node ?? known?.LastNode,
             ChangedIndex = entry.Index,
             RequestEnd = null,
+            IsAskedTwice = added.IsAskedTwice || (command.AsksTwice && added.Owner is null),
         };
         added = added.Owner is null ? added with { Actual = MayRunTransitions.Standing(state, added) } : added;
         return RuleTransitions.Checked(state, state.With(added), [id], id.ToString());
@@ -145,6 +146,7 @@ internal static class OperatorTransitions
     public static ResourceRecord Fresh(ResourceRecord resource) => resource with
     {
         FailedStarts = 0,
+        EarlyEnds = 0,
         Relocations = 0,
         FailedNodes = [],
         FailedAt = null,

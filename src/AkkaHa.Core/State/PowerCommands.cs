@@ -10,7 +10,17 @@ namespace AkkaHa.Core.State;
 /// <param name="Node">The node.</param>
 /// <param name="On">True to switch it on; refused while it is not proven that the node is off.</param>
 /// <param name="Why">Why, as a phrase.</param>
-public sealed record SwitchPower(NodeName Node, bool On, string Why) : LogCommand;
+public sealed record SwitchPower(NodeName Node, bool On, string Why) : LogCommand
+{
+    /// <summary>When an operator ordered it, on the CRM's wall clock; null where HA did, and in entries of earlier versions.</summary>
+    public DateTimeOffset? At { get; init; }
+}
+
+/// <summary>A node that is taken for off has power: somebody has switched it on, or its mains are back. It counts as after an order to switch it on.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="Device">The fence device that reads it on.</param>
+/// <param name="AsOf">The newest committed entry when the reading began.</param>
+public sealed record NoticePower(NodeName Node, string Device, long AsOf) : LogCommand;
 
 /// <summary>The devices have carried out a request to switch a node's power, or have given up.</summary>
 /// <param name="Node">The node.</param>
@@ -22,4 +32,8 @@ public sealed record EndPower(NodeName Node, long OrderIndex, string Result) : L
 /// <param name="IsOn">Whether it is to be on.</param>
 /// <param name="Index">The entry that ordered it.</param>
 /// <param name="Open">False once the devices have answered, or where the node was fenced for it.</param>
-public sealed record PowerRequest(bool IsOn, long Index, bool Open);
+public sealed record PowerRequest(bool IsOn, long Index, bool Open)
+{
+    /// <summary>Whether the host was on again when it was ordered off. An order proves nothing: guests wait for it until it reads off.</summary>
+    public bool WasOn { get; init; }
+}

@@ -23,6 +23,11 @@ internal static class PowerTransitions
             ? state.With(node with { Power = power with { Open = false } })
             : new Applied(state, $"{command.Node}: no such order to switch its power is open.");
 
+    public static Applied Apply(ClusterState state, LogEntry entry, NoticePower command) =>
+        state.Nodes.GetValueOrDefault(command.Node) is { IsTakenForOff: true, Power: null or { Open: false } } node && command.AsOf >= node.OffIndex
+            ? state.With(node with { HoldsStrangers = true, Power = new PowerRequest(IsOn: true, entry.Index, Open: false) })
+            : new Applied(state, $"{command.Node}: it is not taken for off, is being switched, or was proven off after that reading.");
+
     private static Applied On(ClusterState state, LogEntry entry, NodeRecord node) => node.Condition switch
     {
         NodeCondition.Online => state,
@@ -40,7 +45,7 @@ internal static class PowerTransitions
         switch (node.Condition)
         {
             case NodeCondition.Online:
-                var lost = NodeTransitions.Lose(state, entry, node, command.Why, node.Losses, fences: true);
+                var lost = NodeTransitions.Lose(state, entry, node with { HoldsStrangers = command.At is not null }, command.Why, node.Losses, fences: true, command.At, command.At);
                 return lost.With(lost.Nodes[node.Name] with { Power = staysOff });
             case NodeCondition.Lost:
                 return state.With(node with
@@ -52,7 +57,7 @@ internal static class PowerTransitions
             case NodeCondition.Offline when node.Power is { IsOn: false, Open: true }:
                 return state;
             case NodeCondition.Offline:
-                return state.With(node with { Power = staysOff with { Open = true } });
+                return state.With(node with { Power = staysOff with { Open = true, WasOn = command.At is not null && node.IsOnAgain } });
             default:
                 throw new InvariantViolation($"{node.Name} is in the unknown condition {node.Condition}");
         }

@@ -60,6 +60,9 @@ public sealed record ReleaseGuest(ResourceId Id, Session Session, Token UpTo, Re
     /// <summary>Whether nobody saw what ended it, so that it may live on where somebody has moved it: all online nodes are asked before it is started again.</summary>
     public bool MayLiveOn { get; init; }
 
+    /// <summary>Whether it ended so soon after its start that the start counts as failed.</summary>
+    public bool IsEarly { get; init; }
+
     /// <summary>Boots that were lost just before: somebody may have moved it there while they could still be reached.</summary>
     public ImmutableArray<Boot> LostLately { get; init; } = [];
 

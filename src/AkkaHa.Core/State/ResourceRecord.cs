@@ -62,6 +62,9 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     /// <summary>Failed starts in a row on the node of the newest attempt.</summary>
     public int FailedStarts { get; init; }
 
+    /// <summary>How often in a row it has ended right after a start that seemed to succeed.</summary>
+    public int EarlyEnds { get; init; }
+
     /// <summary>How often another node was to be tried in this series of failures.</summary>
     public int Relocations { get; init; }
 
@@ -85,6 +88,12 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
 
     /// <summary>Since when it has not run though it should, on the CRM's wall clock; null where that is not known. Means nothing while it is started.</summary>
     public DateTimeOffset? AwaySince { get; init; }
+
+    /// <summary>
+    /// Since when somebody may have started it by hand, where that is no outage that <see cref="AwaySince"/> counts: HA has stopped it, or did not watch it. Null while it
+    /// runs. It only decides who is asked before a start, so no entry is refused for it.
+    /// </summary>
+    public DateTimeOffset? UnseenSince { get; init; }
 
     /// <summary>How long it was away when it was recovered last; null where it never was, or an operator has taken note of it.</summary>
     public TimeSpan? LastAway { get; init; }
@@ -152,6 +161,9 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
 
     /// <summary>The resource as it stands once its guest is gone from that moment on. One that was away already has been since then.</summary>
     public ResourceRecord Gone(DateTimeOffset? at) => this with { AwaySince = Actual == ActualState.Started ? at : AwaySince ?? at };
+
+    /// <summary>The resource where nobody can tell for how long HA has not seen its guest.</summary>
+    public ResourceRecord LongUnseen() => this with { UnseenSince = DateTimeOffset.MinValue };
 
     /// <summary>Whether a start on this boot keeps S1: no copy may be alive on another one.</summary>
     public bool MayStartOn(Boot boot) => MayRun.IsEmpty || (MayRun.Count == 1 && MayRun[0] == boot);

@@ -46,6 +46,7 @@ internal static class ResourceTransitions
             {
                 LastAway = command.At - state.Resources[command.Id].AwaySince ?? state.Resources[command.Id].LastAway,
                 AwaySince = null,
+                UnseenSince = null,
                 Actual = ActualState.Started,
                 StartedAt = command.At,
                 FailedStarts = 0,
@@ -108,7 +109,7 @@ internal static class ResourceTransitions
         if (wasOwner && command.Cause != ReleaseCause.Stopped)
             next = StartFailures.Count(next with { AwaySince = resource.Gone(command.At).AwaySince }, command);
         else if (wasOwner)
-            next = MaintenanceTransitions.Stopped(state, StorageTransitions.Stopped(next), command.Session.Node);
+            next = MaintenanceTransitions.Stopped(state, StorageTransitions.Stopped(next with { UnseenSince = next.UnseenSince ?? command.At }), command.Session.Node);
         // How it ended is worth knowing as long as it does not run again.
         if (command is { Cause: ReleaseCause.Stopped, Reason: not null } && next.Actual == ActualState.Stopped)
             next = next with { Reason = command.Reason };
@@ -180,7 +181,7 @@ internal static class ResourceTransitions
         if (resource.Actual != ActualState.Error || resource.RetryAt != command.Due)
             return new Applied(state, $"{command.Id}: it does not wait for that retry.");
         // Nodes that were not tried come first now.
-        var next = OperatorTransitions.Fresh(resource) with { FailedNodes = resource.FailedNodes, FailedAt = resource.FailedAt, Retries = resource.Retries, Reason = resource.Reason };
+        var next = OperatorTransitions.Fresh(resource) with { FailedNodes = resource.FailedNodes, FailedAt = resource.FailedAt, Retries = resource.Retries, EarlyEnds = resource.EarlyEnds, Reason = resource.Reason };
         return state.With(OperatorTransitions.Recall(state, next));
     }
 

@@ -17,6 +17,12 @@ internal static class StartFailures
     /// <summary>How long a node that a resource would not start on is avoided.</summary>
     public static readonly TimeSpan Memory = TimeSpan.FromMinutes(10);
 
+    /// <summary>How long a guest must run before its start counts as a success. Guests of commands are looked at every few seconds only.</summary>
+    public static readonly TimeSpan Probation = TimeSpan.FromSeconds(30);
+
+    /// <summary>Whether a guest that ends now had not passed its probation.</summary>
+    public static bool IsEarly(ResourceRecord resource, DateTimeOffset now) => resource.StartedAt is { } at && at <= now && now - at < Probation;
+
     /// <summary>Counts one failure on a node.</summary>
     public static ResourceRecord Count(ResourceRecord resource, ReleaseGuest failure)
     {
@@ -24,6 +30,8 @@ internal static class StartFailures
             return resource;
         if (failure.Failure == FailureCause.SelfFence)
             return resource with { Reason = failure.Reason };
+        if (failure.Cause == ReleaseCause.Died)
+            resource = failure.IsEarly ? EndedEarly(resource, failure.At) : resource with { EarlyEnds = 0 };
         var node = failure.Session.Node;
         var reason = failure.Reason ?? "it ended without a reason given";
         var failed = resource with
@@ -39,19 +47,30 @@ internal static class StartFailures
         failed = failed with { FailedStarts = 0, Relocations = failed.Relocations + 1, FailedNodes = failed.FailedNodes.Add(node) };
         if (failed.Relocations <= failed.Definition.MaxRelocate)
             return failed;
-        var canPass = failure.Failure != FailureCause.Guest;
+        // What kills a guest again and again may be outside it, such as a host that is short of memory.
+        var isLoop = failure.IsEarly && failed.EarlyEnds > 1;
+        var canPass = failure.Failure != FailureCause.Guest || isLoop;
         return failed with
         {
             Actual = ActualState.Error,
             RetryAt = canPass && failure.At is { } at ? at + Pause(failed.Retries) : null,
             Retries = canPass ? failed.Retries + 1 : failed.Retries,
-            Reason = $"its start failed on {string.Join(", ", failed.FailedNodes)}; the last reason: {reason}",
+            Reason = $"{(isLoop ? "it ended right after each start" : "its start failed")} on {string.Join(", ", failed.FailedNodes)}; the last reason: {reason}",
         };
     }
 
     /// <summary>Whether a failure is so long ago, or so far ahead of a clock that was set back, that it counts no more.</summary>
     public static bool IsForgotten(DateTimeOffset? failedAt, DateTimeOffset? now) =>
         failedAt is { } at && now is { } then && (then - at >= Memory || at - then >= Memory);
+
+    /// <summary>Each start that was confirmed has set the counters back. They go on from where the early ends before this one had brought them.</summary>
+    private static ResourceRecord EndedEarly(ResourceRecord resource, DateTimeOffset? now)
+    {
+        var before = now - resource.FailedAt < LongestPause + Memory ? resource.EarlyEnds : 0;
+        var (nodes, tries) = Math.DivRem(before, resource.Definition.MaxRestart + 1L);
+        var (series, relocations) = Math.DivRem(nodes, resource.Definition.MaxRelocate + 1L);
+        return resource with { EarlyEnds = before + 1, FailedStarts = (int)tries, Relocations = (int)relocations, Retries = (int)series };
+    }
 
     private static TimeSpan Pause(int retries) =>
         retries < 6 ? FirstPause * (1 << retries) : LongestPause;

@@ -72,6 +72,9 @@ public static class EventKinds
     /// <summary>The devices have switched a node on or off, or have given up.</summary>
     public const string PowerEnded = "fence-power-ended";
 
+    /// <summary>A node that was off has power again, and its daemon has not been heard yet.</summary>
+    public const string PowerReturned = "fence-power-returned";
+
     /// <summary>A resource was placed on a node.</summary>
     public const string ResourcePlaced = "resource-placed";
 
@@ -209,6 +212,7 @@ public static class EventKinds
             SbdDisks,
             PowerOrdered,
             PowerEnded,
+            PowerReturned,
             ResourcePlaced,
             ResourceStarted,
             ResourceReleased,

@@ -49,11 +49,11 @@ internal static class ClusterStateMapping
         };
 
     public static ProofPb ToWire(this Proof proof) =>
-        new() { Boot = proof.Boot.ToWire(), Kind = (int)proof.Kind, By = proof.By, DenialIndex = proof.DenialIndex };
+        new() { Boot = proof.Boot.ToWire(), Kind = (int)proof.Kind, By = proof.By, DenialIndex = proof.DenialIndex, Forced = proof.IsForced };
 
     public static Proof FromWire(this ProofPb? wire) => wire is null
         ? throw ModelMapping.Missing("proof")
-        : new Proof(wire.Boot.FromWire(), ModelMapping.Enum<ProofKind>(wire.Kind), wire.By, wire.DenialIndex);
+        : new Proof(wire.Boot.FromWire(), ModelMapping.Enum<ProofKind>(wire.Kind), wire.By, wire.DenialIndex) { IsForced = wire.Forced };
 
     private static NodeRecordPb ToWire(NodeRecord node)
     {
@@ -82,7 +82,7 @@ internal static class ClusterStateMapping
                 ? new FenceAttemptPb { Boot = fence.Boot.ToWire(), StartedIndex = fence.StartedIndex, Open = fence.Open }
                 : null,
             Proof = node.Proof?.ToWire(),
-            Power = node.Power is { } power ? new PowerOrderPb { On = power.IsOn, Index = power.Index, Open = power.Open } : null,
+            Power = node.Power is { } power ? new PowerOrderPb { On = power.IsOn, Index = power.Index, Open = power.Open, WasOn = power.WasOn } : null,
             Condemned = node.Condemned is { } condemned
                 ? new CondemnationPb { Id = condemned.Id.ToString(), SinceTicks = condemned.Since.UtcTicks, Reason = condemned.Reason }
                 : null,
@@ -127,7 +127,7 @@ internal static class ClusterStateMapping
             DenialIndex = wire.HasDenialIndex ? wire.DenialIndex : null,
             Fence = wire.Fence is { } fence ? new FenceAttempt(fence.Boot.FromWire(), fence.StartedIndex, fence.Open) : null,
             Proof = wire.Proof?.FromWire(),
-            Power = wire.Power is { } power ? new PowerRequest(power.On, power.Index, power.Open) : null,
+            Power = wire.Power is { } power ? new PowerRequest(power.On, power.Index, power.Open) { WasOn = power.WasOn } : null,
             Reason = wire.HasReason ? wire.Reason : null,
             SystemUuid = wire.HasSystemUuid ? SystemUuid.Parse(wire.SystemUuid) : null,
             Condemned = wire.Condemned is { } condemned

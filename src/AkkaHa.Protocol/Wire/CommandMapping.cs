@@ -33,12 +33,14 @@ internal static class CommandMapping
                 By = c.Proof.By,
                 DenialIndex = c.Proof.DenialIndex,
                 AsksHosts = c.AsksHosts,
+                Forced = c.Proof.IsForced,
             },
         },
         LeaveNode c => new LogCommandPb { LeaveNode = ToWire(c) },
         JudgeDevice c => new LogCommandPb { JudgeDevice = new JudgeDevicePb { Node = c.Node.Value, Device = c.Device, Believed = c.IsBelieved, Why = c.Why } },
         ApproveFencing c => new LogCommandPb { ApproveFencing = new ApproveFencingPb { Node = c.Node.Value } },
-        SwitchPower c => new LogCommandPb { SwitchPower = new SwitchPowerPb { Node = c.Node.Value, On = c.On, Why = c.Why } },
+        SwitchPower c => new LogCommandPb { SwitchPower = ToWire(c) },
+        NoticePower c => new LogCommandPb { NoticePower = new NoticePowerPb { Node = c.Node.Value, Device = c.Device, AsOf = c.AsOf } },
         EndPower c => new LogCommandPb { EndPower = new EndPowerPb { Node = c.Node.Value, OrderIndex = c.OrderIndex, Result = c.Result } },
         CondemnNode c => new LogCommandPb
         {
@@ -98,8 +100,8 @@ internal static class CommandMapping
             Since = TimeMapping.Time(wire.LoseNode.HasSinceTicks, wire.LoseNode.SinceTicks),
         },
         LogCommandPb.CommandOneofCase.StartFence => new StartFence(wire.StartFence.Boot.FromWire()),
-        LogCommandPb.CommandOneofCase.ProveBoot => new ProveBoot(new Proof(
-            wire.ProveBoot.Boot.FromWire(), ModelMapping.Enum<ProofKind>(wire.ProveBoot.Kind), wire.ProveBoot.By, wire.ProveBoot.DenialIndex))
+        LogCommandPb.CommandOneofCase.ProveBoot => new ProveBoot(
+            new Proof(wire.ProveBoot.Boot.FromWire(), ModelMapping.Enum<ProofKind>(wire.ProveBoot.Kind), wire.ProveBoot.By, wire.ProveBoot.DenialIndex) { IsForced = wire.ProveBoot.Forced })
         { AsksHosts = wire.ProveBoot.AsksHosts },
         LogCommandPb.CommandOneofCase.LeaveNode => new LeaveNode(wire.LeaveNode.Report.FromWire())
         {
@@ -109,7 +111,11 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.JudgeDevice => new JudgeDevice(
             ModelMapping.Node(wire.JudgeDevice.Node), wire.JudgeDevice.Device, wire.JudgeDevice.Believed, wire.JudgeDevice.Why),
         LogCommandPb.CommandOneofCase.ApproveFencing => new ApproveFencing(ModelMapping.Node(wire.ApproveFencing.Node)),
-        LogCommandPb.CommandOneofCase.SwitchPower => new SwitchPower(ModelMapping.Node(wire.SwitchPower.Node), wire.SwitchPower.On, wire.SwitchPower.Why),
+        LogCommandPb.CommandOneofCase.SwitchPower => new SwitchPower(ModelMapping.Node(wire.SwitchPower.Node), wire.SwitchPower.On, wire.SwitchPower.Why)
+        {
+            At = TimeMapping.Time(wire.SwitchPower.HasAtTicks, wire.SwitchPower.AtTicks),
+        },
+        LogCommandPb.CommandOneofCase.NoticePower => new NoticePower(ModelMapping.Node(wire.NoticePower.Node), wire.NoticePower.Device, wire.NoticePower.AsOf),
         LogCommandPb.CommandOneofCase.EndPower => new EndPower(ModelMapping.Node(wire.EndPower.Node), wire.EndPower.OrderIndex, wire.EndPower.Result),
         LogCommandPb.CommandOneofCase.CondemnNode => new CondemnNode(
             ResourceId.Parse(wire.CondemnNode.Id), wire.CondemnNode.Session.FromWire(), wire.CondemnNode.Reason, TimeMapping.Time(wire.CondemnNode.AtTicks)),
@@ -151,6 +157,14 @@ internal static class CommandMapping
             ResourceId.Parse(wire.AbortMigration.Id), wire.AbortMigration.SourceAnswer.FromWire(), wire.AbortMigration.Reason),
         _ => MaintenanceMapping.FromWire(wire) ?? StorageMapping.FromWire(wire) ?? DrillMapping.FromWire(wire) ?? throw ModelMapping.Missing("command, or it is of a newer version"),
     };
+
+    private static SwitchPowerPb ToWire(SwitchPower command)
+    {
+        var wire = new SwitchPowerPb { Node = command.Node.Value, On = command.On, Why = command.Why };
+        if (command.At is { } at)
+            wire.AtTicks = at.UtcTicks;
+        return wire;
+    }
 
     private static LeaveNodePb ToWire(LeaveNode command)
     {

@@ -18,7 +18,7 @@ internal static class MaintenanceMapping
         ReleaseNode c => new LogCommandPb { ReleaseNode = new ReleaseNodePb { Node = c.Node.Value } },
         ReplaceMachine c => new LogCommandPb { ReplaceMachine = new ReplaceMachinePb { Node = c.Node.Value } },
         DeclareSplit c => new LogCommandPb { DeclareSplit = new DeclareSplitPb { Id = c.Id.ToString(), Copies = { c.Copies.Select(s => s.ToWire()) } } },
-        SetArmed c => new LogCommandPb { SetArmed = new SetArmedPb { Armed = c.Armed, Why = c.Why, Unwatched = { c.Unwatched.Select(id => id.ToString()) } } },
+        SetArmed c => new LogCommandPb { SetArmed = new SetArmedPb { Armed = c.Armed, Why = c.Why, AsksTwice = c.AsksTwice, Unwatched = { c.Unwatched.Select(id => id.ToString()) } } },
         _ => null,
     };
 
@@ -35,7 +35,7 @@ internal static class MaintenanceMapping
         LogCommandPb.CommandOneofCase.ReplaceMachine => new ReplaceMachine(ModelMapping.Node(wire.ReplaceMachine.Node)),
         LogCommandPb.CommandOneofCase.DeclareSplit => new DeclareSplit(
             ResourceId.Parse(wire.DeclareSplit.Id), [.. wire.DeclareSplit.Copies.Select(s => s.FromWire())]),
-        LogCommandPb.CommandOneofCase.SetArmed => new SetArmed(wire.SetArmed.Armed, wire.SetArmed.Why) { Unwatched = [.. wire.SetArmed.Unwatched.Select(ResourceId.Parse)] },
+        LogCommandPb.CommandOneofCase.SetArmed => new SetArmed(wire.SetArmed.Armed, wire.SetArmed.Why) { AsksTwice = wire.SetArmed.AsksTwice, Unwatched = [.. wire.SetArmed.Unwatched.Select(ResourceId.Parse)] },
         _ => null,
     };
 

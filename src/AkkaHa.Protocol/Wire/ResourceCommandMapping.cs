@@ -7,10 +7,10 @@ namespace AkkaHa.Protocol.Wire;
 internal static class ResourceCommandMapping
 {
     public static AddResourcePb ToWire(AddResource command) =>
-        new() { Definition = command.Definition.ToWire(), Requested = (int)command.Requested, Node = command.Node?.Value ?? "" };
+        new() { Definition = command.Definition.ToWire(), Requested = (int)command.Requested, Node = command.Node?.Value ?? "", AsksTwice = command.AsksTwice };
 
     public static AddResource FromWire(AddResourcePb wire) =>
-        new(wire.Definition.FromWire(), ModelMapping.Enum<RequestedState>(wire.Requested)) { Node = ModelMapping.NodeOrNull(wire.Node) };
+        new(wire.Definition.FromWire(), ModelMapping.Enum<RequestedState>(wire.Requested)) { Node = ModelMapping.NodeOrNull(wire.Node), AsksTwice = wire.AsksTwice };
 
     public static SetRequestedPb ToWire(SetRequested command)
     {
@@ -75,6 +75,7 @@ internal static class ResourceCommandMapping
             Cause = (int)command.Cause,
             Failure = (int)command.Failure,
             MayLiveOn = command.MayLiveOn,
+            Early = command.IsEarly,
         };
         wire.LostLately.AddRange(command.LostLately.Select(b => b.ToWire()));
         if (command.Reason is not null)
@@ -91,6 +92,7 @@ internal static class ResourceCommandMapping
             Failure = ModelMapping.Enum<FailureCause>(wire.Failure),
             At = TimeMapping.Time(wire.HasAtTicks, wire.AtTicks),
             MayLiveOn = wire.MayLiveOn,
+            IsEarly = wire.Early,
             LostLately = [.. wire.LostLately.Select(b => b.FromWire())],
         };
 

@@ -16,6 +16,7 @@ internal static class ResourceRecordMapping
             Owner = resource.Owner?.ToWire(),
             Token = resource.Token.ToWire(),
             FailedStarts = resource.FailedStarts,
+            EarlyEnds = resource.EarlyEnds,
             Removed = resource.Removed,
             UnheardSince = resource.UnheardSince,
             LastNode = resource.LastNode?.Value ?? "",
@@ -53,6 +54,8 @@ internal static class ResourceRecordMapping
             wire.RetryAtTicks = retry.UtcTicks;
         if (resource.WaitsSince is { } waits)
             wire.WaitsSinceTicks = waits.UtcTicks;
+        if (resource.UnseenSince is { } unseen)
+            wire.UnseenSinceTicks = unseen.UtcTicks;
         if (resource.StartedAt is { } started)
             wire.StartedAtTicks = started.UtcTicks;
         if (resource.AwaySince is { } gone)
@@ -84,6 +87,7 @@ internal static class ResourceRecordMapping
             : null,
         StopWithin = TimeMapping.Duration(wire.HasStopWithinTicks, wire.StopWithinTicks),
         FailedStarts = wire.FailedStarts,
+        EarlyEnds = wire.EarlyEnds,
         Relocations = wire.Relocations,
         FailedNodes = [.. wire.FailedNodes.Select(ModelMapping.Node)],
         FailedAt = TimeMapping.Time(wire.HasFailedAtTicks, wire.FailedAtTicks),
@@ -91,6 +95,7 @@ internal static class ResourceRecordMapping
         RetryAt = TimeMapping.Time(wire.HasRetryAtTicks, wire.RetryAtTicks),
         WaitsSince = TimeMapping.Time(wire.HasWaitsSinceTicks, wire.WaitsSinceTicks),
         StartedAt = TimeMapping.Time(wire.HasStartedAtTicks, wire.StartedAtTicks),
+        UnseenSince = TimeMapping.Time(wire.HasUnseenSinceTicks, wire.UnseenSinceTicks),
         AwaySince = TimeMapping.Time(wire.HasAwaySinceTicks, wire.AwaySinceTicks),
         LastAway = TimeMapping.Duration(wire.HasLastAwayTicks, wire.LastAwayTicks),
         Reason = wire.HasReason ? wire.Reason : null,

@@ -104,8 +104,15 @@ internal sealed class LogOracle(OracleBoard board)
             board.Violated("S4", FormattableString.Invariant($"{command.Describe()} was acknowledged as entry {index}, but that is {_committed[(int)index].Describe()}."));
     }
 
-    // The CRM adds when a drill began, and by whose word.
-    private static LogCommand AsGiven(LogCommand command) => command is BeginDrill drill ? drill with { At = default, By = "" } : command;
+    // Without what the CRM adds.
+    private static LogCommand AsGiven(LogCommand command) => command switch
+    {
+        BeginDrill drill => drill with { At = default, By = "" },
+        SwitchPower order => order with { At = null },
+        AddResource add => add with { AsksTwice = false },
+        SetArmed arming => arming with { AsksTwice = false },
+        _ => command,
+    };
 
     public void Starts(Machine machine, ResourceId id, Token token)
     {

@@ -33,33 +33,71 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
     /// <summary>Has HA stop the guest, starts it elsewhere, and has HA run it again: before HA has seen it, or after.</summary>
     public void Start(NodeName through, ResourceId id, NodeName on)
     {
-        if (world.Machines.Values.Select(m => m.Guests.GetValueOrDefault(id)).FirstOrDefault(guest => guest is not null) is not { } guest)
+        if (Copy(id) is not { } guest)
             return;
         client.Submit(through, new SetRequested(id, RequestedState.Stopped), refusal =>
         {
             if (refusal is null)
-                StartOnceStopped(through, guest, on, StopTimeout);
+                StartOnceStopped(through, guest, on);
         });
     }
 
-    private void StartOnceStopped(NodeName through, Guest stopped, NodeName on, TimeSpan patience) => world.Loop.After(Pause, () =>
+    /// <summary>
+    /// Has HA stop the guest while a node loses its power. Once that is fenced, somebody switches it on, its daemon does not come up, and the guest is started there.
+    /// Then HA is to run it again.
+    /// </summary>
+    public void StartWithoutDaemon(NodeName through, ResourceId id, NodeName on)
     {
-        var isStopped = world.Machines.Values.All(m => !m.Guests.ContainsKey(stopped.Id));
-        if (!isStopped && patience > TimeSpan.Zero)
-        {
-            StartOnceStopped(through, stopped, on, patience - Pause);
+        var host = world.Machine(on);
+        if (Copy(id) is not { } guest || through == on || !Takes(host, guest))
             return;
-        }
-
-        // Somebody else may have had HA start it meanwhile: then it is left alone.
-        if (isStopped && world.Oracles.Log.Requested.GetValueOrDefault(stopped.Id) == RequestedState.Stopped && Takes(world.Machine(on), stopped, hasLease: false))
+        var boot = host.Boot;
+        client.Submit(through, new SetRequested(id, RequestedState.Stopped));
+        host.PowerOff("somebody has pressed its button");
+        When(() => Copy(id) is null && world.Oracles.Log.CommittedEntries.Any(e => e.Command is ProveBoot { Proof: { Kind: ProofKind.Device } proof } && proof.Boot == boot), StopTimeout, isFenced =>
         {
-            world.Trace.Add("operator", $"{stopped.Id} is started by hand on {on}");
-            var guest = world.Machine(on).Spawn(stopped.Definition, Token.None);
-            // Commands show it only to who asks for it.
-            guest.IsForgotten = world.Settings.StartsByCommand;
-            world.Machine(on).Continue(guest);
-        }
+            if (isFenced && host is { IsOn: false, MainsCut: false } && host.Boot == boot && IsLeftStopped(id))
+            {
+                host.DaemonHeld = true;
+                host.PowerOn();
+                StartByHand(host, guest);
+                world.Loop.After(_chance.Span(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(30)), () =>
+                {
+                    host.DaemonHeld = false;
+                    host.StartDaemon();
+                });
+            }
+
+            world.Loop.After(_chance.Span(TimeSpan.Zero, TimeSpan.FromSeconds(5)), () => client.Submit(through, new SetRequested(id, RequestedState.Started)));
+        });
+    }
+
+    private void When(Func<bool> isSo, TimeSpan patience, Action<bool> then) => world.Loop.After(Pause, () =>
+    {
+        if (isSo() || patience <= TimeSpan.Zero)
+            then(isSo());
+        else
+            When(isSo, patience - Pause, then);
+    });
+
+    private Guest? Copy(ResourceId id) => world.Machines.Values.Select(m => m.Guests.GetValueOrDefault(id)).FirstOrDefault(guest => guest is not null);
+
+    // Somebody else may have had HA start it meanwhile: then it is left alone.
+    private bool IsLeftStopped(ResourceId id) => world.Oracles.Log.Requested.GetValueOrDefault(id) == RequestedState.Stopped;
+
+    private void StartByHand(Machine host, Guest stopped)
+    {
+        world.Trace.Add("operator", $"{stopped.Id} is started by hand on {host.Name}");
+        var guest = host.Spawn(stopped.Definition, Token.None);
+        // Commands show it only to who asks for it.
+        guest.IsForgotten = world.Settings.StartsByCommand;
+        host.Continue(guest);
+    }
+
+    private void StartOnceStopped(NodeName through, Guest stopped, NodeName on) => When(() => Copy(stopped.Id) is null, StopTimeout, isStopped =>
+    {
+        if (isStopped && IsLeftStopped(stopped.Id) && Takes(world.Machine(on), stopped, hasLease: false))
+            StartByHand(world.Machine(on), stopped);
 
         // Where the node has no lease it takes a moment to end the guest, and nothing keeps that from running elsewhere: the manual warns of it.
         var wait = world.Machine(on).Daemon?.VmHost.IsGateOpen == true ? TimeSpan.Zero : TimeSpan.FromSeconds(10);

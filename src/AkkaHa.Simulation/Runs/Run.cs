@@ -234,6 +234,12 @@ public sealed class Run
             return;
         }
 
+        if (step.Verb == "start-without-daemon")
+        {
+            _byHand.StartWithoutDaemon(_world.NodeOf(step.Node), id, _world.NodeOf(step.To!));
+            return;
+        }
+
         if (step.Verb == "by-hand-ignored")
         {
             _byHand.MoveIgnored(_world.NodeOf(step.Node), id, _world.NodeOf(step.To!));

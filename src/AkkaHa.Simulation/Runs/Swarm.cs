@@ -130,12 +130,19 @@ public static class Swarm
         // Who has given a guest's disk away starts it no more. And a hypervisor that is silent for long cannot say what was started by hand.
         if (starts.Is(ShareWithHandStarts) && plan.Operator.All(step => step.Verb != "disk") && plan.Faults.All(fault => fault.Kind != FaultKind.HypervisorSilent))
             plan = plan with { Operator = [.. plan.Operator, .. StartsByHand(starts, plan, names)] };
+        var button = new Chance(seed, "switched on by hand");
+        // Only a controller that answers, and for its own machine, tells that a host is on again.
+        if (button.Is(ShareWithHandStarts) && plan.HasBmcs && options.Faults.IsEmpty && plan.Operator.All(step => step.Verb != "disk") && !plan.Faults.Any(HidesHandStart))
+            plan = plan with { Operator = [.. plan.Operator, DrawStep(button, Math.Round(plan.SafetySeconds * (0.4 + (button.NextDouble() * 0.3)), 3), names, vms) with { Verb = "start-without-daemon" }] };
         return WithLostMajority(plan, new Chance(seed, "lost majority"), names);
     }
 
     /// <summary>The name of a run's node.</summary>
     /// <param name="number">From 1 on.</param>
     public static string Node(int number) => string.Create(CultureInfo.InvariantCulture, $"n{number}");
+
+    private static bool HidesHandStart(Fault fault) =>
+        fault.Kind is FaultKind.BmcDead or FaultKind.BmcSlow or FaultKind.BmcLate or FaultKind.BmcReset or FaultKind.BmcsCrossed or FaultKind.FencePathCut or FaultKind.HypervisorSilent;
 
     private static IEnumerable<double> Times(Chance chance, double from, double to, double pause)
     {

@@ -1,5 +1,3 @@
-using AkkaHa.Core.Decisions.Crm;
-using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;
@@ -30,7 +28,7 @@ public sealed class HandStartTests
         _cluster.CutOff(3);
         _cluster.AbsentFor = TimeSpan.FromMinutes(1);
 
-        Submit(new SetArmed(true, ""));
+        _cluster.Submit(new SetArmed(true, ""));
 
         IsStartedNowhere();
     }
@@ -195,6 +193,47 @@ public sealed class HandStartTests
     }
 
     [Fact]
+    public void While_all_other_nodes_were_without_power()
+    {
+        _cluster.Leave(3);
+        _cluster.RunByHand(1, node: 3);
+
+        foreach (var node in (int[])[1, 2, 4, 5])
+            _cluster.PowerOn(Cluster.Node(node));
+
+        IsStartedNowhere();
+    }
+
+    [Fact]
+    public void While_the_node_that_an_operator_wanted_off_was_not_proven_to_be_so()
+    {
+        _cluster.Leave(3);
+        _cluster.Submit(new SwitchPower(Cluster.Node(1), On: false, "it smokes"));
+        _cluster.Clock += TimeSpan.FromMinutes(5);
+        _cluster.RunByHand(1, node: 3);
+
+        _cluster.SwitchOff(1);
+
+        IsStartedNowhere();
+    }
+
+    [Fact]
+    public void While_it_was_frozen_with_a_node_that_was_rebooted()
+    {
+        _cluster.Give(new SetShutdownPolicy(ShutdownPolicy.Freeze));
+        _cluster.Give(new BeginLeave(_pve3, LeaveKind.Reboot));
+        _cluster.Leave(3);
+        _cluster.Give(new BeginLeave(Cluster.Node(1), LeaveKind.Reboot));
+        _cluster.Run().Leave(1);
+        _cluster.Clock += TimeSpan.FromMinutes(5);
+        _cluster.RunByHand(1, node: 3);
+
+        _cluster.PowerOn(Cluster.Node(1));
+
+        IsStartedNowhere();
+    }
+
+    [Fact]
     public void And_no_other_machine_takes_the_place_of_that_host_before_a_person_has_said_that_it_is_off()
     {
         _cluster.Leave(3);
@@ -208,12 +247,6 @@ public sealed class HandStartTests
 
     private void Lose(int number) =>
         _cluster.Give(new LoseNode(_cluster.State.Nodes[Cluster.Node(number)].Admitted!.Value, "it is not heard") { At = _cluster.Clock, Since = _cluster.Clock, HoldsStrangers = true });
-
-    private void Submit(LogCommand command)
-    {
-        foreach (var given in Submissions.Decide(_cluster.State, command, _cluster.Seen(), _cluster.Manager).Commands)
-            _cluster.Give(given);
-    }
 
     private void IsStartedNowhere()
     {

@@ -102,9 +102,11 @@ public static class Submissions
         var command = given switch
         {
             BeginDrill drill => drill with { At = seen.Clock, IsScheduled = false },
-            SetArmed { Armed: true } arming => arming with { Unwatched = Unwatched(projected, seen) },
+            SetArmed { Armed: true } arming => arming with { Unwatched = Unwatched(projected, seen), AsksTwice = true },
+            SwitchPower order => order with { At = seen.Clock },
             ScheduleDrill drill => new ScheduleDrill(drill.Schedule with { After = seen.Clock, Skipped = null }),
-            _ => Pinned(projected, given, seen),
+            AddResource add => Pinned(projected, add with { AsksTwice = true }, seen),
+            _ => given,
         };
         return Refusal(projected, command, seen, settings) is { } refusal ? ([], refusal) : (Whole(projected, command), null);
     }

@@ -29,11 +29,13 @@ public static class PowerRequests
             : null;
     }
 
-    /// <summary>What has ended, and which fenced nodes are switched on again by policy.</summary>
+    /// <summary>What has ended, what has power again, and which fenced nodes are switched on again by policy.</summary>
     internal static IEnumerable<LogCommand> Decide(ClusterState state, Observations seen, ManagerSettings settings)
     {
         foreach (var ended in seen.Switched)
             yield return new EndPower(ended.Task.Node, ended.Task.Request.Index, ended.Result);
+        foreach (var notice in seen.OffHosts.Notices(state, seen.Now))
+            yield return notice;
         foreach (var name in settings.SwitchedOnAgain.Where(n => settings.Fenceable?.Contains(n) != false))
         {
             // Not one that fails again and again, nor one whose end a person has seen to or has shut down.

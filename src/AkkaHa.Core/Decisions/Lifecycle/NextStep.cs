@@ -60,6 +60,7 @@ internal static class NextStep
         new(resource.Id, owner.Session!.Value, guest.Token, cause, guest.Reason)
         {
             Failure = guest.Cause,
+            IsEarly = cause == ReleaseCause.Died && guest.Cause == FailureCause.Guest && StartFailures.IsEarly(resource, seen.Clock),
             At = seen.Clock,
             // Whatever ended it here, a stop that was ordered too: somebody may just have moved it away.
             MayLiveOn = cause is not ReleaseCause.StartFailed,

@@ -33,19 +33,24 @@ public static class Plan
     /// <summary>The starts that are due. What runs already where somebody started it by hand is adopted there: a second start would only meet its locks.</summary>
     public static IEnumerable<LogCommand> Starts(ClusterState state, Observations seen, PlacementSettings settings)
     {
-        var mayStart = FreshAnswers.Allow(state, seen);
+        var (mayStart, areOff) = (FreshAnswers.Allow(state, seen), seen.OffHosts.Allow(state, seen));
         return Turns(state, seen, settings)
             .Select(command => command is PlaceStart start && HandStarts.MustSeek(state, start.Id, seen.Clock) ? new SeekGuest(start.Id) : command)
-            .Where(command => command is not PlaceStart start || mayStart(start.Id));
+            .Where(command => command is not PlaceStart start || (mayStart(start.Id) && areOff(start.Id)));
     }
 
-    /// <summary>The resources whose turn it is, or soon will be, and that the nodes must be asked for first; and those that were started without all answers.</summary>
+    /// <summary>The resources whose turn it is, or soon will be, and that nodes or fence devices must be asked for first; and those that were started without all answers.</summary>
     public static ImmutableList<ResourceRecord> Sought(ClusterState state, Observations seen, PlacementSettings settings)
     {
         if (!state.IsArmed)
             return [];
         var mayStart = FreshAnswers.Allow(state, seen with { SoughtSince = seen.SoughtSince.Clear() });
-        return [.. Turns(state, seen, settings).OfType<PlaceStart>().Select(start => state.Resources[start.Id]).Concat(FreshAnswers.AskedEarly(state, seen)).Concat(FreshAnswers.AskedOn(state, seen)).Where(r => !mayStart(r.Id))];
+        var areOff = seen.OffHosts.Allow(state, seen);
+        return
+        [
+            .. Turns(state, seen, settings).OfType<PlaceStart>().Where(start => !mayStart(start.Id) || !areOff(start.Id)).Select(start => state.Resources[start.Id]),
+            .. FreshAnswers.AskedEarly(state, seen).Concat(FreshAnswers.AskedOn(state, seen)).Where(r => !mayStart(r.Id)),
+        ];
     }
 
     private static IEnumerable<LogCommand> Turns(ClusterState state, Observations seen, PlacementSettings settings)

@@ -338,6 +338,26 @@ public sealed class MovedByHandTests
         Assert.Equal(starts, cluster.Starts.Count);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void All_nodes_are_asked_twice_for_a_guest_that_is_added_or_did_not_run_when_the_cluster_was_armed(bool isAdded)
+    {
+        var cluster = new Cluster(3);
+        if (!isAdded)
+        {
+            cluster.Give(new SetArmed(false, "a switch is replaced"));
+            cluster.Add(1);
+        }
+
+        cluster.Submit(isAdded ? new AddResource(Cluster.Definition(1), RequestedState.Started) : new SetArmed(true, ""));
+        var rounds = 0;
+        cluster.Decided = command => rounds += command is ReleaseUnheard ? 1 : 0;
+
+        Assert.NotNull(cluster.Run().Where(1));
+        Assert.Equal(2, rounds);
+    }
+
     [Fact]
     public void It_is_where_the_node_that_it_had_left_is_lost_before_it_answers()
     {

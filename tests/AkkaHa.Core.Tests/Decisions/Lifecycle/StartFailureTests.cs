@@ -54,6 +54,39 @@ public class StartFailureTests
     }
 
     [Fact]
+    public void A_guest_that_ends_right_after_each_start_is_tried_elsewhere_and_then_with_growing_pauses()
+    {
+        var cluster = new Cluster(2).Add(1, Cluster.Definition(1) with { MaxRestart = 1, MaxRelocate = 1 }, on: 2).Run();
+        foreach (var pause in (int[])[10, 20, 40])
+        {
+            for (var time = 0; time < 4; time++)
+            {
+                cluster.Die(1, cluster.Where(1) == "pve1" ? 1 : 2);
+                cluster.Run();
+            }
+
+            Assert.Equal((ActualState.Error, TimeSpan.FromSeconds(pause)), (cluster[1].Actual, cluster[1].RetryAt - cluster.Clock));
+            Assert.StartsWith("it ended right after each start on pve1, pve2", cluster[1].Reason, StringComparison.Ordinal);
+            cluster.Clock = cluster[1].RetryAt!.Value;
+            cluster.Run();
+        }
+
+        Assert.Equal(["pve2", "pve2", "pve1", "pve1"], cluster.Starts.Take(4).Select(s => s.Node.Value));
+    }
+
+    [Fact]
+    public void A_guest_that_runs_for_half_a_minute_each_time_is_started_again_where_it_was()
+    {
+        var cluster = new Cluster(2).Add(1, on: 2).Run();
+        for (var time = 0; time < 10; time++)
+        {
+            cluster.Clock += TimeSpan.FromSeconds(30);
+            cluster.Die(1, 2);
+            Assert.Equal("pve2", cluster.Run().Where(1));
+        }
+    }
+
+    [Fact]
     public void Where_there_is_no_other_node_the_failed_one_is_tried_again()
     {
         var failures = 2;

@@ -70,6 +70,9 @@ internal sealed class Cluster
     /// <summary>The epoch of the acting CRM.</summary>
     public Epoch Epoch { get; set; } = new(1, Node(1), 1);
 
+    /// <summary>What the fence devices say of hosts that are off.</summary>
+    public OffHosts OffHosts { get; set; } = OffHosts.None;
+
     /// <summary>What the disks of canaries tell.</summary>
     public CanaryCount? Canaries { get; set; }
 
@@ -113,6 +116,15 @@ internal sealed class Cluster
     {
         if (TryGive(command) is { } refusal)
             throw new Xunit.Sdk.XunitException($"{command} was refused: {refusal}");
+    }
+
+    /// <summary>Gives a command with all that the CRM adds to an operator's.</summary>
+    public void Submit(LogCommand command)
+    {
+        var (commands, refusal) = Submissions.Decide(State, command, Seen(), Manager);
+        Assert.Null(refusal);
+        foreach (var given in commands)
+            Give(given);
     }
 
     /// <summary>Gives a command; says why it is refused.</summary>
@@ -230,6 +242,7 @@ internal sealed class Cluster
         Proofs = [.. _proofs],
         Epoch = Epoch,
         Canaries = Canaries,
+        OffHosts = OffHosts,
         DrillProblem = DrillProblem,
     };
 

@@ -1,0 +1,123 @@
+using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Decisions.Failures;
+using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Core.Tests.Decisions.Placement;
+
+namespace AkkaHa.Core.Tests.Decisions;
+
+/// <summary>pve3 was fenced, and somebody may have switched it on by hand.</summary>
+public sealed class OffHostsTests
+{
+    private static readonly NodeName _pve3 = Cluster.Node(3);
+    private static readonly DeviceWord _on = new(IsOff: false, IsOn: true, "");
+    private readonly Cluster _cluster = new Cluster(5) { OffHosts = new OffHosts([_pve3]) }.Add(1, on: 1).Run();
+
+    public OffHostsTests() => _cluster.Kill(3);
+
+    [Fact]
+    public void A_new_guest_starts_once_the_host_was_read_and_is_not_on()
+    {
+        Assert.Null(_cluster.Add(2).Run().Where(2));
+        Assert.Equal([_pve3], Due());
+
+        Read(onBy: null);
+
+        Assert.NotNull(_cluster.Run().Where(2));
+    }
+
+    [Fact]
+    public void Where_it_is_on_the_guest_waits_for_its_daemon()
+    {
+        _cluster.Add(2).Run();
+        Read("bmc");
+        Assert.Equal([_pve3], _cluster.Run()[2].MayRun.Select(boot => boot.Node));
+
+        _cluster.PowerOn(_pve3);
+        _cluster.RunByHand(2, node: 3);
+
+        Assert.Equal("pve3", _cluster.Run().Where(2));
+        Assert.DoesNotContain(_cluster.Starts, start => start.Id == Cluster.Vm(2));
+    }
+
+    [Fact]
+    public void Where_an_operator_has_it_switched_off_again_the_guest_starts_once_it_reads_off()
+    {
+        Read("bmc");
+        _cluster.Add(2).Run().Submit(new SwitchPower(_pve3, On: false, "it does not boot"));
+        _cluster.Give(new EndPower(_pve3, _cluster.State.Nodes[_pve3].Power!.Index, "it is off"));
+        Assert.Null(_cluster.Run().Where(2));
+        Assert.Equal([_pve3], LostNodes.Awaited(_cluster.State, _cluster.Seen()));
+
+        _cluster.Give(new ProveBoot(Assert.Single(AwaitedPower.Found(_cluster.Seen(), _cluster.State, _pve3, ["bmc"], TimeSpan.Zero, answers: false).Proofs)));
+        Read(onBy: null);
+
+        Assert.NotNull(_cluster.Run().Where(2));
+    }
+
+    [Fact]
+    public void A_reading_from_before_the_guest_was_wanted_does_not_count()
+    {
+        Read(onBy: null);
+
+        Assert.Null(_cluster.Add(2).Run().Where(2));
+        Assert.Equal([_pve3], Due());
+    }
+
+    [Fact]
+    public void A_reading_from_before_the_proof_does_not_undo_it() =>
+        Assert.NotNull(_cluster.TryGive(new NoticePower(_pve3, "bmc", _cluster.State.Nodes[_pve3].ProvenIndex - 1)));
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("bmc")]
+    public void A_quick_failover_waits_neither_for_a_reading_nor_for_the_host(string? onBy)
+    {
+        if (onBy is not null)
+            Read(onBy);
+        _cluster.Run().Give(new LoseNode(_cluster[1].Owner!.Value.Boot, "it is not heard") { At = _cluster.Clock, Since = _cluster.Clock, HoldsStrangers = true });
+
+        _cluster.SwitchOff(1);
+
+        Assert.NotNull(_cluster.Run().Where(1));
+    }
+
+    [Fact]
+    public void An_operator_who_overrules_the_device_need_not_do_so_again()
+    {
+        Read("bmc");
+        var node = _cluster.Add(2).Run().State.Nodes[_pve3];
+        _cluster.Give(new ProveBoot(new Proof(node.Admitted!.Value, ProofKind.Operator, "root", node.ProvableIndex!.Value) { IsForced = true }));
+
+        Read("bmc");
+
+        Assert.NotNull(_cluster.Run().Where(2));
+    }
+
+    [Theory]
+    [InlineData(ProofKind.Device, "pdu1 + pdu2", true)]
+    [InlineData(ProofKind.Device, "bmc", false)]
+    [InlineData(ProofKind.Operator, "root", true)]
+    [InlineData(ProofKind.CleanLeave, "pve3", false)]
+    public void An_outlet_that_is_on_tells_only_where_it_was_not_on_at_the_proof(ProofKind kind, string by, bool tells) =>
+        Assert.Equal(tells, PowerReturn.Tells(new Proof(_cluster.State.Nodes[_pve3].Admitted!.Value, kind, by, 1), "pdu1", readsMachine: false));
+
+    [Theory]
+    [InlineData(true, null)]
+    [InlineData(false, "pdu1")]
+    public void An_outlet_that_is_on_counts_unless_the_controller_of_the_machine_reads_off(bool readsOff, string? onBy)
+    {
+        var outlet = new PowerReturn(2).Hear("pdu1", readsMachine: false, _on);
+        Assert.False(outlet.IsSettled);
+
+        var both = outlet.Hear("bmc", readsMachine: true, new DeviceWord(readsOff, IsOn: false, ""));
+
+        Assert.Equal((true, onBy), (both.IsSettled, both.OnBy));
+    }
+
+    private void Read(string? onBy) => _cluster.OffHosts = _cluster.OffHosts.With(_pve3, _cluster.State.AppliedIndex, onBy, _cluster.Seen().Now);
+
+    private IEnumerable<NodeName> Due() =>
+        _cluster.OffHosts.Due(_cluster.State, Plan.Sought(_cluster.State, _cluster.Seen(), _cluster.Settings), _cluster.Seen()).Select(host => host.Name);
+}
