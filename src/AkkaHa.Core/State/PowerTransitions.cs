@@ -45,7 +45,7 @@ internal static class PowerTransitions
         switch (node.Condition)
         {
             case NodeCondition.Online:
-                var lost = NodeTransitions.Lose(state, entry, node with { HoldsStrangers = command.At is not null }, command.Why, node.Losses, fences: true, command.At, command.At);
+                var lost = NodeTransitions.Lose(state, entry, node with { HoldsStrangers = node.HoldsStrangers || command.At is not null }, command.Why, node.Losses, fences: true, command.At, command.At);
                 return lost.With(lost.Nodes[node.Name] with { Power = staysOff });
             case NodeCondition.Lost:
                 return state.With(node with

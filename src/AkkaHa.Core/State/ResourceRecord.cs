@@ -160,7 +160,12 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     public bool IsAdoptable => Owner is null && (Actual is ActualState.Stopped or ActualState.Recovery || IsGivenUp);
 
     /// <summary>The resource as it stands once its guest is gone from that moment on. One that was away already has been since then.</summary>
-    public ResourceRecord Gone(DateTimeOffset? at) => this with { AwaySince = Actual == ActualState.Started ? at : AwaySince ?? at };
+    public ResourceRecord Gone(DateTimeOffset? at) => this with
+    {
+        AwaySince = Actual == ActualState.Started ? at : AwaySince ?? at,
+        // It ran until now, and all other nodes had answered: what was in doubt when the cluster was armed is settled.
+        UnseenSince = Actual == ActualState.Started && Unheard.IsEmpty && at is not null ? null : UnseenSince,
+    };
 
     /// <summary>The resource where nobody can tell for how long HA has not seen its guest.</summary>
     public ResourceRecord LongUnseen() => this with { UnseenSince = DateTimeOffset.MinValue };

@@ -48,7 +48,7 @@ internal static class StartFailures
         if (failed.Relocations <= failed.Definition.MaxRelocate)
             return failed;
         // What kills a guest again and again may be outside it, such as a host that is short of memory.
-        var isLoop = failure.IsEarly && failed.EarlyEnds > 1;
+        var isLoop = failed.EarlyEnds > 1;
         var canPass = failure.Failure != FailureCause.Guest || isLoop;
         return failed with
         {

@@ -57,6 +57,28 @@ public sealed class OffHostsTests
     }
 
     [Fact]
+    public void It_is_read_after_that_though_no_guest_waits_for_it()
+    {
+        Read("bmc");
+        _cluster.Run().Submit(new SwitchPower(_pve3, On: false, "it does not boot"));
+        _cluster.Give(new EndPower(_pve3, _cluster.State.Nodes[_pve3].Power!.Index, "it is off"));
+
+        Assert.Equal([_pve3], LostNodes.Awaited(_cluster.State, _cluster.Seen()));
+    }
+
+    [Fact]
+    public void A_guest_that_was_in_doubt_when_the_cluster_was_armed_and_ran_on_has_a_quick_failover()
+    {
+        _cluster.Give(new SetArmed(false, "a switch is replaced"));
+        _cluster.Give(new SetArmed(true, "") { Unwatched = [Cluster.Vm(1)] });
+        _cluster.Run().Give(new LoseNode(_cluster[1].Owner!.Value.Boot, "it is not heard") { At = _cluster.Clock, Since = _cluster.Clock, HoldsStrangers = true });
+
+        _cluster.SwitchOff(1);
+
+        Assert.NotNull(_cluster.Run().Where(1));
+    }
+
+    [Fact]
     public void A_reading_from_before_the_guest_was_wanted_does_not_count()
     {
         Read(onBy: null);

@@ -32,7 +32,7 @@ public static class LostNodes
             ? []
             : from node in state.Nodes.Values
               where !seen.Members.Contains(node.Name)
-                  && ((node is { Condition: NodeCondition.Online, Admitted: not null } && !seen.WithoutPower.Contains(node.Name)) || HoldsUp(state, node))
+                  && ((node is { Condition: NodeCondition.Online, Admitted: not null } && !seen.WithoutPower.Contains(node.Name)) || HoldsUp(state, node) || IsOffAgain(node))
               select node.Name;
 
     /// <summary>Whether time proves a node dead once it is denied: its watchdog is armed, and its guests go by the lease.</summary>
@@ -47,6 +47,9 @@ public static class LostNodes
         : EndsByTime(node) ? "waits for its self-fence bound"
         : node.Terms.IsArmed ? $"{node.Name} has no fence device, and its watchdog proves nothing, since guests may live there without a lease: {FencePursuit.WayOut(node.Name)}"
         : $"{node.Name} has neither a fence device nor an armed watchdog: {FencePursuit.WayOut(node.Name)}";
+
+    // It is proven off while its controller still answers: somebody may pull its plugs next.
+    private static bool IsOffAgain(NodeRecord node) => node is { HostMayBeOn: true, Power: { WasOn: true, Open: false } };
 
     /// <summary>Whether a guest waits for a node whose host may be on.</summary>
     private static bool HoldsUp(ClusterState state, NodeRecord node) =>
