@@ -1,8 +1,12 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using AkkaHa.Core.Model;
+using AkkaHa.Node.Hocon;
+using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Workers;
+using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Commands;
 
@@ -13,7 +17,7 @@ internal static class SimulateFalseAlarms
 
     public static int Run(FileInfo file, ImmutableArray<long> seeds, int? jobs, bool isJson, CancellationToken stop)
     {
-        var settings = File.ReadAllText(file.FullName);
+        var settings = SettingsOf(file.FullName);
         var counts = new List<FalseAlarmCount>();
         WorkerPool.Run<DisturbanceWork, FalseAlarmCount>(
             Worker.FalseAlarms, Disturbance.All.Select(d => new DisturbanceWork(settings, d, seeds)), jobs ?? Environment.ProcessorCount, count =>
@@ -28,6 +32,34 @@ internal static class SimulateFalseAlarms
             : Text(file.Name, counts));
         return ExitCodes.Ok;
     }
+
+    /// <summary>What a file and its includes set, as one text. Of a node's whole file only the times count: its nodes and devices are not those of the simulation.</summary>
+    /// <exception cref="SettingsException">A simulated node would refuse them.</exception>
+    internal static string SettingsOf(string path)
+    {
+        var root = SettingsReader.Parse(path).Value;
+        var fields = root.Fields.AsEnumerable();
+        if (root.TryGet("akkaha", out var section) && section is HoconObject own && own.TryGet("nodes", out _))
+        {
+            SettingsReader.ReadFile(path);
+            var times = new HoconObject(own.Position, new(own.Fields.Where(field => field.Key is "timing" or "lease" or "watchdog")));
+            fields = fields.Where(field => field.Key == "akka").Append(new("akkaha", times));
+        }
+
+        var settings = Written(fields);
+        // A mistake is told here, once, and not by each worker.
+        _ = new WorldConfiguration(new WorldSettings { Seed = 1, Nodes = [.. Enumerable.Range(1, 3).Select(n => new NodeName(Swarm.Node(n)))], OwnFile = settings });
+        return settings;
+    }
+
+    private static string Written(IEnumerable<KeyValuePair<string, HoconValue>> fields) => string.Join('\n', fields.Select(field => $"{JsonSerializer.Serialize(field.Key)} = {Written(field.Value)}"));
+
+    private static string Written(HoconValue value) => value switch
+    {
+        HoconObject section => $"{{ {Written(section.Fields)} }}",
+        HoconList list => $"[{string.Join(", ", list.Items.Select(Written))}]",
+        _ => JsonSerializer.Serialize(value.GetString()),
+    };
 
     private static string Text(string name, IReadOnlyList<FalseAlarmCount> counts) => string.Join(Environment.NewLine, counts
         .Select(c => FormattableString.Invariant($"{c.Disturbance,-22} {c.Lost,5} of {c.Runs} taken for lost, {c.Fenced} fenced"))

@@ -1,4 +1,5 @@
 using AkkaHa.Simulation.Commands;
+using AkkaHa.Simulation.Faults;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Processes;
 
@@ -20,6 +21,23 @@ public sealed class SimulateCommandTests
 
         Assert.Equal(failed.Violation, Run.Of(RunPlan.FromJson(File.ReadAllText(file))).Violation);
         Directory.Delete(Path.Combine(folder, "..", ".."), recursive: true);
+    }
+
+    [SimulatedTheory]
+    [InlineData("", 1)]
+    [InlineData("akkaha.timing { acceptable-pause = 8s, stable-after = 5s, rejoin-grace = 30s, quorum-timeout = 30s }, akkaha.lease.node-ttl = 30s", 0)]
+    public void False_alarms_are_counted_with_the_times_that_the_whole_file_of_a_node_includes(string times, int fenced)
+    {
+        var folder = Directory.CreateTempSubdirectory("akkaha-").FullName;
+        File.WriteAllText(Path.Combine(folder, "times.conf"), times);
+        File.WriteAllText(Path.Combine(folder, "node.conf"), """
+            include "times.conf"
+            akkaha { node = pve1, data-directory = /nowhere, nodes { pve1.address = "127.0.0.1:4400", pve2.address = "127.0.0.2:4400", pve3.address = "127.0.0.3:4400" } }
+            """);
+        var settings = SimulateFalseAlarms.SettingsOf(Path.Combine(folder, "node.conf"));
+        Directory.Delete(folder, recursive: true);
+
+        Assert.Equal(fenced, FalseAlarms.Count(settings, new Disturbance(FaultKind.Freeze, 6, Loss: 0), [1]).Fenced);
     }
 
     [SimulatedFact]
