@@ -51,7 +51,7 @@ public sealed record Proof(Boot Boot, ProofKind Kind, string By, long DenialInde
     // Stands between the name of a device and that of the member that used it for the CRM.
     private const string UsedBy = " used by ";
 
-    /// <summary>Whether an operator gave it whatever the fence devices read.</summary>
+    /// <summary>Whether an operator gave it with <c>--force</c>, so that no fence device was asked.</summary>
     public bool IsForced { get; init; }
 
     /// <summary>How a device is called that another node than the CRM's has used.</summary>

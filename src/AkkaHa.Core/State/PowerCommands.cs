@@ -16,7 +16,7 @@ public sealed record SwitchPower(NodeName Node, bool On, string Why) : LogComman
     public DateTimeOffset? At { get; init; }
 }
 
-/// <summary>A node that is taken for off has power: somebody has switched it on, or its mains are back. It counts as after an order to switch it on.</summary>
+/// <summary>A node that is taken for off has power: somebody has switched it on, or its mains are back. The state is then the same as after <c>akkaha fence on</c>.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Device">The fence device that reads it on.</param>
 /// <param name="AsOf">The newest committed entry when the reading began.</param>

@@ -167,7 +167,7 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
         UnseenSince = Actual == ActualState.Started && Unheard.IsEmpty && at is not null ? null : UnseenSince,
     };
 
-    /// <summary>The resource where nobody can tell for how long HA has not seen its guest.</summary>
+    /// <summary>Marks the guest as unseen for an unknown time, so that its next start counts as late.</summary>
     public ResourceRecord LongUnseen() => this with { UnseenSince = DateTimeOffset.MinValue };
 
     /// <summary>Whether a start on this boot keeps S1: no copy may be alive on another one.</summary>

@@ -48,7 +48,7 @@ public static class LostNodes
         : node.Terms.IsArmed ? $"{node.Name} has no fence device, and its watchdog proves nothing, since guests may live there without a lease: {FencePursuit.WayOut(node.Name)}"
         : $"{node.Name} has neither a fence device nor an armed watchdog: {FencePursuit.WayOut(node.Name)}";
 
-    // It is proven off while its controller still answers: somebody may pull its plugs next.
+    // Such a host is read at once: somebody may pull its plugs next, and then its controller can prove nothing.
     private static bool IsOffAgain(NodeRecord node) => node is { HostMayBeOn: true, Power: { WasOn: true, Open: false } };
 
     /// <summary>Whether a guest waits for a node whose host may be on.</summary>
