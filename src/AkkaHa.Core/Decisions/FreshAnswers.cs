@@ -21,8 +21,8 @@ public static class FreshAnswers
 
     private const int TimeBits = 40;
 
-    /// <summary>Names a question by the CRM that asks and by its time; the answers repeat it.</summary>
-    public static long Round(Observations seen) => (seen.Epoch.Number << TimeBits) | (long)seen.Now.TotalMilliseconds;
+    /// <summary>Names a question by the CRM that asks and by its time; the answers repeat it. It is never negative: a report leaves such a name out.</summary>
+    public static long Round(Observations seen) => ((seen.Epoch.Number << TimeBits) & long.MaxValue) | (long)seen.Now.TotalMilliseconds;
 
     /// <summary>The guests of nodes that were lost a moment ago. They are asked for while those are fenced, so that no recovery waits for the answers.</summary>
     public static IEnumerable<ResourceRecord> AskedEarly(ClusterState state, Observations seen) => seen.Absences.IsEmpty
@@ -54,7 +54,7 @@ public static class FreshAnswers
             && ((seen.SoughtSince.TryGetValue(id, out var since) && seen.Now - since >= Patience) || !reports.Any(report => report is null || IsMissing(report, state.Resources[id], seen)));
     }
 
-    // A name holds only the low bits of the epoch's number, and each new generation adds a million to that.
+    // A name holds only the low bits of the epoch's number, which a CRM of another generation may share. Its clock is another one, and may be ahead.
     private static bool IsFresh(long round, Observations seen) =>
-        round >> TimeBits == Round(seen) >> TimeBits && Round(seen) - round <= (long)Age.TotalMilliseconds;
+        round >> TimeBits == Round(seen) >> TimeBits && round <= Round(seen) && Round(seen) - round <= (long)Age.TotalMilliseconds;
 }

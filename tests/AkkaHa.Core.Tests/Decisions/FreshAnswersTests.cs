@@ -40,6 +40,26 @@ public sealed class FreshAnswersTests
         Assert.Single(Starts(Seen(TimeSpan.Zero, answered: Searches(Seen(TimeSpan.Zero))[0].Round)));
     }
 
+    [Theory]
+    [InlineData(9_000_001)]
+    [InlineData(long.MaxValue)]
+    public void The_name_of_a_question_is_never_negative_since_a_report_would_leave_it_out(long epoch)
+    {
+        _cluster.Epoch = new Epoch(epoch, Cluster.Node(2), 1);
+
+        Assert.True(FreshAnswers.Round(_cluster.Seen()) >= 0);
+    }
+
+    [Fact]
+    public void Answers_to_a_CRM_with_the_same_low_bits_of_its_epoch_and_a_clock_that_is_ahead_are_none()
+    {
+        _cluster.Kill(1);
+        var round = Searches(Seen(TimeSpan.FromDays(1)))[0].Round;
+        _cluster.Epoch = _cluster.Epoch with { Number = _cluster.Epoch.Number + (1L << 24) };
+
+        Assert.Empty(Starts(Seen(TimeSpan.Zero, answered: round)));
+    }
+
     [Fact]
     public void An_answer_for_an_earlier_start_does_not_count_for_the_next_one()
     {
