@@ -59,6 +59,8 @@ internal static class QuorumCommands
     private static string WhoIsDead(int votes, QuorumStatus status)
     {
         var silent = status.Voters.Where(v => !v.IsHeard).Select(v => v.Node.Value).ToList();
+        if (silent.Count == 0 && !status.IsQuorate)
+            return $"Nothing was changed: {status.WaitsFor}. 'akkaha status' says what to type next.";
         return silent.Count == 0
             ? "Every voter is heard, so none is to be left out: nothing was changed. 'akkaha voter remove NODE' takes a vote away in good order."
             : $"Which voters are off, and stay off? Nothing was changed. {string.Join(" and ", silent)} {(silent.Count == 1 ? "is" : "are")} silent. Look that the power is off there, then type: "

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using AkkaHa.Core.Membership;
 using AkkaHa.Node.Settings;
 using AkkaHa.Node.State;
 using AkkaHa.Operator;
@@ -57,9 +58,12 @@ internal static class StateCommand
             await Console.Out.WriteLineAsync(content.Describe()).ConfigureAwait(false);
             if (content.Replica is { Learns: not null, Configuration: { } configuration })
             {
-                var others = configuration.Voters.Keys.Where(n => n != settings.Node).ToList();
-                await Console.Out.WriteLineAsync($"{settings.Node} has no vote by it: a majority of the others gives it one by itself, with all that is newer. "
-                    + $"Only if all of them are lost, or restored as well: leave {string.Join(" and ", others)} switched off, start {settings.Node} alone and go on with it: "
+                var others = NewGeneration.OffAfterRestore(settings.Node, [.. configuration.Voters.Keys], settings.Voters);
+                var when = configuration.Voters.Keys.Any(n => n != settings.Node)
+                    ? "a majority of the others gives it one by itself, with all that is newer. Only if all of them are lost, or restored as well"
+                    : "the backup is older than the entry that made it the only voter. To go on";
+                await Console.Out.WriteLineAsync($"{settings.Node} has no vote by it: {when}: "
+                    + $"leave {string.Join(" and ", others)} switched off, start {settings.Node} alone and go on with it: "
                     + $"akkaha quorum expected 1 --dead {string.Join(',', others)}. Keep the others off, or unplugged, until {settings.Node} can be reached from there. "
                     + "Then start them one at a time, and give each its vote: akkaha voter add NODE").ConfigureAwait(false);
             }

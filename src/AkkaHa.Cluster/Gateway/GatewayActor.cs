@@ -196,7 +196,7 @@ public sealed class GatewayActor : ReceiveActor
             IsQuorate = false,
             Problems =
             [
-                VoteProblems.WayOut(_node.Self, isRolledBack: replica.Learns == LearnerReason.RolledBack, bootstrap.Electorate.Voters, bootstrap.Heard, bootstrap.Voteless),
+                VoteProblems.WayOut(_node.Self, isRolledBack: replica.Learns == LearnerReason.RolledBack, bootstrap.Electorate.Voters, bootstrap.Heard, bootstrap.Voteless, _node.Voters),
                 .. status.Problems,
             ],
         } : status;

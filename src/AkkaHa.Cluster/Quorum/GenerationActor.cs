@@ -89,7 +89,7 @@ public sealed class GenerationActor : ReceiveActor, IWithTimers
         if (_replica is not null)
             return;
         _replica = status;
-        if (NewGeneration.Refuse(status.Configuration, _command.Votes, _command.Dead) is { } reason)
+        if (NewGeneration.Refuse(_node.Self, status.Learns == LearnerReason.RolledBack, _node.Voters, status.Configuration, _command.Votes, _command.Dead) is { } reason)
             Refuse(reason);
         else if (LeftOutVoters.AreRead(_command.OperatorKnowsOff, _command.IsForced))
             ReadPower();
@@ -142,7 +142,7 @@ public sealed class GenerationActor : ReceiveActor, IWithTimers
     {
         var configuration = _replica!.Configuration!;
         var forced = ForcedGeneration.Of(configuration, _command.Dead, Context.System.Scheduler.Now);
-        var epoch = new Epoch(NewGeneration.FirstEpoch(_replica.PromisedEpoch), _node.Self, _node.NewEpochUid());
+        var epoch = new Epoch(NewGeneration.FirstEpoch(_replica.PromisedEpoch, forced.Generation), _node.Self, _node.NewEpochUid());
         _log.Warning("{0}: an operator begins generation {1} with the votes of {2}; left out: {3}{4}",
             _node.Self, forced.Generation, string.Join(", ", forced.Voters), string.Join(", ", _command.Dead), _command.OperatorKnowsOff ? " (off by the operator's word)" : "");
         if (forced.Pardons(_node.Self, _replica.Learns))

@@ -34,9 +34,12 @@ public static class Restoration
             events.Add(new ConfigurationHeard(voters));
         }
 
-        // Whoever has the only vote has acknowledged nothing to others.
-        if (voters is not null && !(voters.Voters.Count == 1 && voters.VoterOn(backup.Node) is not null))
+        // Whoever has the only vote has acknowledged nothing to others. But a log that lacks the newest voters can be led only in a new generation.
+        if (voters is not null && !(voters.Voters.Count == 1 && voters.VoterOn(backup.Node) is not null && backup.Log.Knows(voters)))
             events.Add(new ReplicaDemoted(new Acknowledgement(backup.Id, backup.AcceptedEpoch, backup.Log.LastIndex)));
+        // It leads without a new generation, and the owner records beside the disks hold the epochs that it has led since the backup.
+        else if (before is not null && before.Configuration?.ClusterId == voters?.ClusterId && before.PromisedEpoch > backup.PromisedEpoch)
+            events.Add(new Promised(before.PromisedEpoch));
         return events.ToImmutable();
     }
 }

@@ -16,6 +16,33 @@ public static class NewGeneration
     public static string? Refuse(FormationStanding standing) =>
         standing == FormationStanding.Quorate ? "a majority of the votes is here; take voters away with 'akkaha voter remove' instead" : null;
 
+    /// <summary>
+    /// The nodes that must be off before a restored replica goes on alone. Where it had the only vote, those are all that the settings give one: its older log may count
+    /// them as voters, and a new generation takes the voters that it leaves out for off.
+    /// </summary>
+    /// <param name="self">The node of the replica.</param>
+    /// <param name="voters">Who has a vote, by the newest that is known.</param>
+    /// <param name="configured">The nodes that the settings give a vote.</param>
+    public static ImmutableSortedSet<NodeName> OffAfterRestore(NodeName self, ImmutableSortedSet<NodeName> voters, ImmutableSortedSet<NodeName> configured) =>
+        (voters.SetEquals([self]) ? configured : voters).Remove(self);
+
+    /// <summary>Says why a node cannot force the expected votes so, also where it has the only vote and its log was restored; null if it can.</summary>
+    /// <param name="self">The node.</param>
+    /// <param name="isRolledBack">Whether its replica has no vote since it holds less than it had written.</param>
+    /// <param name="configured">The nodes that the settings give a vote.</param>
+    /// <param name="current">The newest configuration that the node knows.</param>
+    /// <param name="votes">How many votes the operator expects.</param>
+    /// <param name="dead">The nodes that are named as dead.</param>
+    public static string? Refuse(NodeName self, bool isRolledBack, ImmutableSortedSet<NodeName> configured, Configuration? current, int votes, ImmutableSortedSet<NodeName> dead)
+    {
+        if (!isRolledBack || current?.Voters.Keys.SequenceEqual([self]) != true)
+            return Refuse(current, votes, dead);
+        var off = OffAfterRestore(self, [self], configured);
+        return votes == 1 && dead.SetEquals(off)
+            ? null
+            : $"it had the only vote, and its state log was restored: switch all the others off, then: akkaha quorum expected 1 --dead {string.Join(',', off)}";
+    }
+
     /// <summary>Says why the expected votes cannot be forced so; null if they can, once every dead voter has a proof or the operator's word.</summary>
     /// <param name="current">The newest configuration that the node knows.</param>
     /// <param name="votes">How many votes the operator expects.</param>
@@ -45,8 +72,10 @@ public static class NewGeneration
 
     /// <summary>
     /// The number of the epoch that begins the generation. The voters that are left out may have promised epochs that nobody here has heard of, and
-    /// nodes refuse every order that is not above those: it begins further up than any of them can have come.
+    /// nodes refuse every order that is not above those: it begins further up than any of them can have come. A restored log also lacks the epochs of
+    /// the generations since its backup, which stand in the owner records beside the disks: so each generation has a range of epochs by its number.
     /// </summary>
     /// <param name="promised">The highest epoch that this node knows.</param>
-    public static long FirstEpoch(Epoch promised) => promised.Number + EpochGap;
+    /// <param name="generation">The <see cref="Number"/> of the generation.</param>
+    public static long FirstEpoch(Epoch promised, long generation) => Math.Max(promised.Number + EpochGap, generation * EpochGap);
 }

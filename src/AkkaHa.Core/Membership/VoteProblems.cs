@@ -34,11 +34,15 @@ public static class VoteProblems
     /// <summary>What an operator can do with a node whose state log was restored, where nobody has a vote to give it back.</summary>
     /// <param name="self">The node.</param>
     /// <param name="voters">Who has a vote, by the newest that is known.</param>
-    private static string AfterRestore(NodeName self, ImmutableSortedSet<NodeName> voters)
+    /// <param name="configured">The nodes that the settings give a vote.</param>
+    private static string AfterRestore(NodeName self, ImmutableSortedSet<NodeName> voters, ImmutableSortedSet<NodeName> configured)
     {
-        var others = voters.Remove(self);
-        return $"{self} has no vote, since its state log was restored or has lost what it had written. If {string.Join(" or ", others)} still has the newest one, start "
-            + "that: the vote comes back by itself. If it was restored everywhere, switch all the others off, and go on from this node alone: "
+        var others = NewGeneration.OffAfterRestore(self, voters, configured);
+        return $"{self} has no vote, since its state log was restored or has lost what it had written. "
+            + (voters.SetEquals([self])
+                ? "No other node has one, so "
+                : $"If {string.Join(" or ", others)} still has the newest one, start that: the vote comes back by itself. If it was restored everywhere, ")
+            + "switch all the others off, and go on from this node alone: "
             + $"akkaha quorum expected 1 --dead {string.Join(',', others)}; then start them again, and akkaha voter add each of them";
     }
 
@@ -48,8 +52,10 @@ public static class VoteProblems
     /// <param name="voters">Who has a vote, by the newest that is known.</param>
     /// <param name="here">Those of them that are heard, oneself included.</param>
     /// <param name="voteless">Those that are heard, and whose replica has no vote.</param>
-    public static string WayOut(NodeName self, bool isRolledBack, ImmutableSortedSet<NodeName> voters, ImmutableSortedSet<NodeName> here, ImmutableSortedSet<NodeName> voteless) =>
-        isRolledBack && here.IsEmpty ? AfterRestore(self, voters) : WayOut(voters, here, voteless);
+    /// <param name="configured">The nodes that the settings give a vote.</param>
+    public static string WayOut(
+        NodeName self, bool isRolledBack, ImmutableSortedSet<NodeName> voters, ImmutableSortedSet<NodeName> here, ImmutableSortedSet<NodeName> voteless, ImmutableSortedSet<NodeName> configured) =>
+        isRolledBack && here.IsEmpty ? AfterRestore(self, voters, configured) : WayOut(voters, here, voteless);
 
     /// <summary>How many votes are here where they are too few.</summary>
     public static string NoQuorum(int votes, int voters) =>

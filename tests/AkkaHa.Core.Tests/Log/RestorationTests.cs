@@ -26,4 +26,53 @@ public sealed class RestorationTests
         Assert.Equal(LearnerReason.RolledBack, restored.Learns);
         Assert.Null(restored.Pardon(generation: 1).Next.Learns);
     }
+
+    [Fact]
+    public void The_only_voter_keeps_its_generation_over_an_older_backup_and_leads_once_an_operator_begins_another()
+    {
+        var world = new LogWorld(LogSettings.Default, ["pve1", "pve2", "pve3"]);
+        var pve1 = world.Nodes[new NodeName("pve1")];
+        foreach (var node in world.Nodes.Values)
+            world.StartReplica(node);
+        Lead(world, pve1, epoch: 1);
+        JournalEvent[] backup = [.. pve1.Durable];
+        Lead(world, pve1, epoch: 10, new ForcedGeneration(2, [pve1.Name]));
+
+        var restored = Restored(backup, pve1.Replica!);
+        Assert.Equal((2, LearnerReason.RolledBack), (restored.KnownConfiguration.Generation, restored.Learns));
+
+        // The log forks here, so a world that has not seen the lost entries goes on.
+        var later = new LogWorld(LogSettings.Default, ["pve1"]);
+        var again = later.Nodes[pve1.Name];
+        again.Durable.AddRange(restored.Pardon(generation: 3).Next.Condense());
+        later.StartReplica(again);
+        Lead(later, again, epoch: 20, new ForcedGeneration(3, [pve1.Name]));
+        Lead(later, again, epoch: 21);
+        Assert.Equal(LeaderPhase.Leading, again.Leader!.Phase);
+    }
+
+    [Fact]
+    public void The_only_voter_keeps_its_vote_by_a_backup_that_says_so_and_uses_no_epoch_again()
+    {
+        var world = new LogWorld(LogSettings.Default, ["pve1"]);
+        var pve1 = world.Nodes[new NodeName("pve1")];
+        world.StartReplica(pve1);
+        Lead(world, pve1, epoch: 1);
+        JournalEvent[] backup = [.. pve1.Durable];
+        Lead(world, pve1, epoch: 5);
+
+        var restored = Restored(backup, pve1.Replica!);
+
+        Assert.Null(restored.Learns);
+        Assert.Equal(5, restored.PromisedEpoch.Number);
+    }
+
+    private static void Lead(LogWorld world, LogNode node, long epoch, ForcedGeneration? forced = null)
+    {
+        world.Campaign(node, new Epoch(epoch, node.Name, 1), [.. world.Nodes.Keys], forced);
+        world.Settle();
+    }
+
+    private static Replica Restored(JournalEvent[] backup, Replica before) =>
+        Replica.Recover(before.Node, LogSettings.Default, [.. backup, .. Restoration.Of(Replica.Recover(before.Node, LogSettings.Default, backup), before)]);
 }

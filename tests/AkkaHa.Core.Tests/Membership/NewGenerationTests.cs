@@ -110,7 +110,31 @@ public class NewGenerationTests
     public void Its_first_epoch_is_above_those_that_only_the_others_have_promised()
     {
         var known = new Epoch(7, Cluster.Node(4), 1);
-        Assert.True(new Epoch(NewGeneration.FirstEpoch(known), Cluster.Node(4), 2) > new Epoch(7 + 100_000, Cluster.Node(5), 9));
+        Assert.True(new Epoch(NewGeneration.FirstEpoch(known, generation: 1), Cluster.Node(4), 2) > new Epoch(7 + 100_000, Cluster.Node(5), 9));
+    }
+
+    [Fact]
+    public void A_backup_that_is_restored_again_begins_above_the_epochs_of_all_generations_since()
+    {
+        var (backup, clock) = (new Epoch(7, Cluster.Node(4), 1), new DateTimeOffset(2026, 12, 21, 3, 0, 0, TimeSpan.Zero));
+        var first = NewGeneration.FirstEpoch(backup, NewGeneration.Number(1, clock));
+        var second = NewGeneration.FirstEpoch(backup with { Number = first + 100 }, NewGeneration.Number(1, clock.AddMinutes(1)));
+
+        Assert.True(NewGeneration.FirstEpoch(backup, NewGeneration.Number(1, clock.AddMinutes(2))) > second + 100_000);
+    }
+
+    [Fact]
+    public void The_only_voter_goes_on_with_a_restored_log_once_all_other_nodes_are_named_as_dead()
+    {
+        var (self, three) = (Cluster.Node(1), _cluster.State.Configuration!);
+        var alone = three with { Voters = three.Voters.RemoveRange(three.Voters.Keys.Where(n => n != self)) };
+        string? Refusal(bool isRolledBack, int votes, params int[] dead) => NewGeneration.Refuse(self, isRolledBack, _off, alone, votes, [.. dead.Select(Cluster.Node)]);
+
+        Assert.Null(Refusal(isRolledBack: true, votes: 1, 2, 3));
+        Assert.EndsWith("akkaha quorum expected 1 --dead pve2,pve3", Refusal(isRolledBack: true, votes: 1, 2), StringComparison.Ordinal);
+        Assert.NotNull(Refusal(isRolledBack: true, votes: 1, 1, 2, 3));
+        Assert.NotNull(Refusal(isRolledBack: true, votes: 2, 2, 3));
+        Assert.NotNull(Refusal(isRolledBack: false, votes: 1, 2, 3));
     }
 
     [Fact]

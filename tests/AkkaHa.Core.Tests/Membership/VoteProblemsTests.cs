@@ -36,7 +36,13 @@ public class VoteProblemsTests
 
     [Fact]
     public void A_log_that_was_restored_everywhere_leads_to_the_next_command() =>
-        Assert.Contains("switch all the others off, and go on from this node alone: akkaha quorum expected 1 --dead pve2,pve3", VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: true, _three, [], []), StringComparison.Ordinal);
+        Assert.Contains("switch all the others off, and go on from this node alone: akkaha quorum expected 1 --dead pve2,pve3", VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: true, _three, [], [], _three), StringComparison.Ordinal);
+
+    [Fact]
+    public void The_restored_log_of_the_only_voter_leads_to_the_same_command() =>
+        Assert.Contains(
+            "No other node has one, so switch all the others off, and go on from this node alone: akkaha quorum expected 1 --dead pve2,pve3",
+            VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: true, Nodes("pve1"), [], Nodes("pve1"), _three), StringComparison.Ordinal);
 
     [Fact]
     public void Nothing_is_told_where_any_node_may_fail_or_there_is_but_one()
@@ -49,10 +55,10 @@ public class VoteProblemsTests
     public void Without_a_majority_the_others_are_to_come_back_and_only_who_has_a_vote_may_go_on_without_them()
     {
         Assert.Equal(
-            "bring pve2 or pve3 back; only if they are off and stay off: akkaha quorum expected 1 --dead pve2,pve3", VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: false, _three, Nodes("pve1"), []));
-        Assert.StartsWith("bring pve3 back: pve2 then votes again by itself; only if pve3 stays off for good", VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: false, _three, Nodes("pve1"), Nodes("pve2")), StringComparison.Ordinal);
-        Assert.Equal("all that have a vote are here: wait until they have formed a cluster", VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: false, _three, _three, []));
-        Assert.StartsWith("the votes are those of pve1, from where nothing is heard", VoteProblems.WayOut(new NodeName("pve2"), isRolledBack: false, Nodes("pve1"), [], []), StringComparison.Ordinal);
+            "bring pve2 or pve3 back; only if they are off and stay off: akkaha quorum expected 1 --dead pve2,pve3", VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: false, _three, Nodes("pve1"), [], _three));
+        Assert.StartsWith("bring pve3 back: pve2 then votes again by itself; only if pve3 stays off for good", VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: false, _three, Nodes("pve1"), Nodes("pve2"), _three), StringComparison.Ordinal);
+        Assert.Equal("all that have a vote are here: wait until they have formed a cluster", VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: false, _three, _three, [], _three));
+        Assert.StartsWith("the votes are those of pve1, from where nothing is heard", VoteProblems.WayOut(new NodeName("pve2"), isRolledBack: false, Nodes("pve1"), [], [], _three), StringComparison.Ordinal);
     }
 
     private static ImmutableSortedSet<NodeName> Nodes(params string[] names) => [.. names.Select(n => new NodeName(n))];
