@@ -138,6 +138,32 @@ public class NewGenerationTests
     }
 
     [Fact]
+    public void A_node_that_was_named_as_dead_is_lost_at_once_and_its_guests_wait_for_the_proof_alone()
+    {
+        _cluster.Add(1, on: 1).Run();
+        Begin([Cluster.Node(1)]);
+        _cluster.CutOff(1);
+        var seen = _cluster.Seen();
+        seen = seen with { LeadingSince = seen.Now, HostUptime = TimeSpan.Zero, Absences = seen.Absences.Clear() };
+
+        _cluster.Give(Assert.Single(Manager.Decide(_cluster.State, seen, ManagerSettings.Default).OfType<LoseNode>()));
+        _cluster.Run();
+        Assert.Equal((NodeCondition.Lost, ActualState.Fence), (Node(1).Condition, _cluster[1].Actual));
+        _cluster.SwitchOff(1);
+        _cluster.Run();
+        Assert.Equal(ActualState.Started, _cluster[1].Actual);
+    }
+
+    [Fact]
+    public void A_node_that_was_named_as_dead_and_has_been_a_member_since_has_its_time_to_come_back()
+    {
+        Begin([Cluster.Node(1)]);
+        _cluster.CutOff(1);
+
+        Assert.Empty(Manager.Decide(_cluster.State, _cluster.Seen(), ManagerSettings.Default).OfType<LoseNode>());
+    }
+
+    [Fact]
     public void A_change_of_the_voters_within_a_generation_puts_nothing_into_doubt()
     {
         _cluster.Add(1, on: 1).Run();

@@ -6,7 +6,7 @@ namespace AkkaHa.Core.Decisions.Failures;
 
 /// <summary>
 /// Which nodes are lost, computed from the log and the membership: an admitted boot without a member or a newer incarnation, at once if it was
-/// downed, after a grace if it left or the CRM is new.
+/// downed or an operator has named it as dead, after a grace if it left or the CRM is new.
 /// </summary>
 public static class LostNodes
 {
@@ -17,7 +17,7 @@ public static class LostNodes
         {
             if (node.Admitted is not { } boot)
                 continue;
-            if (node.Condition == NodeCondition.Online && Reason(node, seen, settings) is { } reason)
+            if (node.Condition == NodeCondition.Online && Reason(state, node, seen, settings) is { } reason)
                 yield return new LoseNode(boot, reason) { At = seen.Clock, Since = seen.MissedSince(node.Name), Quarantines = Quarantine.IsDue(node, seen.Clock, settings.FlapLimit), HoldsStrangers = true };
             else if (node is { Condition: NodeCondition.Lost, Fence: null } && settings.Fenceable?.Contains(node.Name) != false && !IsBack(node, seen, settings))
                 yield return FenceStorm.HoldsBack(state, node, seen.Clock, settings.FenceStormLimit) ? FenceStorm.Incident(node, settings.FenceStormLimit) : new StartFence(boot);
@@ -55,12 +55,15 @@ public static class LostNodes
     private static bool HoldsUp(ClusterState state, NodeRecord node) =>
         node.HostMayBeOn && state.Resources.Values.Any(resource => resource.IsWanted && resource.Unheard.Contains(node.Admitted!.Value));
 
-    private static string? Reason(NodeRecord node, Observations seen, ManagerSettings settings)
+    private static string? Reason(ClusterState state, NodeRecord node, Observations seen, ManagerSettings settings)
     {
         if (seen.Members.Contains(node.Name))
             return seen.IsSilent(node.Name, settings.SilenceLimit) ? FormattableString.Invariant($"{node.Name} is a member, but its LRM has reported nothing for {settings.SilenceLimit.TotalSeconds:0.#} s") : null;
         if (seen.WithoutPower.Contains(node.Name))
             return $"{node.Name} is no member, and its fence devices read off";
+        // An operator keeps it off, so no grace would bring it back. That it is off is still to be proven. One that has been a member under this CRM is like any other.
+        if (state.LeftOut.Contains(node.Name) && !(seen.Absences.GetValueOrDefault(node.Name)?.Since > seen.LeadingSince))
+            return $"{node.Name} was named as dead by 'akkaha quorum expected'";
         // A daemon that is being restarted said so before it went: its silence tells nothing, and its lease is as long as it may take.
         var grace = node.Terms.IsRestarting && node.Terms.NodeTtl > settings.RejoinGrace ? node.Terms.NodeTtl : settings.RejoinGrace;
         if (seen.Absences.TryGetValue(node.Name, out var absence))
