@@ -13,7 +13,7 @@ public static class Strangers
     /// <summary>The resources that live with them.</summary>
     internal static HashSet<ResourceId> Guests(ClusterState state, Observations seen) => [.. Of(state, seen).SelectMany(Living)];
 
-    /// <summary>Those that are not admitted, as sentences with what to do.</summary>
+    /// <summary>Those that are not admitted, and guests that the log has lost, as sentences with what to do.</summary>
     public static IEnumerable<string> Problems(ClusterState state, Observations seen)
     {
         foreach (var report in Of(state, seen))
@@ -23,6 +23,18 @@ public static class Strangers
             {
                 yield return $"{report.Session.Node} says that it runs {string.Join(", ", known)}, and is not admitted. Nothing starts what lives there on another node. "
                     + $"Stop it there by hand, with the hypervisor's own tools. Why the node is not admitted: {refusal}";
+            }
+        }
+
+        // Only a new generation can have lost a guest. Before the first, such a guest is one that was removed and is run by hand.
+        if (state.Configuration is not { Generation: > 1 })
+            yield break;
+        foreach (var report in seen.Reports.Values)
+        {
+            if (Living(report).Where(id => !state.Resources.ContainsKey(id)).ToList() is [var first, ..] unknown)
+            {
+                yield return $"{report.Session.Node} runs {string.Join(", ", unknown)}, which the state log does not know, as after the restore of an older backup. "
+                    + $"Give its disks to no other guest: add it again (akkaha add {first}), or stop it there by hand";
             }
         }
     }

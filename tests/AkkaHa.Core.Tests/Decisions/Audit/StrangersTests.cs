@@ -1,0 +1,22 @@
+using AkkaHa.Core.Decisions.Audit;
+using AkkaHa.Core.Log;
+using AkkaHa.Core.Tests.Decisions.Placement;
+
+namespace AkkaHa.Core.Tests.Decisions.Audit;
+
+public sealed class StrangersTests
+{
+    [Fact]
+    public void A_running_guest_that_a_new_generation_lacks_is_named_until_it_is_added_again()
+    {
+        var cluster = new Cluster(3);
+        cluster.RunByHand(1, node: 1);
+        Assert.Empty(Strangers.Problems(cluster.State, cluster.Seen()));
+
+        cluster.Give(new SetConfiguration(2, cluster.State.Configuration!.Voters));
+        Assert.StartsWith("pve1 runs vm:1, which the state log does not know", Assert.Single(Strangers.Problems(cluster.State, cluster.Seen())), StringComparison.Ordinal);
+
+        cluster.Add(1).Run();
+        Assert.Empty(Strangers.Problems(cluster.State, cluster.Seen()));
+    }
+}
