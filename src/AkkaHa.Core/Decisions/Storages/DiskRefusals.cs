@@ -59,6 +59,10 @@ internal static class DiskRefusals
     public static bool MayHold(ClusterState state, ResourceId guest, Boot boot, string disk) =>
         state.Resources.TryGetValue(guest, out var resource) && resource.MayRun.Contains(boot) && DiskUse.Of(resource.Running).Any(use => use.Disk.Path == disk);
 
+    /// <summary>The same, also for a guest that a restored log lacks: while a node says that it lives, it has the disks whose records name it.</summary>
+    public static bool MayHold(ClusterState state, Observations seen, ResourceId guest, Boot boot, string disk) =>
+        state.Resources.ContainsKey(guest) ? MayHold(state, guest, boot, disk) : seen.Reports.Values.Any(report => report.Of(guest) is { IsReleased: false });
+
     private static bool IsKnown(ClusterState state, ResourceDefinition definition) =>
         state.Resources.TryGetValue(definition.Id, out var known) && !known.Removed
         && known.Definition.Disks.SequenceEqual(definition.Disks) && known.Definition.Hardware == definition.Hardware;

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Decisions.Crm;
+using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;
@@ -20,6 +21,17 @@ public sealed class DiskRefusalTests
         Assert.Contains("belongs to vm:1", Refusal(2, new DiskDefinition("rbd", "/x/../1")), StringComparison.Ordinal);
         Assert.Null(Refusal(2, new DiskDefinition("rbd", "pool/1")));
         Assert.Null(_cluster.Refusal(new SetResource(Cluster.Definition(1))));
+    }
+
+    [Fact]
+    public void A_guest_that_the_log_lacks_keeps_its_disk_while_a_node_says_that_it_lives()
+    {
+        bool MayHold() => DiskRefusals.MayHold(_cluster.State, _cluster.Seen(), Cluster.Vm(1), _cluster.State.Nodes[Cluster.Node(1)].Admitted!.Value, "/1");
+
+        _cluster.RunByHand(1, node: 1);
+        Assert.True(MayHold());
+        _cluster.Die(1, node: 1);
+        Assert.False(MayHold());
     }
 
     [Fact]
