@@ -102,7 +102,7 @@ public sealed record OffWord
     /// <summary>Must be true: you have looked at the machine itself.</summary>
     public required bool IKnowItIsOff { get; set; }
 
-    /// <summary>The word counts although a fence device reads the node as on: you know that the device is wrong.</summary>
+    /// <summary>The word counts although a fence device reads the node as on, or a host answers at its address: you know that no guest runs there.</summary>
     public bool Force { get; set; }
 }
 
@@ -125,6 +125,6 @@ public sealed record ExpectedVotes
     /// <summary>Whether you have seen that all of them are off and stay off; else a fence device must prove it.</summary>
     public bool IKnowTheyAreOff { get; set; }
 
-    /// <summary>Whether to go on though a fence device reads one of them as on: only if you have seen that the device is wrong.</summary>
+    /// <summary>Whether to go on though a fence device reads one of them as on, or a host answers at its address: only if you have seen that they are off.</summary>
     public bool Force { get; set; }
 }

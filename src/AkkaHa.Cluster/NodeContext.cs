@@ -95,6 +95,9 @@ public sealed record NodeContext
     /// <summary>Knows whether other nodes answer on the network beside their heartbeats; null where nobody does.</summary>
     public ILinkWitness? Witness { get; init; }
 
+    /// <summary>Finds out whether the host of another node is on the network though its daemon is not; null where nobody does.</summary>
+    public IHostProbe? HostProbe { get; init; }
+
     /// <summary>Watches this node's mailboxes on shared disks; null where it has none.</summary>
     public ISentry? Sentry { get; init; }
 

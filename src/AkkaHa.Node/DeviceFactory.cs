@@ -104,6 +104,13 @@ public sealed class DeviceFactory(
         time,
         NewNonce());
 
+    /// <summary>Asks the hosts of the other nodes at each of their addresses.</summary>
+    internal HostProbe HostProbe(NodeSettings settings) => new(
+        (from node in settings.Nodes.Values
+         from host in node.SecondAddress is { } second ? new[] { node.Host, second.ToString() } : [node.Host]
+         select (node.Name, Place: new ProbeAddress(host, node.Port))).ToLookup(each => each.Name, each => each.Place),
+        time);
+
     /// <summary>The node's hypervisor.</summary>
     public IHypervisor Hypervisor(NodeSettings settings)
     {

@@ -133,6 +133,7 @@ public sealed class NodeDaemon
                 Sentry = sentry,
                 Concerns = concerns,
                 Witness = (ILinkWitness?)links ?? probe,
+                HostProbe = _devices.HostProbe(_settings),
             };
             await RunIncarnation(context, isFirst, stop).ConfigureAwait(false);
             isFirst = false;

@@ -68,6 +68,20 @@ public sealed class FencePowerTests : IDisposable
         Assert.Contains("proven off by the word of", status.ToJsonString(), StringComparison.Ordinal);
     }
 
+    [NamespacesFact]
+    public async Task An_operators_word_is_refused_while_the_host_answers_without_its_daemon()
+    {
+        await using var lab = await RunningLab.Up(_scratch.Folder, "--hypervisor", "embedded", "--power", "none", "--vms", "3", "--namespaces");
+        using (var daemon = Process.GetProcessById(lab.DaemonPid("pve3")))
+            daemon.Kill();
+        await lab.Until("pve1", s => Condition(s, "pve3") == "lost", "the loss of pve3");
+
+        var word = await Akkaha.Run(_scratch.Folder, "fence", "confirm", "pve3", "--i-know-it-is-off", "--config", lab.Config("pve1"));
+
+        Assert.Contains("pve3: a host answers at its address, so it is on.", word.Error, StringComparison.Ordinal);
+        Assert.Equal("lost", Condition(await lab.Status("pve1"), "pve3"));
+    }
+
     private static string Condition(JsonNode status, string node) =>
         (string)status["nodes"]!.AsArray().Single(n => (string)n!["name"]! == node)!["condition"]!;
 }

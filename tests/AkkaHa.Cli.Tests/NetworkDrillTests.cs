@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using AkkaHa.Devices.Processes;
-using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Cli.Tests;
 
@@ -52,16 +50,5 @@ public sealed class NetworkDrillTests : IDisposable
         Assert.Equal("PASS", (string)report["result"]!);
         Assert.Equal(0, (int)report["conflicts"]!);
         return report;
-    }
-
-    /// <summary>A fact about machines in network namespaces, which not every host can have.</summary>
-    [AttributeUsage(AttributeTargets.Method)]
-    private sealed class NamespacesFactAttribute : FactAttribute
-    {
-#pragma warning disable RS0030 // Real tools are asked: their clock is the real one.
-        private static readonly Lazy<string?> Obstacle = new(() => LabNetwork.ObstacleAsync(new ToolRunner(TimeProvider.System)).GetAwaiter().GetResult());
-#pragma warning restore RS0030
-
-        public NamespacesFactAttribute() => Skip = Obstacle.Value!;
     }
 }

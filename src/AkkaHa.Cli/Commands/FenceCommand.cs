@@ -97,7 +97,7 @@ internal static class FenceCommand
         var target = Target();
         var sure = new Option<bool>("--i-know-it-is-off") { Description = "You have seen that this machine has no power. If it has, its guests will run twice." };
         var boot = new Option<string?>("--boot") { Description = "The boot that you were shown as lost; your word counts for no later one." };
-        var force = new Option<bool>("--force") { Description = "Your word counts although a fence device reads the node as on: you know that the device is wrong." };
+        var force = new Option<bool>("--force") { Description = "Your word counts although a fence device reads the node as on, or a host answers at its address: you know that no guest runs there." };
         return OperatorCommand.Asking("confirm", "Say that a lost node has no power: what it ran is started elsewhere.", [target], [sure, boot, force], parsed =>
         {
             var name = Words.Node(parsed.GetValue(target)!);

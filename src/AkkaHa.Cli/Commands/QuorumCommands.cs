@@ -35,7 +35,7 @@ internal static class QuorumCommands
         var votes = new Argument<int>("votes") { Description = "How many votes are expected from now on: all but those left out." };
         var dead = new Option<string?>("--dead") { Description = "The voters that are left out, separated by commas. Without it the command says which are silent, and changes nothing." };
         var word = new Option<bool>("--i-know-it-is-off") { Description = "You have seen that all of them are off and stay off; without it a fence device must prove it." };
-        var force = new Option<bool>("--force") { Description = "With --i-know-it-is-off: go on though a fence device reads one of them as on. Only if you have seen that the device is wrong." };
+        var force = new Option<bool>("--force") { Description = "With --i-know-it-is-off: go on though a fence device reads one of them as on, or a host answers at its address. Only if you have seen that they are off." };
         return OperatorCommand.Asking(
             "expected", "DANGEROUS: go on with fewer votes where no majority is left. Begins a new generation; a voter that was left out and runs after all could run VMs twice.",
             [votes], [dead, word, force], parsed =>

@@ -48,7 +48,7 @@ public sealed partial class CrmActor
         foreach (var name in due)
         {
             var (node, reading) = (_node, new ResolverStep.ReadPower(new Peer(name, 0), now));
-            Context.ActorOf(Props.Create(() => new PowerLossActor(node, reading, AwaitedPower.Times, AwaitedPower.Pause)), $"power-of-{name}");
+            Context.ActorOf(Props.Create(() => new PowerLossActor(node, reading, AwaitedPower.Times, AwaitedPower.Pause, asksHost: true)), $"power-of-{name}");
         }
     }
 
@@ -65,9 +65,9 @@ public sealed partial class CrmActor
     private void OnConfirmOff(ConfirmOff word)
     {
         ImmutableList<IFenceDevice> devices = [.. _node.FenceLevels.GetValueOrDefault(word.Node, []).SelectMany(level => level).Distinct()];
-        var asker = Sender;
-        if (HasAuthority && Confirmation.IsHeldAgainstDevices(_leadership!.Committed, word.Node, word.Boot, word.IsForced, hasDevices: !devices.IsEmpty))
-            Context.ActorOf(Props.Create(() => new PowerQuestion(word, asker, devices)));
+        var (node, asker) = (_node, Sender);
+        if (HasAuthority && Confirmation.IsHeldAgainstDevices(_leadership!.Committed, word.Node, word.Boot, word.IsForced))
+            Context.ActorOf(Props.Create(() => new PowerQuestion(node, word, asker, devices)));
         else
             Believe(word, asker);
     }

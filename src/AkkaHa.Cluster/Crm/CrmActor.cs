@@ -64,7 +64,7 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
         _sent = new SentOrders(node.Times.OrderRetry);
         _searches = new SentSearches(node.Times.OrderRetry);
         _slow = new SlowRounds(node.Times.StopTimeout);
-        _seen = _seen.LookAgain(node.Manager, Now) with { OffHosts = new OffHosts([.. node.FenceLevels.Keys]) };
+        _seen = _seen.LookAgain(node.Manager, Now) with { OffHosts = new OffHosts([.. node.HostProbe is null ? node.FenceLevels.Keys : node.Nodes.Keys]) };
         _campaigns = new Campaigns(new CampaignSettings(node.Self, node.Voters, node.Times.AuthorityTtl, node.Times.ResignAfter), Now);
         _fencing = Context.ActorOf(Props.Create(() => new FencingSupervisor(node, events)), "fencing");
         _bounds = Context.ActorOf(Props.Create(() => new BoundActor(node)), "bounds");

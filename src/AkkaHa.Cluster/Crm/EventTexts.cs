@@ -35,7 +35,8 @@ internal static class EventTexts
                 $"fence device '{c.Device}' is {(c.IsBelieved ? "believed again" : "not believed any more")}: {c.Why}", epoch),
             SwitchPower c => new RecordEvent(EventKinds.PowerOrdered, c.Node.Value, $"{c.Node} is to be switched {(c.On ? "on" : "off")}: {c.Why}", epoch),
             NoticePower c => new RecordEvent(
-                EventKinds.PowerReturned, c.Node.Value, $"{c.Node} was off, and '{c.Device}' reads it on now; guests that somebody may have started there wait for its daemon", epoch),
+                EventKinds.PowerReturned, c.Node.Value,
+                $"{c.Node} was off, and {(c.Device == NoticePower.ByNetwork ? "its host answers on the network" : $"'{c.Device}' reads it on")} now; guests that somebody may have started there wait for its daemon", epoch),
             EndPower c => new RecordEvent(EventKinds.PowerEnded, c.Node.Value, c.Result, epoch),
             CondemnNode c => new RecordEvent(
                 EventKinds.NodeCondemned, c.Session.Node.Value,

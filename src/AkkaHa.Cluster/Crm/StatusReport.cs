@@ -58,7 +58,7 @@ internal static class StatusReport
 
     /// <summary>What is to be said of a guest beside its state; null where only its placement tells more.</summary>
     public static string? Reason(ResourceRecord resource, ClusterState state, Observations? seen) =>
-        Still(resource, state, seen) ?? Asked(resource, state, seen) ?? resource.Reason ?? Sent(resource, seen);
+        Still(resource, state, seen) ?? Asked(resource, state, seen) ?? seen?.OffHosts.WaitOf(state, resource, seen) ?? resource.Reason ?? Sent(resource, seen);
 
     private static IEnumerable<string> Unguarded(NodeContext context, ClusterState state)
     {

@@ -154,7 +154,7 @@ public sealed class ResolverActor : ReceiveActor, IWithTimers
                     break;
                 case ResolverStep.ReadPower reading:
                     var node = _node;
-                    Context.ActorOf(Props.Create(() => new PowerLossActor(node, reading, PowerWatch.Times, PowerWatch.Pause)));
+                    Context.ActorOf(Props.Create(() => new PowerLossActor(node, reading, PowerWatch.Times, PowerWatch.Pause, asksHost: false)));
                     break;
                 case ResolverStep.Down down:
                     Down(down);

@@ -19,7 +19,7 @@ public sealed class FenceActor : ReceiveActor, IWithTimers
 
     private sealed record LevelSwitched(int Level, ImmutableList<FenceOutcome> Outcomes);
 
-    private sealed record LevelRead(int Level, ImmutableList<Use> Uses, ImmutableList<PowerReading> Readings);
+    private sealed record LevelRead(int Level, ImmutableList<Use> Uses, ImmutableList<PowerReading> Readings, DeviceWord Host);
 
     private sealed record LevelBroken(int Level, Exception Cause);
 
@@ -144,8 +144,8 @@ public sealed class FenceActor : ReceiveActor, IWithTimers
                 break;
             case FenceStep.Read(var level, var others) read:
                 ImmutableList<Use> uses = [.. read.Against.Where(l => l < _levels.Count).Prepend(level).SelectMany(l => _levels[l].Select(d => new Use(Target, l, d))), .. others.SelectMany(UsesOf).Where(u => IsReadAlong(level, u))];
-                Task.WhenAll(uses.Select(u => u.Device.StatusAsync(u.Node, _stopped.Token))).PipeTo(
-                    Self, Self, readings => new LevelRead(level, uses, [.. readings]), cause => new LevelBroken(level, cause));
+                Task.WhenAll(uses.Select(u => u.Device.StatusAsync(u.Node, _stopped.Token))).WithHostAsync(_node, Target, _stopped.Token).PipeTo(
+                    Self, Self, all => new LevelRead(level, uses, [.. all.Read], all.Host), cause => new LevelBroken(level, cause));
                 break;
             case FenceStep.Call(var nodes, var round):
                 foreach (var node in nodes)
@@ -220,7 +220,8 @@ public sealed class FenceActor : ReceiveActor, IWithTimers
     private void OnRead(LevelRead m)
     {
         var read = m.Uses.Zip(m.Readings, (use, reading) => (Use: use, Reading: reading)).ToList();
-        Do(_pursuit.WasRead(m.Level, [.. read.Select(r => Word(r.Use.Node, r.Use.Level, r.Use.Device, r.Reading))], Sight(read)));
+        var host = new PowerWord(Target, Level: -1, Means: "", ReadsMachine: true, m.Host);
+        Do(_pursuit.WasRead(m.Level, [.. read.Select(r => Word(r.Use.Node, r.Use.Level, r.Use.Device, r.Reading)), host], Sight(read)));
     }
 
     private void OnAnswer(ActorIdentity answer)

@@ -48,7 +48,8 @@ public sealed class FenceRelayActor : ReceiveActor
 
         ImmutableList<IFenceDevice> devices = [.. order.Devices.Select(name => known.First(d => d.Name == name))];
         var words = order.IsReading
-            ? Task.WhenAll(devices.Select(async d => FenceActor.Word(await d.StatusAsync(order.Node, _stopped.Token).ConfigureAwait(false))))
+            ? Task.WhenAll(devices.Select(async d => FenceActor.Word(await d.StatusAsync(order.Node, _stopped.Token).ConfigureAwait(false)))
+                .Append(_node.AskHostAsync(order.Node, HostAnswers.ShortPatience, _stopped.Token)))
             : Task.WhenAll(devices.Select(async d => FenceActor.Word(await d.OffAsync(order.Node, _stopped.Token).ConfigureAwait(false), d.ReadsMachine)));
         words.PipeTo(
             Sender, Self, said => new FenceRelayed(order.Number, 0, [.. said]),

@@ -20,7 +20,7 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
 {
     private sealed record ReadAgain(int Level, int Number) : INoSerializationVerificationNeeded;
 
-    private sealed record LevelRead(int Level, ImmutableList<PowerReading> Readings, int Number) : INoSerializationVerificationNeeded;
+    private sealed record LevelRead(int Level, ImmutableList<PowerReading> Readings, int Number, DeviceWord? Host = null) : INoSerializationVerificationNeeded;
 
     private sealed record LevelIdentified(int Level, ImmutableList<SystemUuid?> Told) : INoSerializationVerificationNeeded;
 
@@ -28,6 +28,7 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
     private readonly ResolverStep.ReadPower _reading;
     private readonly CancellationTokenSource _stopped = new();
     private readonly TimeSpan _pause;
+    private readonly bool _asksHost;
     private ImmutableList<ImmutableList<IFenceDevice>> _levels = [];
     private PowerLoss _loss;
 
@@ -36,18 +37,20 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
     /// <param name="reading">Whose power.</param>
     /// <param name="times">How often in a row the devices must read off.</param>
     /// <param name="pause">How long they are left alone between two readings.</param>
-    public PowerLossActor(NodeContext node, ResolverStep.ReadPower reading, int times, TimeSpan pause)
+    /// <param name="asksHost">Whether the host is asked, too. That takes time, and is needless where a fence follows, which asks it.</param>
+    public PowerLossActor(NodeContext node, ResolverStep.ReadPower reading, int times, TimeSpan pause, bool asksHost)
     {
         _node = node;
         _reading = reading;
         _pause = pause;
+        _asksHost = asksHost;
         _loss = new PowerLoss(Levels: 0, times);
         Receive<ReplicaStatus>(m => Read(m.Committed));
         Receive<ReadAgain>(m => Read(m.Level, m.Number));
         Receive<LevelRead>(m => Do(
             _loss.WasRead(
                 m.Number, [.. _levels[m.Level].Zip(m.Readings, (device, reading) => FenceActor.Word(Target, m.Level, device, reading))],
-                PowerLoss.OthersAnswer(_node.Self, Target, _node.Nodes.Keys, _node.Hears)),
+                PowerLoss.OthersAnswer(_node.Self, Target, _node.Nodes.Keys, _node.Hears), m.Host),
             m.Level, m.Number));
         Receive<LevelIdentified>(m => Do(_loss.Identified(_node.PowerOwners.AreConfirmed(Target, _levels[m.Level], m.Told)), m.Level));
         Receive<Status.Failure>(_ => Do(_loss.Fail()));
@@ -84,8 +87,14 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
             Context.Stop(Self);
     }
 
-    private void Read(int level, int number) =>
-        Task.WhenAll(_levels[level].Select(d => d.StatusAsync(Target, _stopped.Token))).PipeTo(Self, Self, readings => new LevelRead(level, [.. readings], number));
+    private void Read(int level, int number)
+    {
+        var reading = Task.WhenAll(_levels[level].Select(d => d.StatusAsync(Target, _stopped.Token)));
+        if (_asksHost)
+            reading.WithHostAsync(_node, Target, _stopped.Token).PipeTo(Self, Self, all => new LevelRead(level, [.. all.Read], number, all.Host));
+        else
+            reading.PipeTo(Self, Self, readings => new LevelRead(level, [.. readings], number));
+    }
 
     private void Do((PowerLoss Next, PowerLossStep Step) turn, int level = 0, int number = 0)
     {

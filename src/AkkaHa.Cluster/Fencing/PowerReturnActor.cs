@@ -7,10 +7,10 @@ using AkkaHa.Devices.Fencing;
 
 namespace AkkaHa.Cluster.Fencing;
 
-/// <summary>The fence devices of a host that is taken for off were read.</summary>
+/// <summary>A host that is taken for off was read.</summary>
 /// <param name="Node">The host.</param>
 /// <param name="AsOf">The newest committed entry when the reading began.</param>
-/// <param name="OnBy">The device that reads it on; null where none does.</param>
+/// <param name="OnBy">What shows that it is on; null where nothing does.</param>
 internal sealed record OffHostRead(NodeName Node, long AsOf, string? OnBy) : INoSerializationVerificationNeeded;
 
 /// <summary>Reads the power of one host that is taken for off, as <see cref="PowerReturn"/> says, and tells its parent.</summary>
@@ -18,25 +18,25 @@ internal sealed class PowerReturnActor : ReceiveActor
 {
     private sealed record DeviceRead(IFenceDevice Device, PowerReading Reading) : INoSerializationVerificationNeeded;
 
+    private sealed record HostAsked(bool Answers) : INoSerializationVerificationNeeded;
+
+    private readonly NodeContext _node;
     private readonly NodeName _host;
     private readonly long _asOf;
     private readonly ImmutableList<IFenceDevice> _devices;
     private readonly CancellationTokenSource _stopped = new();
     private PowerReturn _power;
 
-    /// <summary>Asks all devices that can tell at once.</summary>
+    /// <summary>Asks the host and all devices that can tell at once.</summary>
     public PowerReturnActor(NodeContext node, NodeRecord host, ClusterState committed)
     {
+        _node = node;
         _host = host.Name;
         _asOf = committed.AppliedIndex;
         _devices = [.. node.ProvingLevels(_host, committed).SelectMany(level => level).Distinct().Where(d => PowerReturn.Tells(host.Proof!, d.Name, d.ReadsMachine))];
-        _power = new PowerReturn(_devices.Count);
-        Receive<DeviceRead>(m =>
-        {
-            _power = _power.Hear(m.Device.Name, m.Device.ReadsMachine, FenceActor.Word(m.Reading));
-            if (_power.IsSettled)
-                End();
-        });
+        _power = new PowerReturn(_devices.Count + 1);
+        Receive<DeviceRead>(m => Know(_power.Hear(m.Device.Name, m.Device.ReadsMachine, FenceActor.Word(m.Reading))));
+        Receive<HostAsked>(m => Know(_power.HearHost(m.Answers)));
         Receive<ReceiveTimeout>(_ => End());
     }
 
@@ -44,10 +44,9 @@ internal sealed class PowerReturnActor : ReceiveActor
     protected override void PreStart()
     {
         Context.SetReceiveTimeout(PowerReturn.Patience);
+        _node.AskHostAsync(_host, HostAnswers.Patience, _stopped.Token).PipeTo(Self, Self, word => new HostAsked(word.IsOn), _ => new HostAsked(Answers: false));
         foreach (var device in _devices)
             device.StatusAsync(_host, _stopped.Token).PipeTo(Self, Self, reading => new DeviceRead(device, reading), error => new DeviceRead(device, PowerReading.Unknown(error.Message)));
-        if (_power.IsSettled)
-            End();
     }
 
     /// <inheritdoc />
@@ -55,6 +54,13 @@ internal sealed class PowerReturnActor : ReceiveActor
     {
         _stopped.Cancel();
         _stopped.Dispose();
+    }
+
+    private void Know(PowerReturn power)
+    {
+        _power = power;
+        if (power.IsSettled)
+            End();
     }
 
     private void End()

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using AkkaHa.Cluster.Bootstrap;
+using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Log;
@@ -37,6 +38,8 @@ public sealed class GenerationActor : ReceiveActor, IWithTimers
 
     private sealed record Readings(NodeName Node, ImmutableList<PowerReading> Level, string? Disbelief) : INoSerializationVerificationNeeded;
 
+    private sealed record HostAsked(NodeName Node, string? On) : INoSerializationVerificationNeeded;
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     private readonly NodeContext _node;
@@ -56,6 +59,7 @@ public sealed class GenerationActor : ReceiveActor, IWithTimers
         Receive<BootstrapStatus>(OnBootstrap);
         Receive<ReplicaStatus>(OnReplica);
         Receive<Readings>(OnReadings);
+        Receive<HostAsked>(m => Know(_left.HearHost(m.Node, m.On)));
         Receive<ReadingsLate>(_ => AfterReadings());
         Receive<ReplicaReply>(reply => Feed(new Received(reply)));
         Receive<LookAgain>(_ => Feed(Tick.Instance));
@@ -101,7 +105,13 @@ public sealed class GenerationActor : ReceiveActor, IWithTimers
     {
         var levels = _command.Dead.ToDictionary(dead => dead, dead => _node.ProvingLevels(dead, ClusterState.Empty));
         var doubted = DeviceDoubts.Of(_replica!.Committed);
-        _left = LeftOutVoters.Of(levels.ToDictionary(l => l.Key, l => l.Value.Count));
+        _left = LeftOutVoters.Of(levels.ToDictionary(l => l.Key, l => l.Value.Count)).AskHosts();
+        foreach (var dead in levels.Keys)
+        {
+            _node.AskHostAsync(dead, HostAnswers.Patience, CancellationToken.None).PipeTo(
+                Self, Self, word => new HostAsked(dead, word.IsOn ? word.Detail : null), _ => new HostAsked(dead, null));
+        }
+
         foreach (var (dead, level) in levels.SelectMany(l => l.Value, (l, level) => (l.Key, level)))
         {
             var disbelief = DeviceDoubts.RefusalOfLevel(level.Select(device => DeviceDoubts.Refusal(doubted, dead, device.Name)));
@@ -122,7 +132,12 @@ public sealed class GenerationActor : ReceiveActor, IWithTimers
             readings.Disbelief);
         if (reading.Doubt is null)
             _log.Warning("{0}: {1} is off: {2}", _node.Self, readings.Node, string.Join("; ", readings.Level.Select(r => r.Detail)));
-        _left = _left.Hear(readings.Node, reading);
+        Know(_left.Hear(readings.Node, reading));
+    }
+
+    private void Know(LeftOutVoters left)
+    {
+        _left = left;
         if (!_left.Silent.Any())
             AfterReadings();
     }

@@ -50,13 +50,13 @@ public sealed record Confirmation(BoundCase Case, string By, Configuration Confi
     /// <summary>The later word about a node counts, for who repeats it after a broken connection waits for the answer. This is told to whoever gave the earlier one.</summary>
     public const string IsRepeated = "another operator says the same; ask for the status";
 
-    /// <summary>Whether the node's fence devices are asked before the word is taken: people confuse machines. Who insists has looked twice.</summary>
-    public static bool IsHeldAgainstDevices(ClusterState committed, NodeName name, BootId boot, bool isForced, bool hasDevices) =>
-        hasDevices && !isForced && Refusal(committed, name, boot) is null && !IsNeedless(committed, name);
+    /// <summary>Whether the node's fence devices and its host are asked before the word is taken: people confuse machines. Who insists has looked twice.</summary>
+    public static bool IsHeldAgainstDevices(ClusterState committed, NodeName name, BootId boot, bool isForced) =>
+        !isForced && Refusal(committed, name, boot) is null && !IsNeedless(committed, name);
 
-    /// <summary>What an operator is told whom a device contradicts.</summary>
+    /// <summary>What an operator is told whom a device or the host contradicts.</summary>
     public static string Contradicted(NodeName node, string objection) =>
-        $"{objection} Look at the machine itself: is it {node} that has no power? If it is, and the device is wrong, say it again with --force.";
+        $"{objection} Look at the machine itself: is it {node} that has no power? If it is, say it again with --force.";
 
     /// <summary>How long a fence device may take. One that does not answer in time is as good as broken, which is what the word is for.</summary>
     public static TimeSpan DevicePatience { get; } = TimeSpan.FromSeconds(2);

@@ -52,12 +52,20 @@ public sealed record LeftOutVoters
         return this with { Voters = Voters.SetItem(node, new Standing(voter.Silent - 1, voter.Doubt is null ? null : reading.Doubt, reading.On ?? voter.On)) };
     }
 
+    /// <summary>Their hosts are asked, too. One may show that it is on, and never that it is off.</summary>
+    public LeftOutVoters AskHosts() => this with { Voters = Voters.ToImmutableSortedDictionary(v => v.Key, v => v.Value with { Silent = v.Value.Silent + 1 }) };
+
+    /// <summary>The host of a voter has had its time.</summary>
+    /// <param name="node">The voter.</param>
+    /// <param name="on">What shows that it is on; null where it has not answered.</param>
+    public LeftOutVoters HearHost(NodeName node, string? on) => Hear(node, new LevelReading(on, Voters[node].Doubt));
+
     /// <summary>Why the cluster must not go on without them; null if it may.</summary>
     /// <param name="isWordGiven">Whether the operator has seen that they are off. That counts where devices cannot tell, and not against one that reads power.</param>
     public string? Refusal(bool isWordGiven)
     {
         if (Voters.Where(v => v.Value.On is not null).ToList() is { Count: > 0 } on)
-            return $"{string.Join("; ", on.Select(v => $"{v.Key} has power ({v.Value.On})"))}. Guests may run there: switch it off first. If you have seen that it is off, and the device is wrong: --i-know-it-is-off --force";
+            return $"{string.Join("; ", on.Select(v => $"{v.Key} has power ({v.Value.On})"))}. Guests may run there: switch it off first. If you have seen that it is off all the same: --i-know-it-is-off --force";
         return !isWordGiven && Voters.Where(v => v.Value.Doubt is not null).ToList() is { Count: > 0 } doubted
             ? $"{string.Join("; ", doubted.Select(v => $"{v.Key} is not proven off ({v.Value.Doubt})"))}. Only if you have seen that they are off and stay off: --i-know-it-is-off"
             : null;

@@ -100,8 +100,9 @@ public sealed record NodeRecord(NodeName Name, string Identity, NodeCondition Co
     public bool HostMayBeOn => HoldsStrangers && Condition == NodeCondition.Offline && Proof is { } proof && proof.Boot == Admitted
         && (IsOnAgain || (proof.Kind is ProofKind.Bound or ProofKind.CleanLeave && Leaving is null or { Kind: LeaveKind.Reboot }));
 
-    /// <summary>Whether the log knows of nothing that could run there. Only its fence devices can tell that it has power again.</summary>
-    public bool IsTakenForOff => Condition == NodeCondition.Offline && Proof is { } proof && proof.Boot == Admitted && !HostMayBeOn;
+    /// <summary>Whether no late start waits for it: it was proven off, shut down, or reset by its watchdog. Only its fence devices or its address can tell that it is on again.</summary>
+    public bool IsTakenForOff =>
+        Condition == NodeCondition.Offline && Proof is { } proof && proof.Boot == Admitted && (!HostMayBeOn || (proof.Kind == ProofKind.Bound && !IsOnAgain));
 
     /// <summary>The newest entry that tells of the power of an offline node: a reading from before it is out of date.</summary>
     public long OffIndex => Math.Max(Math.Max(ProvenIndex, Proof?.DenialIndex ?? 0), Power?.Index ?? 0);

@@ -18,9 +18,13 @@ public sealed record SwitchPower(NodeName Node, bool On, string Why) : LogComman
 
 /// <summary>A node that is taken for off has power: somebody has switched it on, or its mains are back. The state is then the same as after <c>akkaha fence on</c>.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Device">The fence device that reads it on.</param>
+/// <param name="Device">The fence device that reads it on, or <see cref="ByNetwork"/>.</param>
 /// <param name="AsOf">The newest committed entry when the reading began.</param>
-public sealed record NoticePower(NodeName Node, string Device, long AsOf) : LogCommand;
+public sealed record NoticePower(NodeName Node, string Device, long AsOf) : LogCommand
+{
+    /// <summary>Stands in the place of a device where the host itself answers at its address.</summary>
+    public const string ByNetwork = "the network";
+}
 
 /// <summary>The devices have carried out a request to switch a node's power, or have given up.</summary>
 /// <param name="Node">The node.</param>

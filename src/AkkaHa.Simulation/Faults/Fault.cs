@@ -121,6 +121,9 @@ public enum FaultKind
 
     /// <summary>A node reaches no power device; all others do.</summary>
     FencePathCut,
+
+    /// <summary>The address of a node's BMC is that of a machine outside the cluster.</summary>
+    BmcOfStranger,
 }
 
 /// <summary>Something that is done to the cluster.</summary>

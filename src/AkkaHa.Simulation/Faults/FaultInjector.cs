@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.Network;
 using AkkaHa.Simulation.Persistence;
@@ -50,7 +51,7 @@ internal sealed class FaultInjector(SimulatedWorld world)
         {
             machine.Disk.Health = DiskHealth.Sound;
             machine.Bmc.Health = machine.Outlets[0].Health = machine.Outlets[1].Health = ControlHealth.Sound;
-            machine.BmcWiredTo = null;
+            (machine.BmcWiredTo, machine.Stranger) = (null, null);
             machine.Storage = StorageState.Sound;
             machine.Mailbox.IsReadable = true;
             machine.StartsFail = machine.StopsHang = machine.KillsHang = machine.HandOversBreak = machine.IsHypervisorSilent = machine.IsFencePathCut = machine.DaemonHeld = false;
@@ -143,6 +144,9 @@ internal sealed class FaultInjector(SimulatedWorld world)
             case FaultKind.BmcsCrossed:
                 (machine.BmcWiredTo, world.Machine(nodes[1]).BmcWiredTo) = (world.Machine(nodes[1]), machine);
                 return () => machine.BmcWiredTo = world.Machine(nodes[1]).BmcWiredTo = null;
+            case FaultKind.BmcOfStranger:
+                machine.Stranger = PowerState.On;
+                return () => machine.Stranger = null;
             case FaultKind.PduDead:
                 return PowerDevice(machine.Outlets[world.Chance.Below(2)], ControlHealth.Dead);
             case FaultKind.SbdHangs:

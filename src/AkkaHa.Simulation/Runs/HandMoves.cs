@@ -43,20 +43,23 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
     }
 
     /// <summary>
-    /// Has HA stop the guest while a node loses its power. Once that is fenced, somebody switches it on, its daemon does not come up, and the guest is started there.
-    /// Then HA is to run it again.
+    /// Has HA stop the guest while a node loses its power, or is shut down in order. Once the log takes that for off, somebody switches it on, its daemon does not come up,
+    /// and the guest is started there. Then HA is to run it again.
     /// </summary>
-    public void StartWithoutDaemon(NodeName through, ResourceId id, NodeName on)
+    public void StartWithoutDaemon(NodeName through, ResourceId id, NodeName on, bool isShutDown)
     {
         var host = world.Machine(on);
         if (Copy(id) is not { } guest || through == on || !Takes(host, guest))
             return;
         var boot = host.Boot;
         client.Submit(through, new SetRequested(id, RequestedState.Stopped));
-        host.PowerOff("somebody has pressed its button");
-        When(() => Copy(id) is null && world.Oracles.Log.CommittedEntries.Any(e => e.Command is ProveBoot { Proof: { Kind: ProofKind.Device } proof } && proof.Boot == boot), StopTimeout, isFenced =>
+        if (isShutDown)
+            ShutDown(through, host);
+        else
+            host.PowerOff("somebody has pressed its button");
+        When(() => Copy(id) is null && !host.IsOn && IsProven(boot), StopTimeout, isProven =>
         {
-            if (isFenced && host is { IsOn: false, MainsCut: false } && host.Boot == boot && IsLeftStopped(id))
+            if (isProven && host is { IsOn: false, MainsCut: false } && host.Boot == boot && IsLeftStopped(id))
             {
                 host.DaemonHeld = true;
                 host.PowerOn();
@@ -71,6 +74,20 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
             world.Loop.After(_chance.Span(TimeSpan.Zero, TimeSpan.FromSeconds(5)), () => client.Submit(through, new SetRequested(id, RequestedState.Started)));
         });
     }
+
+    private void ShutDown(NodeName through, Machine host)
+    {
+        var boot = host.Boot;
+        client.Submit(through, new BeginLeave(host.Name, LeaveKind.Shutdown));
+        When(() => host.Guests.Count == 0, StopTimeout / 3, _ =>
+        {
+            if (host.IsOn && host.Boot == boot)
+                host.Shutdown(isReboot: false);
+        });
+    }
+
+    private bool IsProven(Boot boot) =>
+        world.Oracles.Log.CommittedEntries.Any(e => (e.Command is ProveBoot proven && proven.Proof.Boot == boot) || (e.Command is LeaveNode left && left.Report.Session.Boot == boot));
 
     private void When(Func<bool> isSo, TimeSpan patience, Action<bool> then) => world.Loop.After(Pause, () =>
     {

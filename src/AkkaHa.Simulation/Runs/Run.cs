@@ -234,9 +234,9 @@ public sealed class Run
             return;
         }
 
-        if (step.Verb == "start-without-daemon")
+        if (step.Verb is "start-without-daemon" or "start-after-shutdown")
         {
-            _byHand.StartWithoutDaemon(_world.NodeOf(step.Node), id, _world.NodeOf(step.To!));
+            _byHand.StartWithoutDaemon(_world.NodeOf(step.Node), id, _world.NodeOf(step.To!), isShutDown: step.Verb == "start-after-shutdown");
             return;
         }
 

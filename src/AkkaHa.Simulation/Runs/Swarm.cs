@@ -42,6 +42,9 @@ public static class Swarm
     // Somebody has pulled cables, or copied a device's address. It is there for long, and matters when another node is lost.
     private const double ShareWithCrossedDevices = 0.1;
 
+    // Of the clusters whose network stays whole: somebody has given a node the BMC of a machine outside the cluster.
+    private const double ShareWithStrangers = 0.3;
+
     // Clusters whose guests libvirt runs.
     private const double ShareWithEarlyEnds = 0.25;
 
@@ -63,7 +66,7 @@ public static class Swarm
     // The network of the management controllers fails for one node.
     private const double ShareWithCutFencePaths = 0.15;
 
-    private static readonly ImmutableArray<FaultKind> All = [.. Enum.GetValues<FaultKind>().Where(kind => kind is not (FaultKind.BmcsCrossed or FaultKind.HypervisorSilent or FaultKind.FencePathCut))];
+    private static readonly ImmutableArray<FaultKind> All = [.. Enum.GetValues<FaultKind>().Where(kind => kind is not (FaultKind.BmcsCrossed or FaultKind.HypervisorSilent or FaultKind.FencePathCut or FaultKind.BmcOfStranger))];
 
     /// <summary>The plan of a seed.</summary>
     public static RunPlan Draw(long seed, SwarmOptions options)
@@ -130,19 +133,30 @@ public static class Swarm
         // Who has given a guest's disk away starts it no more. And a hypervisor that is silent for long cannot say what was started by hand.
         if (starts.Is(ShareWithHandStarts) && plan.Operator.All(step => step.Verb != "disk") && plan.Faults.All(fault => fault.Kind != FaultKind.HypervisorSilent))
             plan = plan with { Operator = [.. plan.Operator, .. StartsByHand(starts, plan, names)] };
+        plan = WithLostMajority(plan, new Chance(seed, "lost majority"), names);
+        var stranger = new Chance(seed, "controller of a stranger");
+        // Only the host's own answer shows that what reads off is another machine.
+        if (plan.HasBmcs && options.Faults.IsEmpty && IsNetworkWhole(plan) && stranger.Is(ShareWithStrangers))
+            plan = plan with { Faults = [.. plan.Faults, .. ControllerOfStranger(stranger, options.SafetySeconds, names)] };
         var button = new Chance(seed, "switched on by hand");
-        // Only a controller that answers, and for its own machine, tells that a host is on again.
-        if (button.Is(ShareWithHandStarts) && plan.HasBmcs && options.Faults.IsEmpty && plan.Operator.All(step => step.Verb != "disk") && !plan.Faults.Any(HidesHandStart))
-            plan = plan with { Operator = [.. plan.Operator, DrawStep(button, Math.Round(plan.SafetySeconds * (0.4 + (button.NextDouble() * 0.3)), 3), names, vms) with { Verb = "start-without-daemon" }] };
-        return WithLostMajority(plan, new Chance(seed, "lost majority"), names);
+        if (!button.Is(ShareWithHandStarts) || !options.Faults.IsEmpty || plan.Operator.Any(step => step.Verb == "disk") || !ShowsPowerReturn(plan))
+            return plan;
+        var switchedOn = DrawStep(button, Math.Round(plan.SafetySeconds * (0.4 + (button.NextDouble() * 0.3)), 3), names, vms);
+        return plan with { Operator = [.. plan.Operator, switchedOn with { Verb = button.Of(["start-without-daemon", "start-after-shutdown"]) }] };
     }
 
     /// <summary>The name of a run's node.</summary>
     /// <param name="number">From 1 on.</param>
     public static string Node(int number) => string.Create(CultureInfo.InvariantCulture, $"n{number}");
 
-    private static bool HidesHandStart(Fault fault) =>
-        fault.Kind is FaultKind.BmcDead or FaultKind.BmcSlow or FaultKind.BmcLate or FaultKind.BmcReset or FaultKind.BmcsCrossed or FaultKind.FencePathCut or FaultKind.HypervisorSilent;
+    // That a host is on again shows on the network, or by a controller that answers for its own machine. Where both fail, nothing can tell.
+    private static bool ShowsPowerReturn(RunPlan plan) => !Has(plan, FaultKind.HypervisorSilent) && (IsNetworkWhole(plan)
+        || (plan.HasBmcs && !Has(plan, FaultKind.BmcDead, FaultKind.BmcSlow, FaultKind.BmcLate, FaultKind.BmcReset, FaultKind.BmcsCrossed, FaultKind.FencePathCut)));
+
+    private static bool IsNetworkWhole(RunPlan plan) =>
+        !Has(plan, FaultKind.Partition, FaultKind.OneWay, FaultKind.LinkCut, FaultKind.Flap, FaultKind.HostPause) && !plan.Operator.Any(step => step.Verb is "drill" or "drill-all");
+
+    private static bool Has(RunPlan plan, params FaultKind[] kinds) => plan.Faults.Any(fault => kinds.Contains(fault.Kind));
 
     private static IEnumerable<double> Times(Chance chance, double from, double to, double pause)
     {
@@ -198,6 +212,14 @@ public static class Swarm
 
         if (chance.Is(0.5))
             yield return new Fault(FaultKind.BmcDead, Math.Round(at - 2, 3), 60, [chance.Of(crossed.Nodes)]);
+    }
+
+    // It matters when the node's daemon answers no more, and its guests live on.
+    private static IEnumerable<Fault> ControllerOfStranger(Chance chance, double seconds, ImmutableArray<string> names)
+    {
+        var wrong = DrawFault(chance, FaultKind.BmcOfStranger, 5, names) with { LastsSeconds = seconds };
+        yield return wrong;
+        yield return new Fault(chance.Of([FaultKind.DaemonCrash, FaultKind.Freeze]), Math.Round(25 + (chance.NextDouble() * seconds / 4), 3), chance.Between(10, 40), wrong.Nodes);
     }
 
     private static OperatorStep DrawStep(Chance chance, double at, ImmutableArray<string> names, int vms) => new(

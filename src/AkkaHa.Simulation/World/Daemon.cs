@@ -124,7 +124,13 @@ internal sealed class Daemon
         var node = NodeContexts.Of(settings, new NodeMachine(
             _machine.Boot, _machine.BoottimeNanos, _machine.Identity, VmHost, _leaseGuard, "simulated", FenceLevels(),
             _machine.Chance.NextGuid, () => (long)(_machine.Chance.NextBits() >> 1))) with
-        { MigratesLive = true, Witness = new SimulatedLinkWitness(_machine, settings.Timing.AcceptablePause), DiskSight = new SimulatedDiskSight(_machine, _devices), Faults = new SimulatedNodeFaults(_machine) };
+        {
+            MigratesLive = true,
+            Witness = new SimulatedLinkWitness(_machine, settings.Timing.AcceptablePause),
+            HostProbe = new SimulatedHostProbe(_machine, _devices),
+            DiskSight = new SimulatedDiskSight(_machine, _devices),
+            Faults = new SimulatedNodeFaults(_machine),
+        };
         if (world.Settings.HasStorage)
             node = node with { Storages = [new SimulatedStorageProbe(_machine, _devices)] };
         if (world.Settings.EntriesPerMessage is { } entries)

@@ -30,7 +30,13 @@ internal sealed class Machine
         {
             Durable = e => world.Oracles.Durable(this, e),
         };
-        Bmc = new PowerControl(this, world.Loop, $"bmc-{name}", () => (BmcWiredTo ?? this).IsOn ? PowerState.On : PowerState.Off, wanted => (BmcWiredTo ?? this).Turn(wanted));
+        Bmc = new PowerControl(this, world.Loop, $"bmc-{name}", () => Stranger ?? ((BmcWiredTo ?? this).IsOn ? PowerState.On : PowerState.Off), wanted =>
+        {
+            if (Stranger is null)
+                (BmcWiredTo ?? this).Turn(wanted);
+            else
+                Stranger = wanted;
+        });
         Outlets = [Outlet(0), Outlet(1)];
         Watchdog = new SimulatedWatchdog(this, world.Loop);
         _clockRate = 1 + (world.Settings.ClockDrift * Chance.NextDouble());
@@ -48,6 +54,9 @@ internal sealed class Machine
 
     /// <summary>The machine whose power <see cref="Bmc"/> really switches; null where that is this one.</summary>
     public Machine? BmcWiredTo { get; set; }
+
+    /// <summary>The power of the machine outside the cluster that <see cref="Bmc"/> switches instead; null where it switches none.</summary>
+    public PowerState? Stranger { get; set; }
 
     /// <summary>It has two power supplies, each on an outlet of another PDU: off is only what has neither.</summary>
     public ImmutableArray<PowerControl> Outlets { get; }

@@ -20,6 +20,7 @@ public sealed class PowerLossTests : ActorTests
 
     private readonly ConcurrentQueue<string> _calls = new();
     private readonly PowerOwners _owners = new();
+    private readonly FakeHostProbe _host = new();
     private readonly TestProbe _resolver;
 
     public PowerLossTests() => _resolver = CreateTestProbe();
@@ -30,6 +31,14 @@ public sealed class PowerLossTests : ActorTests
         Read([[new FakeFenceDevice("bmc2", _calls)]], silent: []);
         Assert.Equal(_reading, _resolver.ExpectMsg<PowerLossFound>(Patience).Reading);
         Assert.Equal(["bmc2 status", "bmc2 status"], _calls);
+    }
+
+    [Fact]
+    public void A_host_that_answers_has_power_whatever_its_devices_read()
+    {
+        _host.Answers = true;
+
+        AssertNotFound([[new FakeFenceDevice("bmc2", _calls)]], silent: []);
     }
 
     [Fact]
@@ -86,6 +95,7 @@ public sealed class PowerLossTests : ActorTests
         {
             Nodes = context.Nodes.Add(_pve3, new Address("akka", Sys.Name)),
             PowerOwners = _owners,
+            HostProbe = _host,
             Witness = new Witness(silent.Add(TestNode.Pve2)),
         };
         var state = ClusterState.Empty;
@@ -112,7 +122,7 @@ public sealed class PowerLossTests : ActorTests
     {
         public Parent(NodeContext node, IActorRef resolver)
         {
-            Context.Watch(Context.ActorOf(Props.Create(() => new PowerLossActor(node, _reading, 2, TimeSpan.FromMilliseconds(1)))));
+            Context.Watch(Context.ActorOf(Props.Create(() => new PowerLossActor(node, _reading, 2, TimeSpan.FromMilliseconds(1), true))));
             Receive<Terminated>(_ => resolver.Tell("ended"));
             ReceiveAny(resolver.Tell);
         }

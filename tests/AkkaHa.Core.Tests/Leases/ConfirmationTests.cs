@@ -76,15 +76,15 @@ public class ConfirmationTests
     {
         var cluster = new Cluster(3);
         var seen = cluster.State.Nodes[Cluster.Node(3)].Admitted!.Value.Id;
-        Assert.False(Confirmation.IsHeldAgainstDevices(cluster.State, Cluster.Node(3), seen, isForced: false, hasDevices: true));
+        Assert.False(Confirmation.IsHeldAgainstDevices(cluster.State, Cluster.Node(3), seen, isForced: false));
         cluster.Lose(3);
-        Assert.True(Confirmation.IsHeldAgainstDevices(cluster.State, Cluster.Node(3), seen, isForced: false, hasDevices: true));
-        Assert.False(Confirmation.IsHeldAgainstDevices(cluster.State, Cluster.Node(3), seen, isForced: true, hasDevices: true));
+        Assert.True(Confirmation.IsHeldAgainstDevices(cluster.State, Cluster.Node(3), seen, isForced: false));
+        Assert.False(Confirmation.IsHeldAgainstDevices(cluster.State, Cluster.Node(3), seen, isForced: true));
 
         var word = Confirmation.Of(cluster.State, Cluster.Node(3), "root@pve1", _epoch, Seconds(10));
         cluster.Give(word.Command);
         Assert.True(Confirmation.IsNeedless(cluster.State, Cluster.Node(3)));
-        Assert.False(Confirmation.IsHeldAgainstDevices(cluster.State, Cluster.Node(3), seen, isForced: false, hasDevices: true));
+        Assert.False(Confirmation.IsHeldAgainstDevices(cluster.State, Cluster.Node(3), seen, isForced: false));
     }
 
     [Fact]

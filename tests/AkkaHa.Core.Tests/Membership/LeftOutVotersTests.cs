@@ -11,6 +11,15 @@ public sealed class LeftOutVotersTests
     private static readonly LevelReading _on = new(On: "the PDU delivers power", Doubt: "the PDU delivers power");
 
     [Fact]
+    public void A_host_that_answers_has_power_whatever_devices_and_operator_say_and_its_silence_proves_nothing()
+    {
+        Assert.Equal([_pve2], Asked(1, _off).AskHosts().Silent);
+        Assert.StartsWith("pve2 has power (it answers)", Asked(1, _off).AskHosts().HearHost(_pve2, "it answers").Refusal(isWordGiven: true), StringComparison.Ordinal);
+        Assert.Null(Asked(1, _off).AskHosts().HearHost(_pve2, on: null).Refusal(isWordGiven: false));
+        Assert.Contains("the BMC does not answer", Asked(1, _mute).AskHosts().HearHost(_pve2, on: null).Refusal(isWordGiven: false), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void One_level_that_reads_off_proves_a_voter_off()
     {
         Assert.Null(Asked(2, _mute, _off).Refusal(isWordGiven: false));

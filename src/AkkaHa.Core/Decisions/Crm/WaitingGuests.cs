@@ -69,7 +69,7 @@ public sealed record WaitingGuests
     {
         var silent = GuestSearch.Awaited(committed, seen, resource).ToList();
         if (silent.Count == 0)
-            return placements.GetValueOrDefault(resource.Id)?.Why ?? "no node can take it";
+            return seen.OffHosts.WaitOf(committed, resource, seen) ?? placements.GetValueOrDefault(resource.Id)?.Why ?? "no node can take it";
         var wayOut = silent.Where(name => committed.Nodes.GetValueOrDefault(name) is { HostMayBeOn: true })
             .Select(name => $": {FencePursuit.WayOutOfSilence(name)}").FirstOrDefault();
         return $"{string.Join(", ", silent)} must say first whether it runs there, and does not answer{wayOut}";

@@ -11,7 +11,8 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// <remarks>
 /// A device with crossed cables switches another node off, and reads "off" truly. So once a level reads off, all other nodes are called: an answer says that its
 /// node has power. For one that is silent its own devices must read off in the same round, or the proof waits. That goes for those that were lost or offline before
-/// as well: what reads off may be one of them, and nothing has to be switched for that. The node itself is listened for, too: while it answers, it is not off.
+/// as well: what reads off may be one of them, and nothing has to be switched for that. The node itself is listened for, too: while it answers, or its host does
+/// without the daemon, it is not off.
 /// </remarks>
 /// <param name="Self">The node that fences.</param>
 /// <param name="Target">The node to be fenced.</param>

@@ -76,7 +76,7 @@ public sealed record DeviceWord(bool IsOff, bool IsOn, string Detail)
 
 /// <summary>What a device said when the power of a node was read.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Level">The fence level of that node that the device belongs to.</param>
+/// <param name="Level">The fence level of that node that the device belongs to; -1 for the word of the host itself.</param>
 /// <param name="Means">By what the device switches.</param>
 /// <param name="ReadsMachine">Whether it reads the power of the machine itself.</param>
 /// <param name="Word">What it said.</param>

@@ -46,8 +46,9 @@ public sealed record PowerLoss(int Levels, int Times)
     /// <param name="number">How often by now.</param>
     /// <param name="words">What its devices say.</param>
     /// <param name="othersAnswer">Whether all other nodes answer: if cables are crossed, what reads off is another node, and one that answers is not.</param>
-    public (PowerLoss Next, PowerLossStep Step) WasRead(int number, IReadOnlyCollection<PowerWord> words, bool othersAnswer) =>
-        words.Any(w => w.IsMachineOn) ? (this, PowerLossStep.GiveUp)
+    /// <param name="host">What the host itself says; null where it was not asked.</param>
+    public (PowerLoss Next, PowerLossStep Step) WasRead(int number, IReadOnlyCollection<PowerWord> words, bool othersAnswer, DeviceWord? host = null) =>
+        host is { IsOn: true } || words.Any(w => w.IsMachineOn) ? (this, PowerLossStep.GiveUp)
         : words.Any(w => !w.Word.IsOff) ? Fail()
         : (this, number < Times ? PowerLossStep.ReadAgain : othersAnswer ? PowerLossStep.Found : PowerLossStep.Identify);
 

@@ -34,7 +34,7 @@ public static class PowerRequests
     {
         foreach (var ended in seen.Switched)
             yield return new EndPower(ended.Task.Node, ended.Task.Request.Index, ended.Result);
-        foreach (var notice in seen.OffHosts.Notices(state, seen.Now))
+        foreach (var notice in seen.OffHosts.Notices(state, seen))
             yield return notice;
         foreach (var name in settings.SwitchedOnAgain.Where(n => settings.Fenceable?.Contains(n) != false))
         {

@@ -2,14 +2,14 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Failures;
 
-/// <summary>Whether a host that is taken for off has power again, by one reading of its fence devices.</summary>
-/// <param name="Awaited">How many devices have not answered yet.</param>
+/// <summary>Whether a host that is taken for off has power again, by one reading of its fence devices and one probe of its address.</summary>
+/// <param name="Awaited">How many of them have not answered yet.</param>
 public sealed record PowerReturn(int Awaited)
 {
     /// <summary>How long the devices may take. A controller without mains never answers, and must not keep guests from starting.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    /// <summary>The device by which the host is on; null while there is none.</summary>
+    /// <summary>The device by which the host is on, or <see cref="NoticePower.ByNetwork"/>; null while there is none.</summary>
     public string? OnBy { get; private init; }
 
     /// <summary>Whether no further answer can change it.</summary>
@@ -29,4 +29,7 @@ public sealed record PowerReturn(int Awaited)
         readsMachine && (word.IsOn || word.IsOff)
             ? new PowerReturn(0) { OnBy = word.IsOn ? device : null }
             : new PowerReturn(Awaited - 1) { OnBy = word.IsOn ? device : OnBy };
+
+    /// <summary>The host was probed. One that answers is on, whatever its devices would read.</summary>
+    public PowerReturn HearHost(bool answers) => answers ? new PowerReturn(0) { OnBy = NoticePower.ByNetwork } : this with { Awaited = Awaited - 1 };
 }

@@ -1,0 +1,19 @@
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Core.Decisions.Failures;
+
+/// <summary>
+/// A host that answers at its node's address is on, whatever a device reads or a person says. Its kernel answers without the daemon, and that is when it matters: nothing
+/// ends the guests of a dead daemon. Silence proves nothing.
+/// </summary>
+public static class HostAnswers
+{
+    /// <summary>How long an answer is waited for where a failover waits, too. A host in the same network needs a millisecond.</summary>
+    public static readonly TimeSpan ShortPatience = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The same where there is time. Linux repeats a lost first packet after a second.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(1.5);
+
+    /// <summary>What a probe says, as the word of a device that reads the machine itself.</summary>
+    public static DeviceWord Word(NodeName node, bool answers) => new(IsOff: false, IsOn: answers, answers ? $"{node}: a host answers at its address, so it is on." : "");
+}

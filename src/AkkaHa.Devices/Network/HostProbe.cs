@@ -1,0 +1,55 @@
+using System.Net;
+using System.Net.Sockets;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Devices.Network;
+
+/// <summary>
+/// Connects to the port of a node's daemon. A kernel answers whether or not the daemon runs: it accepts the connection, or refuses it. Firewalls let that port
+/// through, which they may not do for a ping.
+/// </summary>
+/// <param name="nodes">Where each node listens.</param>
+/// <param name="time">The clock.</param>
+public sealed class HostProbe(ILookup<NodeName, ProbeAddress> nodes, TimeProvider time) : IHostProbe
+{
+    private static readonly TimeSpan NamePatience = TimeSpan.FromSeconds(1);
+
+    /// <inheritdoc />
+    public async Task<bool> AnswersAsync(NodeName node, TimeSpan patience, CancellationToken cancellationToken = default)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        await foreach (var answer in Task.WhenEach(nodes[node].Select(place => AnswersAsync(place, patience, stop.Token))).ConfigureAwait(false))
+        {
+            if (await answer.ConfigureAwait(false))
+            {
+                await stop.CancelAsync().ConfigureAwait(false);
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private async Task<bool> AnswersAsync(ProbeAddress place, TimeSpan patience, CancellationToken stop)
+    {
+        try
+        {
+            var addresses = await Dns.GetHostAddressesAsync(place.Host, stop).WaitAsync(NamePatience, time, stop).ConfigureAwait(false);
+            // Nodes that share this host's network, as in a lab, would be answered for by this host's own kernel.
+            if (addresses.Length == 0 || addresses.Any(address => IPAddress.IsLoopback(address) || Interfaces.With(address) is not null))
+                return false;
+            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            var first = addresses.MinBy(address => address.AddressFamily != AddressFamily.InterNetwork)!;
+            await socket.ConnectAsync(first, place.Port, stop).AsTask().WaitAsync(patience, time, stop).ConfigureAwait(false);
+            return true;
+        }
+        catch (SocketException e)
+        {
+            return e.SocketErrorCode == SocketError.ConnectionRefused;
+        }
+        catch (Exception e) when (e is TimeoutException or OperationCanceledException or ArgumentException)
+        {
+            return false;
+        }
+    }
+}
