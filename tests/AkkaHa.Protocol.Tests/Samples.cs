@@ -453,7 +453,7 @@ internal static class Samples
         new ConfirmOff(_pve1, new BootId("b1")) { By = "root@pve2", IsForced = true },
         new CommandRefused("no"),
         new CommandRefused("no") { IsInputWrong = true, MayBeCommitted = true },
-        new GuestChecks(_session, ImmutableSortedDictionary<ResourceId, HealthCheck>.Empty.Add(_vm, _check)),
+        new GuestChecks(_session, ImmutableSortedDictionary<ResourceId, HealthCheck>.Empty.Add(_vm, _check)) { LeftAlone = [_vm] },
         new Submit(Commands[0]) { TakesOver = true },
         FoundGuestsRequest.Instance,
         new FoundGuestsReport([_found], [_pve2]),

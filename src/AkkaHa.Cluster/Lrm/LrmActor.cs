@@ -131,6 +131,8 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
         });
         Receive<GuestChecks>(m =>
         {
+            if (_manager.Heeds(m.Session))
+                (_node.VmHost as IGuestRepair)?.LeaveAlone(m.LeftAlone);
             foreach (var id in _manager.Checked(m.Session))
                 Resource(id).Tell(new SetHealthCheck(m.Checks.GetValueOrDefault(id)));
         });

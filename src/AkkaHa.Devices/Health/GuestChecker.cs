@@ -156,7 +156,7 @@ public sealed class GuestChecker(
                 ? new CheckOutcome(CheckVerdict.Passed, $"{check.Target} is content")
                 : new CheckOutcome(CheckVerdict.Failed, result.TimedOut
                     ? FormattableString.Invariant($"{check.Target} did not end within {check.Timeout.TotalSeconds:0.#} s")
-                    : $"{check.Target} ended with {result.Exit}: {result.LastWords}");
+                    : $"{check.Target} {result.Exit}: {result.LastWords}");
         }
         catch (ToolMissingException e)
         {

@@ -10,7 +10,7 @@ namespace AkkaHa.Devices.Hypervisors;
 /// <inheritdoc cref="IVmHost" />
 /// <remarks>What is let through the gate takes the records beside its disks first, which may wait for a storage, and is spawned under the gate's lock then.</remarks>
 [SuppressMessage("Design", "CA1001", Justification = "The token sources have no timer and no wait handle: nothing to release.")]
-public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Func<TimeSpan>? bootTime = null, IDiskOwnership? ownership = null, TraitFile? known = null, SharedVolumes? volumes = null) : IVmHost, IMigrationHost, IGuestHost, IGuestSearch, ICopyFinder, IGuestFinder, IAsyncDisposable
+public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Func<TimeSpan>? bootTime = null, IDiskOwnership? ownership = null, TraitFile? known = null, SharedVolumes? volumes = null) : IVmHost, IMigrationHost, IGuestHost, IGuestSearch, ICopyFinder, IGuestFinder, IGuestRepair, IAsyncDisposable
 {
     private static readonly TimeSpan SweepPause = TimeSpan.FromMilliseconds(50);
 
@@ -167,6 +167,9 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
 
     /// <inheritdoc />
     public IGuestControl? Control => hypervisor as IGuestControl;
+
+    /// <inheritdoc />
+    public void LeaveAlone(IReadOnlySet<ResourceId> guests) => (hypervisor as IGuestRepair)?.LeaveAlone(guests);
 
     /// <inheritdoc />
     public async Task SettleAsync()

@@ -10,7 +10,10 @@ internal static class HealthMapping
     [
         Codec.Of<GuestChecks, GuestChecksPb>("lrm.checks", ToWire, GuestChecksPb.Parser, w => new GuestChecks(
             w.Session.FromWire(), System.Collections.Immutable.ImmutableSortedDictionary.CreateRange(
-                w.Checks.Select(c => KeyValuePair.Create(ResourceId.Parse(c.Id), c.Check.FromWire() ?? throw ModelMapping.Missing("health check")))))),
+                w.Checks.Select(c => KeyValuePair.Create(ResourceId.Parse(c.Id), c.Check.FromWire() ?? throw ModelMapping.Missing("health check")))))
+        {
+            LeftAlone = [.. w.LeftAlone.Select(ResourceId.Parse)],
+        }),
     ];
 
     public static HealthCheckPb? ToWire(this HealthCheck? check) => check is null ? null : new HealthCheckPb
@@ -39,5 +42,6 @@ internal static class HealthMapping
     {
         Session = checks.Session.ToWire(),
         Checks = { checks.Checks.Select(c => new GuestCheckPb { Id = c.Key.ToString(), Check = c.Value.ToWire() }) },
+        LeftAlone = { checks.LeftAlone.Select(id => id.ToString()) },
     };
 }

@@ -10,7 +10,7 @@ namespace AkkaHa.Devices.Tests.Hypervisors;
 /// <summary>Guests run by commands: an own script, and a real OCF agent.</summary>
 public sealed class CommandHypervisorTests : IAsyncLifetime
 {
-    // A guest is a sleep with a pidfile; 'slow' makes its start wait, 'served' leave it to a process of another session, 'stubborn' its stop fail, 'stuck' its kill hang, 'mute' its status; 'wrong' makes that say no once.
+    // A guest is a sleep with a pidfile; 'slow' makes its start wait, 'served' leave it to a process of another session, 'shared' bring up a server for all guests, 'stubborn' its stop fail, 'stuck' its kill hang, 'mute' its status; 'wrong' makes that say no once.
     private const string Script = """
         #!/bin/sh
         here=$(dirname "$0"); pid="$here/$2.pid"
@@ -19,6 +19,7 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
           start)
             [ -f "$here/slow" ] && sleep 30
             [ -f "$here/served" ] && { setsid sh -c 'echo $$ >"$0.server"; sleep 30; exec sleep 1000' "$here/$2" & sleep 40; }
+            rm "$here/shared" 2>/dev/null && { setsid sleep 100 </dev/null >/dev/null 2>&1 & echo $! >"$here/server.pid"; }
             [ -f "$here/broken" ] && { echo "no room for $2 ($AKKAHA_MEMORY_MIB MiB)" >&2; exit 1; }
             setsid sleep 1000 </dev/null >/dev/null 2>&1 & echo $! >"$pid" ;;
           stop) [ -f "$here/stubborn" ] && exit 1; kill "$(cat "$pid")"; while alive; do sleep 0.02; done ;;
@@ -421,6 +422,38 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_guest_that_HA_is_to_leave_alone_is_stopped_for_a_failure_only_once_HA_watches_it_again()
+    {
+        await using var hypervisor = Make(new OcfCommands(Agent(), new Dictionary<string, string>()));
+        hypervisor.Watch(e => _exits.Writer.TryWrite(e));
+        await hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
+        Assert.True((await hypervisor.ContinueAsync(Id)).Runs);
+        hypervisor.LeaveAlone(new HashSet<ResourceId> { Id });
+
+        await File.WriteAllTextAsync(_folder["sick"], "");
+        await Real.EventuallyAsync(() => File.ReadAllLines(_folder["sick"]).Length, failures => failures > 4, "several failed monitors");
+        Assert.True(File.Exists(_folder["vm-101.pid"]));
+
+        hypervisor.LeaveAlone(new HashSet<ResourceId>());
+        Assert.Contains("was stopped for that", (await NextExit()).Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_start_that_fails_leaves_the_server_alone_that_an_earlier_start_has_brought_up()
+    {
+        await File.WriteAllTextAsync(_folder["shared"], "");
+        await StartAsync();
+        var server = WatchedProcess.Open(int.Parse(File.ReadAllText(_folder["server.pid"]), System.Globalization.CultureInfo.InvariantCulture))!;
+        await _hypervisor.StopAsync(Id, Real.Patience);
+        await File.WriteAllTextAsync(_folder["broken"], "");
+
+        await _hypervisor.SpawnPausedAsync(Definition, Real.Token(6));
+        Assert.Equal(StartVerdict.Failed, (await _hypervisor.ContinueAsync(Id)).Verdict);
+
+        Assert.True(server.Kill(), "the server was ended");
+    }
+
+    [Fact]
     public async Task A_guest_that_its_OCF_agent_calls_gone_and_cannot_stop_must_be_taken_for_running()
     {
         await using var hypervisor = Make(new OcfCommands(Agent(), new Dictionary<string, string>()));
@@ -481,7 +514,7 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
             case "$1" in
               start) setsid sleep 1000 </dev/null >/dev/null 2>&1 & echo $! >"$pid" ;;
               stop) [ -f "$here/stubborn" ] && exit 1; [ -f "$pid" ] && kill -9 "$(cat "$pid")" 2>/dev/null; rm -f "$pid" ;;
-              monitor) [ -f "$here/liar" ] && exit 7; [ -f "$pid" ] || exit 7; kill -0 "$(cat "$pid")" 2>/dev/null || exit 1 ;;
+              monitor) [ -f "$here/sick" ] && { echo >>"$here/sick"; exit 1; }; [ -f "$here/liar" ] && exit 7; [ -f "$pid" ] || exit 7; kill -0 "$(cat "$pid")" 2>/dev/null || exit 1 ;;
             esac
             """, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         return _folder["agent"];

@@ -24,4 +24,11 @@ public static class HealthDuties
 
         return duties.ToImmutableSortedDictionary(d => d.Key, d => d.Value.ToImmutable());
     }
+
+    /// <summary>For each node the guests there that HA is to leave alone: all of them while the cluster is disarmed.</summary>
+    public static ILookup<NodeName, ResourceId> LeftAlone(ClusterState state) =>
+        (from resource in state.Resources.Values
+         where !state.IsArmed || resource is { Removed: true } or { Requested: RequestedState.Ignored or RequestedState.Disabled }
+         from boot in resource.MayRun
+         select (boot.Node, resource.Id)).ToLookup(guest => guest.Node, guest => guest.Id);
 }

@@ -10,7 +10,7 @@ namespace AkkaHa.Devices.Hypervisors.Commands;
 /// Runs guests by commands of the host: an operator's own, or an OCF resource agent. Such a command cannot spawn a guest paused, so the spawn only
 /// takes it into the records, and the start itself is the continuation, which the VM host begins under its gate's lock.
 /// </summary>
-public sealed class CommandHypervisor : IHypervisor, IGuestSearch
+public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
 {
     // Long enough for what confused a command to have passed, short beside the time that a guest takes to start elsewhere.
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(200);
@@ -24,6 +24,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch
     private readonly CancellationTokenSource _disposed = new();
     private readonly Task _monitoring;
     private readonly ExitWatchers _watchers = new();
+    private volatile IReadOnlySet<ResourceId> _leftAlone = new HashSet<ResourceId>();
 
     /// <summary>Makes the driver; it finds the guests of an earlier daemon in the records.</summary>
     public CommandHypervisor(GuestCommands commands, CommandSettings settings, IToolRunner tools, TimeProvider time)
@@ -218,6 +219,9 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch
     }
 
     /// <inheritdoc />
+    public void LeaveAlone(IReadOnlySet<ResourceId> guests) => _leftAlone = guests;
+
+    /// <inheritdoc />
     public IDisposable Watch(Action<GuestExit> onExit) => _watchers.Add(onExit);
 
     /// <inheritdoc />
@@ -256,13 +260,14 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch
                 return;
             var (status, _) = await SureStatusAsync(record, _disposed.Token).ConfigureAwait(false);
             turn.IsStuck &= status != GuestStatus.Running;
-            if (status is GuestStatus.Running or GuestStatus.Unknown || turn.IsStuck)
+            // Agents call a guest failed while somebody works on it or on its host.
+            if (status is GuestStatus.Running or GuestStatus.Unknown || turn.IsStuck || (status == GuestStatus.Failed && _leftAlone.Contains(id)))
                 return;
             var gone = await EndAsync(record, GuestAction.Kill, _settings.KillTimeout).ConfigureAwait(false);
             turn.IsStuck = !gone.IsGone;
             turn.Runs = !gone.IsGone;
             if (gone.IsGone)
-                Tell(record, GuestExitReason.Crashed, $"{id} does not run any more, says its command.");
+                Tell(record, GuestExitReason.Crashed, status == GuestStatus.Failed ? $"{id} has failed, says its command, and was stopped for that." : $"{id} does not run any more, says its command.");
         }
         catch (OperationCanceledException)
         {
@@ -318,7 +323,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch
         var killed = await EndAsync(record, GuestAction.Kill, _settings.KillPatience < _settings.KillTimeout ? _settings.KillPatience : _settings.KillTimeout).ConfigureAwait(false);
         if (killed.IsGone)
             return killed;
-        await InheritedStart.KillAllAsync(record, _settings.RunDirectory, _settings.KillTimeout, _time).ConfigureAwait(false);
+        await InheritedStart.KillAllAsync(record, _settings.RunDirectory, _settings.KillTimeout, _time, ofAnyStart: true).ConfigureAwait(false);
         return await EndAsync(record, GuestAction.Kill, _settings.KillTimeout).ConfigureAwait(false);
     }
 
@@ -366,7 +371,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch
             var result = await _tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
             var ended = result.TimedOut
                 ? FormattableString.Invariant($"did not end within {timeout.TotalSeconds:0.#} s and was killed")
-                : $"ended with {result.Exit}";
+                : result.Exit.ToString();
             return (result, result.Succeeded ? "" : $"'{command.Program} {string.Join(' ', command.Arguments)}' {ended}{(result.LastWords.Length > 0 ? $" ({result.LastWords})" : "")}.");
         }
         catch (Exception e) when (e is ToolMissingException or Win32Exception)

@@ -17,18 +17,23 @@ internal static class InheritedStart
         start with { Environment = new Dictionary<string, string?>(start.Environment) { [Variable] = MarkOf(record), [PlaceVariable] = runDirectory } };
 
     /// <summary>
-    /// Kills what the starts of a guest have left running, also in sessions of their own: it may let the guest run when its command has long ended. Whoever was
+    /// Kills what the start of a guest has left running, also in sessions of their own: it may let the guest run when its command has long ended. Whoever was
     /// started without their environment is not found.
     /// </summary>
+    /// <param name="record">The guest, with the token of its start.</param>
+    /// <param name="runDirectory">Where the node keeps its records.</param>
+    /// <param name="patience">How long it may take to end.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="ofAnyStart">Whether what its earlier starts have left is killed, too. That is the last resort: it may be a server that other guests run in, such as that of tmux.</param>
     /// <returns>False if something cannot be ended.</returns>
-    public static async Task<bool> KillAllAsync(GuestRecord record, string runDirectory, TimeSpan patience, TimeProvider time)
+    public static async Task<bool> KillAllAsync(GuestRecord record, string runDirectory, TimeSpan patience, TimeProvider time, bool ofAnyStart = false)
     {
+        bool IsMeant(string? mark) => mark == MarkOf(record) || (ofAnyStart && mark?.StartsWith(record.Name + " ", StringComparison.Ordinal) == true);
         var started = time.GetTimestamp();
         // One that ends while the table is read may have started another one just before.
         for (var isClean = false; ;)
         {
-            var left = ProcessStat.ReadAll().Where(p => !p.IsDead && ProcessStat.VariableOf(p.Id, PlaceVariable) == runDirectory
-                && ProcessStat.VariableOf(p.Id, Variable)?.StartsWith(record.Name + " ", StringComparison.Ordinal) == true).ToList();
+            var left = ProcessStat.ReadAll().Where(p => !p.IsDead && ProcessStat.VariableOf(p.Id, PlaceVariable) == runDirectory && IsMeant(ProcessStat.VariableOf(p.Id, Variable))).ToList();
             if (left.Count == 0 && isClean)
                 return true;
             isClean = left.Count == 0;

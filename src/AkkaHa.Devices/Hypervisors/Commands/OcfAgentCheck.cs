@@ -22,7 +22,7 @@ public static class OcfAgentCheck
             var environment = new Dictionary<string, string?> { ["OCF_ROOT"] = OcfCommands.DefaultRoot };
             var result = await tools.RunAsync(new ToolCommand(agent, ["meta-data"], Timeout) { Environment = environment }, cancellationToken).ConfigureAwait(false);
             if (!result.Succeeded)
-                return [$"The agent {agent} does not tell what it is ('meta-data' {(result.TimedOut ? "did not end in time" : $"ended with {result.Exit}")}): {result.LastWords}"];
+                return [$"The agent {agent} does not tell what it is ('meta-data' {(result.TimedOut ? "did not end in time" : result.Exit.ToString())}): {result.LastWords}"];
             var metadata = AgentMetadata.Parse(result.Output);
             return
             [
