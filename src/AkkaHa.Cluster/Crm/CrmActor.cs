@@ -86,7 +86,7 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
         Receive<DiskHolderQuestion>(m =>
         {
             if (HasAuthority)
-                Sender.Tell(new DiskHolderAnswer(m, DiskRefusals.MayHold(_leadership!.Committed, m.Guest, m.Boot, m.Disk)));
+                Sender.Tell(new DiskHolderAnswer(m, DiskRefusals.MayHold(_leadership!.Committed, _seen, m.Guest, m.Boot, m.Disk)));
         });
         Receive<KnownGuestsRequest>(m =>
         {

@@ -3,6 +3,7 @@ using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Audit;
+using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Lifecycle;
@@ -58,7 +59,7 @@ internal static class StatusReport
 
     /// <summary>What is to be said of a guest beside its state; null where only its placement tells more.</summary>
     public static string? Reason(ResourceRecord resource, ClusterState state, Observations? seen) =>
-        Still(resource, state, seen) ?? Asked(resource, state, seen) ?? seen?.OffHosts.WaitOf(state, resource, seen) ?? resource.Reason ?? Sent(resource, seen);
+        Still(resource, state, seen) ?? Asked(resource, state, seen) ?? (seen is null ? null : WaitingGuests.HeldUpBy(state, resource, seen)) ?? resource.Reason ?? Sent(resource, seen);
 
     private static IEnumerable<string> Unguarded(NodeContext context, ClusterState state)
     {

@@ -32,7 +32,7 @@ public sealed partial class LrmActor
 
     private void OnReplica(ReplicaStatus replica)
     {
-        ImmutableArray<ResourceDefinition> logged = [.. LocalManager.GuestsOf(replica.Committed).Select(r => r.Definition)];
+        ImmutableArray<ResourceDefinition> logged = [.. LocalManager.GuestsOf(replica.Committed).Select(r => r.Recognized)];
         var (isLogTaken, isCrmAsked) = LocalManager.ListOfGuests(
             _node.Self, replica.Configuration, isLearner: replica.Learns is not null, isLogged: !logged.IsEmpty, isTold: _node.VmHost is not ICopyFinder { KnowsGuests: false });
         if (isLogTaken)

@@ -12,6 +12,7 @@ using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Protocol.Lrm;
 using AkkaHa.Protocol.Operator;
 using LocalStep = AkkaHa.Core.Node.Step<AkkaHa.Core.Node.LocalManager, AkkaHa.Core.Node.LocalEffect>;
@@ -208,6 +209,9 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
             case LocalEffect.FindStrangers search:
                 Then(_node.VmHost.FindStrangersAsync(_stopped.Token), found => Take(_manager.Met(search, found)), why => Take(_manager.MeetFailed(search, why)));
                 break;
+            case LocalEffect.EndSecondCopy copy:
+                (_node.VmHost as ICopyFinder)?.EndSecondCopy(copy.ProcessId);
+                break;
             case LocalEffect.Retire:
                 Then(_node.LeaseGuard.RetireAsync(), isEmpty => Take(_manager.Retired(isEmpty)), why => Take(_manager.Stay(why)));
                 break;
@@ -229,7 +233,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
     private void List()
     {
         _manager = _manager.Looking();
-        Then(_node.VmHost.ListAsync(_stopped.Token), guests => Take(_manager.Looked(guests)), why => Take(_manager.LookFailed(why)));
+        Then(_node.VmHost.ListAsync(_stopped.Token), guests => Take(_manager.EndSecondCopies(guests, isArmed: _node.LeaseGuard.LeaseFreeSince is null).Then(m => m.Looked(guests))), why => Take(_manager.LookFailed(why)));
     }
 
     /// <summary>Goes on with what a device has answered, on this actor's own thread of control.</summary>
@@ -265,6 +269,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
             ArmedAt = _node.LeaseGuard.ArmedAt,
             IsLeaving = _manager.IsLeaving,
             Concerns = _node.Concerns?.Now ?? [],
+            SecondCopies = _manager.SecondCopies,
         };
         _crm.Tell(report);
         // The same again, which the CRM takes once: where it is has to be found out for the first way, and that may fail.

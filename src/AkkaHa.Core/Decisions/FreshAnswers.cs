@@ -50,9 +50,16 @@ public static class FreshAnswers
         ImmutableArray<NodeRecord> online = [.. state.Nodes.Values.Where(n => n.IsOnline)];
         ImmutableArray<NodeReport?> reports = [.. online.Select(seen.ReportOf)];
         var isOneAway = online.Any(n => !seen.Members.Contains(n.Name));
-        return id => !isOneAway
+        return id => !isOneAway && !reports.Any(report => report?.Of(id)?.DiskWriter is not null)
             && ((seen.SoughtSince.TryGetValue(id, out var since) && seen.Now - since >= Patience) || !reports.Any(report => report is null || IsMissing(report, state.Resources[id], seen)));
     }
+
+    /// <summary>Why a guest waits whose disk another guest writes; null where it does not.</summary>
+    public static string? WaitOf(ResourceRecord resource, Observations seen) => resource.Actual != ActualState.Recovery ? null : (
+        from report in seen.Reports.Values
+        let writer = report.Of(resource.Id)?.DiskWriter
+        where writer is not null
+        select $"{writer} on {report.Session.Node} writes a disk of it; it starts once that disk is detached there, or {writer} is stopped").FirstOrDefault();
 
     // A name holds only the low bits of the epoch's number, which a CRM of another generation may share. Its clock is another one, and may be ahead.
     private static bool IsFresh(long round, Observations seen) =>

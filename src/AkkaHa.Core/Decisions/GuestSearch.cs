@@ -61,5 +61,5 @@ public sealed record GuestSearch(Session Session, ImmutableList<ResourceDefiniti
         ? state.Resources.Values.Where(r => r.Unheard.Contains(report.Session.Boot) && !IsAnswered(r, report))
         : [];
 
-    private static ImmutableList<ResourceDefinition> Definitions(IEnumerable<ResourceRecord> resources) => [.. resources.Select(r => r.Definition)];
+    private static ImmutableList<ResourceDefinition> Definitions(IEnumerable<ResourceRecord> resources) => [.. resources.Select(r => r.Recognized)];
 }

@@ -16,7 +16,10 @@ public sealed record DiskUse(DiskDefinition Disk, DiskIdentity Identity)
     /// <summary>The disks behind one name.</summary>
     public static IEnumerable<DiskUse> Of(DiskDefinition disk) => DiskNames.Read(disk.Storage, disk.Path).Select(identity => new DiskUse(disk, identity));
 
-    /// <summary>The same, with what a node sees behind them.</summary>
+    /// <summary>The disks that a command line of QEMU names.</summary>
+    public static IEnumerable<DiskUse> OfArguments(IReadOnlyList<string> arguments) => BlockOptions.Drives(arguments).SelectMany(Of);
+
+    /// <summary>The disks of a guest, with what a node sees behind them.</summary>
     public static IEnumerable<DiskUse> Of(ResourceDefinition definition, DiskSights seen)
     {
         foreach (var use in Of(definition))
@@ -28,5 +31,5 @@ public sealed record DiskUse(DiskDefinition Disk, DiskIdentity Identity)
     }
 
     private static DiskUse[] Find(ResourceDefinition definition) =>
-        [.. definition.AllDisks.Concat(BlockOptions.Drives(definition.Hardware.ExtraArguments)).SelectMany(Of)];
+        [.. definition.AllDisks.SelectMany(Of), .. OfArguments(definition.Hardware.ExtraArguments)];
 }

@@ -90,9 +90,17 @@ public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Tok
     /// <summary>With which question the node was last asked whether the guest lives there; it did not. -1 if it was not asked so.</summary>
     public long SearchRound { get; init; } = -1;
 
+    /// <summary>The other guest that wrote a disk of it there when the node was last asked: somebody has attached it by hand. Null where none did.</summary>
+    public ResourceId? DiskWriter { get; init; }
+
     /// <summary>Whether the node answers "not running, and I refuse every token up to <see cref="Token"/>".</summary>
     public bool IsReleased => State is GuestState.Stopped or GuestState.Failed or GuestState.Departed;
 }
+
+/// <summary>A process that wrote a guest's disks beside the guest itself, on the same node.</summary>
+/// <param name="Id">The guest.</param>
+/// <param name="ProcessId">The process.</param>
+public sealed record SecondCopy(ResourceId Id, int ProcessId);
 
 /// <summary>What a node's guests take that HA does not care for.</summary>
 /// <param name="Guests">How many run.</param>
@@ -161,8 +169,8 @@ public sealed record NodeReport(
 
     /// <summary>Whether the other report of the node says the same, whatever number it has.</summary>
     public bool SaysTheSameAs(NodeReport other) =>
-        this with { Sequence = other.Sequence, Storages = other.Storages, Guests = other.Guests, Concerns = other.Concerns } == other
-        && Concerns.SequenceEqual(other.Concerns) && Storages.SequenceEqual(other.Storages) && Guests.Values.SequenceEqual(other.Guests.Values);
+        this with { Sequence = other.Sequence, Storages = other.Storages, Guests = other.Guests, Concerns = other.Concerns, SecondCopies = other.SecondCopies } == other
+        && SecondCopies.SequenceEqual(other.SecondCopies) && Concerns.SequenceEqual(other.Concerns) && Storages.SequenceEqual(other.Storages) && Guests.Values.SequenceEqual(other.Guests.Values);
 
     /// <summary>What the node says of its self-fence.</summary>
     public LeaseTerms Terms { get; init; } = LeaseTerms.None;
@@ -180,6 +188,9 @@ public sealed record NodeReport(
 
     /// <summary>What the node needs a person for, a sentence each.</summary>
     public ImmutableList<string> Concerns { get; init; } = [];
+
+    /// <summary>The last second copies that this session has found.</summary>
+    public ImmutableList<SecondCopy> SecondCopies { get; init; } = [];
 
     /// <summary>The entry of a resource; null where the node neither runs it nor was ever ordered about it in this session.</summary>
     public GuestReport? Of(ResourceId id) => Guests.GetValueOrDefault(id);

@@ -28,6 +28,9 @@ public abstract record LocalEffect
     /// <param name="IsLeaving">Whether the node leaves if there is none.</param>
     public sealed record FindStrangers(ImmutableSortedDictionary<ResourceId, GuestReport> Before, bool IsLeaving) : LocalEffect;
 
+    /// <summary>Kill a process that writes the disks of a guest beside the guest itself.</summary>
+    public sealed record EndSecondCopy(int ProcessId) : LocalEffect;
+
     /// <summary>End the lease of this boot for good, if nothing runs here.</summary>
     public sealed record Retire : LocalEffect;
 

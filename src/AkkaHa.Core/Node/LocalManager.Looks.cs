@@ -157,7 +157,7 @@ public sealed partial record LocalManager
 
     /// <summary>The hypervisor was asked for one guest.</summary>
     /// <param name="search">What was asked.</param>
-    /// <param name="guest">The guest; null if nothing of it lives here.</param>
+    /// <param name="guest">The guest, or else another one that writes a disk of it; null if there is neither.</param>
     public LocalStep Searched(LocalEffect.Search search, RunningGuest? guest)
     {
         var id = search.Wanted.Id;
@@ -166,10 +166,10 @@ public sealed partial record LocalManager
         if (!ReferenceEquals(Guests.GetValueOrDefault(id), search.Before))
             return next.Do();
         // Its start was broken off before it ran, and nobody would continue it. The CRM asks again, and then it is gone.
-        if (guest is { IsUnbegun: true })
+        if (guest is { IsUnbegun: true } && guest.Id == id)
             return next.Do(new LocalEffect.LeftOver(id));
-        var step = guest is null
-            ? next.With((search.Before ?? new GuestReport(id, search.Wanted.Uuid, GuestState.Stopped, Token.None)) with { SearchedAsOf = search.AsOf, SearchRound = search.Round }).Do()
+        var step = guest is null || guest.Id != id
+            ? next.With((search.Before ?? new GuestReport(id, search.Wanted.Uuid, GuestState.Stopped, Token.None)) with { SearchedAsOf = search.AsOf, SearchRound = search.Round, DiskWriter = guest?.Id }).Do()
             : next.AdoptStranger(id, guest);
         // After a failure a node is asked for many guests at once: one report answers for all of them.
         return next.Searching.IsEmpty || guest is not null ? step.Then(m => m.Do(new LocalEffect.Report())) : step;

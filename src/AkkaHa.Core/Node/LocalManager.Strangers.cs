@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using LocalStep = AkkaHa.Core.Node.Step<AkkaHa.Core.Node.LocalManager, AkkaHa.Core.Node.LocalEffect>;
 
@@ -13,7 +14,28 @@ public sealed partial record LocalManager
     /// <summary>How long it is waited for that the leave is committed. Without a majority nobody commits it.</summary>
     public static readonly TimeSpan LeavePatience = TimeSpan.FromSeconds(3);
 
+    private const int MostSecondCopies = 8;
+
+    /// <summary>The last second copies that were found, for the CRM to tell of.</summary>
+    public ImmutableList<SecondCopy> SecondCopies { get; private init; } = [];
+
     private bool IsSeeking { get; init; }
+
+    /// <summary>A guest that runs here may have been started here once more. That is a split brain which no other node can see: the second copy is ended, and the CRM told.</summary>
+    /// <param name="guests">What the hypervisor has listed.</param>
+    /// <param name="isArmed">Whether HA may act.</param>
+    public LocalStep EndSecondCopies(IReadOnlyList<RunningGuest> guests, bool isArmed)
+    {
+        var found = (
+            from guest in guests
+            where guest is { Id: not null, SecondCopy: not null, State: RunState.Running or RunState.Unknown } && Guests.GetValueOrDefault(guest.Id.Value)?.State == GuestState.Running
+            select new SecondCopy(guest.Id!.Value, guest.SecondCopy!.Value)).ToList();
+        return found.Count == 0 ? Do() : (this with { SecondCopies = [.. SecondCopies.Union(found).TakeLast(MostSecondCopies)] }).Do(
+        [
+            .. found.Except(SecondCopies).Select(copy => new LocalEffect.Say(FormattableString.Invariant($"the process {copy.ProcessId} is a second copy of {copy.Id}, and writes its disks"), IsWarning: true)),
+            .. found.Where(_ => isArmed).Select(copy => new LocalEffect.EndSecondCopy(copy.ProcessId)),
+        ]);
+    }
 
     /// <summary>It is time to ask for all guests of HA. Commands that hang may still be answering the last time.</summary>
     public LocalStep Seek() => IsClosed || IsSeeking ? Do() : (this with { IsSeeking = true }).Do(new LocalEffect.FindStrangers(Guests, IsLeaving: false));

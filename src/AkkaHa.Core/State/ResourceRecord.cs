@@ -153,6 +153,15 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     /// <param name="now">The time; null where no clock tells.</param>
     public bool MayRunByHand(DateTimeOffset? now) => IsWanted && Owner is null && (AwaySince is not { } since || now is not { } clock || clock - since >= TimeToAct || clock < since);
 
+    /// <summary>
+    /// By what nodes recognize it. A copy that lives has the disks that it was started with. New ones count once it is to be started with them: until then a guest that
+    /// writes them is not this one.
+    /// </summary>
+    public ResourceDefinition Recognized =>
+        StartedAs is not { } started ? Definition
+        : Owner is not null && Actual != ActualState.Fence ? started
+        : started with { Disks = [.. started.Disks.Union(Definition.Disks)] };
+
     /// <summary>Whether it is in error because it was started, or ended by itself, too often.</summary>
     public bool IsGivenUp => Actual == ActualState.Error && !IsSplit && Relocations > Definition.MaxRelocate;
 

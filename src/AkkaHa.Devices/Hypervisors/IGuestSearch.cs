@@ -15,7 +15,7 @@ public interface IGuestSearch
     /// <param name="definition">The guest.</param>
     /// <param name="isPlaced">Whether it was started here by HA: then what may be left of it is ended before it is said not to run.</param>
     /// <param name="cancellationToken">Ends the search.</param>
-    /// <returns>The guest, known from now on, if it lives or may live; null if nothing of it runs here.</returns>
+    /// <returns>The guest, known from now on, if it lives or may live; else another guest that writes a disk of it; null if there is neither.</returns>
     /// <exception cref="IOException">Whether it runs cannot be told.</exception>
     Task<RunningGuest?> SearchAsync(VmDefinition definition, bool isPlaced, CancellationToken cancellationToken = default);
 }

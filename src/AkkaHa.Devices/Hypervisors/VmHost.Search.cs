@@ -10,11 +10,16 @@ public sealed partial class VmHost
     // Each asks by a process of its own. More at once would only wait for each other, and for their timeouts.
     private static readonly int AskedAtOnce = 2 * Environment.ProcessorCount;
 
+    private sealed record Sight(IReadOnlyList<RunningGuest> Guests, IReadOnlyList<(ResourceId Guest, Func<GuestTraits, bool> Writes)> Writers);
+
+    private readonly DiskAliases _aliases = new(time);
+    private readonly List<VmDisk> _soughtDisks = [];
     private readonly Lock _knowing = new();
     private readonly Lock _asking = new();
     private Task _look = Task.CompletedTask;
-    private Task<IReadOnlyList<RunningGuest>>? _nextLook;
+    private Task<Sight>? _nextLook;
     private List<GuestTraits> _traits = [];
+    private List<GuestTraits>? _aliased;
 
     /// <inheritdoc />
     /// <remarks>
@@ -31,19 +36,24 @@ public sealed partial class VmHost
         while (true)
         {
             KnowAlso(definition);
-            var guests = await NextLookAsync().ConfigureAwait(false);
+            var sight = await NextLookAsync(definition).ConfigureAwait(false);
             // What this node's replica knows may have replaced it before the look began: then a copy under another name was not recognized.
             lock (_knowing)
             {
-                if (IsKnown(definition))
-                    return guests.FirstOrDefault(guest => guest.Id == definition.Id);
+                if (!IsKnown(definition))
+                    continue;
             }
+
+            var sought = _aliases.Complete(TraitsOf(definition));
+            return sight.Guests.FirstOrDefault(guest => guest.Id == definition.Id)
+                ?? sight.Guests.FirstOrDefault(guest => sight.Writers.Any(writer => writer.Guest == guest.Id && writer.Writes(sought)));
         }
     }
 
     /// <inheritdoc />
     public async Task<IReadOnlyList<RunningGuest>> FindStrangersAsync(CancellationToken cancellationToken = default)
     {
+        await LearnAliasesAsync().ConfigureAwait(false);
         if (hypervisor is not IGuestSearch { HidesStrangers: true } search)
             return [];
         var listed = (await ListAsync(cancellationToken).ConfigureAwait(false)).Select(guest => guest.Id).ToHashSet();
@@ -78,34 +88,74 @@ public sealed partial class VmHost
         lock (_knowing)
         {
             if (!IsKnown(definition))
-                Know([.. _traits.Where(known => known.Id != definition.Id), new GuestTraits(definition.Id, definition.Uuid, [.. definition.Disks.Select(disk => disk.Path).Append(definition.Firmware?.Variables).OfType<string>()])]);
+                Know([.. _traits.Where(known => known.Id != definition.Id), TraitsOf(definition)]);
         }
     }
 
-    private bool IsKnown(VmDefinition definition) => _traits.Exists(known => known.Id == definition.Id && known.Uuid == definition.Uuid);
+    private bool IsKnown(VmDefinition definition) =>
+        _traits.Exists(known => known.Id == definition.Id && known.Uuid == definition.Uuid && TraitsOf(definition).Disks.All(known.Disks.Contains));
+
+    private static GuestTraits TraitsOf(VmDefinition definition) =>
+        new(definition.Id, definition.Uuid, [.. definition.Disks.Select(disk => disk.Path).Append(definition.Firmware?.Variables).OfType<string>()]);
+
+    /// <summary>Looks at the disks of all guests, if they have changed or somebody has started a QEMU that nothing is known of.</summary>
+    private async Task LearnAliasesAsync()
+    {
+        List<GuestTraits> traits;
+        lock (_knowing)
+        {
+            if (!_strays.TakeNewStranger() && ReferenceEquals(_aliased, _traits))
+                return;
+            traits = _aliased = _traits;
+        }
+
+        await LearnAliasesAsync(traits.SelectMany(guest => guest.Disks).Select(path => new VmDisk(path))).ConfigureAwait(false);
+    }
+
+    private async Task LearnAliasesAsync(IEnumerable<VmDisk> disks)
+    {
+        if (!await _aliases.LearnAsync(disks).ConfigureAwait(false))
+            return;
+        lock (_knowing)
+            TellTraits();
+    }
 
     /// <summary>A look that begins from now on. After a failure a node is asked for many guests at once, and one look answers for all of them.</summary>
-    private Task<IReadOnlyList<RunningGuest>> NextLookAsync()
+    private Task<Sight> NextLookAsync(VmDefinition sought)
     {
         lock (_asking)
+        {
+            _soughtDisks.AddRange(sought.Disks);
             return _nextLook ??= AfterAsync(_look);
+        }
 
-        async Task<IReadOnlyList<RunningGuest>> AfterAsync(Task before)
+        async Task<Sight> AfterAsync(Task before)
         {
             // Not while the lock is held: who asks after this look has begun gets the next one.
             await Task.Yield();
             await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            Task<IReadOnlyList<RunningGuest>> look;
+            Task<Sight> look;
             lock (_asking)
             {
                 _nextLook = null;
-                look = ListAsync(CancellationToken.None);
+                look = LookAsync([.. _soughtDisks]);
+                _soughtDisks.Clear();
                 _look = look;
             }
 
             return await look.ConfigureAwait(false);
         }
+
+        async Task<Sight> LookAsync(List<VmDisk> disks)
+        {
+            await LearnAliasesAsync(disks).ConfigureAwait(false);
+            var copies = _strays.Look(isAfresh: true);
+            return new Sight(_strays.Join(await hypervisor.ListAsync(CancellationToken.None).ConfigureAwait(false), copies), StrayGuests.Writers(copies));
+        }
     }
+
+    /// <inheritdoc />
+    public void EndSecondCopy(int processId) => _strays.EndSecondCopy(processId);
 
     /// <inheritdoc />
     public bool KnowsGuests
@@ -122,8 +172,11 @@ public sealed partial class VmHost
     {
         try
         {
-            if (known?.WrittenAt is not null)
-                Know(known.Read());
+            if (known?.WrittenAt is null)
+                return;
+            var traits = known.Read();
+            _aliases.Recall(traits);
+            Know(traits);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -137,17 +190,23 @@ public sealed partial class VmHost
         lock (_knowing)
         {
             _traits = [.. guests];
-            _strays.Know(_traits);
             (hypervisor as ICopyFinder)?.Know(_traits);
             volumes?.Know(_traits);
-            try
-            {
-                known?.Write(_traits);
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                // This daemon finds copies all the same; the next change tries it again for those who look when it is dead.
-            }
+            TellTraits();
+        }
+    }
+
+    private void TellTraits()
+    {
+        var traits = _traits.ConvertAll(_aliases.Complete);
+        _strays.Know(traits);
+        try
+        {
+            known?.Write(traits);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // This daemon finds copies all the same; the next change tries it again for those who look when it is dead.
         }
     }
 

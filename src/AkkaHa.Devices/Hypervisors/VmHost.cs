@@ -163,7 +163,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     }
 
     /// <inheritdoc />
-    public ILiveMigration? Migration => hypervisor as ILiveMigration;
+    public ILiveMigration? Migration => hypervisor is ILiveMigration driver ? new StrayMigration(driver, _strays) : null;
 
     /// <inheritdoc />
     public IGuestControl? Control => hypervisor as IGuestControl;

@@ -133,6 +133,10 @@ internal static unsafe partial class LibC
     [LibraryImport(Library, EntryPoint = "fcntl", SetLastError = true)]
     public static partial int Fcntl(int descriptor, int command, void* argument);
 
+    /// <summary>A path with all links resolved, those of its folders too; null if there is no such file.</summary>
+    [LibraryImport(Library, EntryPoint = "canonicalize_file_name", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial string? RealPath(string path);
+
     [LibraryImport(Library, EntryPoint = "pread", SetLastError = true)]
     public static partial nint Pread(int descriptor, void* buffer, nuint count, long offset);
 

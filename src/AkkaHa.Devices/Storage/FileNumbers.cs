@@ -16,6 +16,9 @@ internal readonly record struct DeviceNumber(uint Major, uint Minor)
 internal readonly record struct FileNumbers(DeviceNumber FileSystem, ulong Number, DeviceNumber? Device, bool IsSocket = false)
 {
     private const int CurrentFolder = -100;
+
+    // AT_STATX_DONT_SYNC: these numbers never change, so no file server has to be asked for them.
+    private const int AsCached = 0x4000;
     private const uint BasicStats = 0x7ff;
     private const int AnswerLength = 256;
     private const int TypeMask = 0xf000;
@@ -28,7 +31,7 @@ internal readonly record struct FileNumbers(DeviceNumber FileSystem, ulong Numbe
         Span<byte> answer = stackalloc byte[AnswerLength];
         fixed (byte* pointer = answer)
         {
-            if (LibC.Statx(CurrentFolder, path, 0, BasicStats, pointer) != 0)
+            if (LibC.Statx(CurrentFolder, path, AsCached, BasicStats, pointer) != 0)
                 return null;
         }
 

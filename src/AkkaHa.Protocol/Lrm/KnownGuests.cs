@@ -18,7 +18,7 @@ public sealed record KnownGuests(long Digest, ImmutableArray<ResourceDefinition>
     public static KnownGuests? Answer(ClusterState committed, KnownGuestsRequest request)
     {
         var resources = LocalManager.GuestsOf(committed);
-        var digest = resources.Aggregate(1L, (sum, r) => unchecked((sum * 31) + r.ChangedIndex));
-        return digest == request.Digest ? null : new KnownGuests(digest, [.. resources.Select(r => r.Definition)]);
+        var digest = resources.Aggregate(1L, (sum, r) => unchecked((((sum * 31) + r.ChangedIndex) * 31) + (r.StartedAs is null ? 0 : r.Recognized.Disks.Count + 1)));
+        return digest == request.Digest ? null : new KnownGuests(digest, [.. resources.Select(r => r.Recognized)]);
     }
 }

@@ -132,6 +132,7 @@ internal static class ModelMapping
         if (report.SystemUuid is { } machineUuid)
             wire.SystemUuid = machineUuid.ToString();
         wire.Concerns.AddRange(report.Concerns);
+        wire.SecondCopies.AddRange(report.SecondCopies.Select(copy => new SecondCopyPb { Id = copy.Id.ToString(), ProcessId = copy.ProcessId }));
         if (report.Machine is { } machine)
             wire.Machine = machine;
         if (report.Cpu is { } cpu)
@@ -160,6 +161,8 @@ internal static class ModelMapping
                 entry.SearchedAsOf = guest.SearchedAsOf;
             if (guest.SearchRound >= 0)
                 entry.SearchRound = guest.SearchRound;
+            if (guest.DiskWriter is { } writer)
+                entry.DiskWriter = writer.ToString();
             wire.Guests.Add(entry);
         }
 
@@ -186,6 +189,7 @@ internal static class ModelMapping
                 FindsCopies = wire.FindsCopies,
                 TakesMovedGuests = wire.TakesMovedGuests,
                 Concerns = [.. wire.Concerns],
+                SecondCopies = [.. wire.SecondCopies.Select(copy => new SecondCopy(ResourceId.Parse(copy.Id), copy.ProcessId))],
                 Machine = wire.HasMachine ? wire.Machine : null,
                 Cpu = wire.HasCpu ? wire.Cpu : null,
                 SystemUuid = wire.HasSystemUuid ? SystemUuid.Parse(wire.SystemUuid) : null,
@@ -221,5 +225,6 @@ internal static class ModelMapping
         SentPercent = wire.HasSentPercent ? wire.SentPercent : null,
         SearchedAsOf = wire.HasSearchedAsOf ? wire.SearchedAsOf : -1,
         SearchRound = wire.HasSearchRound ? wire.SearchRound : -1,
+        DiskWriter = wire.HasDiskWriter ? ResourceId.Parse(wire.DiskWriter) : null,
     };
 }

@@ -24,6 +24,11 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     /// <summary>Whether all that the node kept of it is lost: it lives, and nobody there knows before the hypervisor is asked for it.</summary>
     public bool IsForgotten { get; set; }
 
+    /// <summary>The disks that it writes: its own, and what somebody has attached by hand.</summary>
+    public IEnumerable<string> Disks => definition.Disks.Concat(Attached).Select(disk => SharedDisks.Behind(disk.Path));
+
+    public IReadOnlyList<VmDisk> Attached { get; set; } = [];
+
     /// <summary>Where its migration away stands.</summary>
     public MigrationStage Stage { get; set; }
 

@@ -132,7 +132,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         if (machine.IsHypervisorSilent)
             throw new IOException($"whether {definition.Id} runs on {machine.Name} cannot be told: its hypervisor does not answer");
         if (!machine.Guests.TryGetValue(definition.Id, out var guest))
-            return null;
+            return machine.Guests.Values.FirstOrDefault(other => other.Disks.Intersect(definition.Disks.Select(disk => SharedDisks.Behind(disk.Path))).Any()) is { } writer ? Seen(writer) : null;
         if (World.Settings.StartsByCommand)
             await SettleStart(guest);
         guest.IsForgotten = false;

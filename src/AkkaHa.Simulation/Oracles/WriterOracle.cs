@@ -78,5 +78,5 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
         }
     }
 
-    private static HashSet<string> DisksOf(Guest guest) => [.. guest.Definition.Disks.Select(d => SharedDisks.Behind(d.Path))];
+    private static HashSet<string> DisksOf(Guest guest) => [.. guest.Disks];
 }

@@ -75,6 +75,25 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
         });
     }
 
+    /// <summary>Has HA stop the guest, and attaches its disks to one that runs on a node, as for a repair. HA is to run it again before somebody thinks of detaching them.</summary>
+    public void LendDisks(NodeName through, ResourceId id, NodeName on)
+    {
+        if (Copy(id) is not { } guest)
+            return;
+        client.Submit(through, new SetRequested(id, RequestedState.Stopped));
+        When(() => Copy(id) is null, StopTimeout, isStopped =>
+        {
+            if (isStopped && IsLeftStopped(id) && Takes(world.Machine(on), guest) && world.Machine(on).Guests.Values.FirstOrDefault(g => g.State == RunState.Running) is { } repairer)
+            {
+                world.Trace.Add("operator", $"the disks of {id} are attached by hand to {repairer.Id} on {on}");
+                repairer.Attached = guest.Definition.Disks;
+                world.Loop.After(_chance.Span(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(40)), () => repairer.Attached = []);
+            }
+
+            world.Loop.After(_chance.Span(TimeSpan.Zero, TimeSpan.FromSeconds(5)), () => client.Submit(through, new SetRequested(id, RequestedState.Started)));
+        });
+    }
+
     private void ShutDown(NodeName through, Machine host)
     {
         var boot = host.Boot;

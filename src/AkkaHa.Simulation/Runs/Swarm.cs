@@ -153,8 +153,10 @@ public static class Swarm
     private static bool ShowsPowerReturn(RunPlan plan) => !Has(plan, FaultKind.HypervisorSilent) && (IsNetworkWhole(plan)
         || (plan.HasBmcs && !Has(plan, FaultKind.BmcDead, FaultKind.BmcSlow, FaultKind.BmcLate, FaultKind.BmcReset, FaultKind.BmcsCrossed, FaultKind.FencePathCut)));
 
+    // Drills cut links, too, and so does the trouble that follows a start by hand.
     private static bool IsNetworkWhole(RunPlan plan) =>
-        !Has(plan, FaultKind.Partition, FaultKind.OneWay, FaultKind.LinkCut, FaultKind.Flap, FaultKind.HostPause) && !plan.Operator.Any(step => step.Verb is "drill" or "drill-all");
+        !Has(plan, FaultKind.Partition, FaultKind.OneWay, FaultKind.LinkCut, FaultKind.Flap, FaultKind.HostPause)
+        && !plan.Operator.Any(step => step.Verb is "drill" or "drill-all" or "start-by-hand");
 
     private static bool Has(RunPlan plan, params FaultKind[] kinds) => plan.Faults.Any(fault => kinds.Contains(fault.Kind));
 
@@ -230,7 +232,7 @@ public static class Swarm
         Times(chance, 30, plan.SafetySeconds, chance.Between(5, 30)).Select(at => DrawStep(chance, at, names, plan.Vms) with { Verb = chance.Of(["by-hand", "by-hand", "by-hand-ignored"]) });
 
     private static IEnumerable<OperatorStep> StartsByHand(Chance chance, RunPlan plan, ImmutableArray<string> names) =>
-        Times(chance, 15, plan.SafetySeconds, chance.Between(5, 30)).Select(at => DrawStep(chance, at, names, plan.Vms) with { Verb = "start-by-hand" });
+        Times(chance, 15, plan.SafetySeconds, chance.Between(5, 30)).Select(at => DrawStep(chance, at, names, plan.Vms) with { Verb = chance.Is(0.8) ? "start-by-hand" : "lend-disks" });
 
     private static IEnumerable<OperatorStep> Drills(Chance chance, RunPlan plan, ImmutableArray<string> names) =>
         Times(chance, 30, plan.SafetySeconds, chance.Between(10, 60)).Select(at => DrawStep(chance, at, names, plan.Vms) with

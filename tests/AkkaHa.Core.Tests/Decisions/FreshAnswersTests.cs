@@ -32,6 +32,34 @@ public sealed class FreshAnswersTests
     }
 
     [Fact]
+    public void A_guest_whose_disk_another_one_writes_waits_however_long_and_says_for_whom()
+    {
+        _cluster.Kill(1);
+        var answered = Seen(FreshAnswers.Patience, answered: FreshAnswers.Round(Seen(FreshAnswers.Patience))) with { SoughtSince = Seen(TimeSpan.Zero).SoughtSince.SetItem(Cluster.Vm(1), TimeSpan.Zero) };
+        var report = answered.Reports[Cluster.Node(3)];
+        var written = answered with
+        {
+            Reports = answered.Reports.SetItem(Cluster.Node(3), report with { Guests = report.Guests.SetItem(Cluster.Vm(1), report.Of(Cluster.Vm(1))! with { DiskWriter = Cluster.Vm(2) }) }),
+        };
+
+        Assert.Single(Starts(answered));
+        Assert.Empty(Starts(written));
+        Assert.StartsWith($"{Cluster.Vm(2)} on pve3 writes a disk of it", WaitingGuests.HeldUpBy(_cluster.State, _cluster[1], written), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_guest_is_looked_for_by_the_disk_that_it_runs_with_and_by_a_new_one_only_when_it_is_to_start()
+    {
+        var (old, next) = (new DiskDefinition("nfs", "/mnt/old.raw"), new DiskDefinition("nfs", "/mnt/new.raw"));
+        var changed = _cluster[1] with { Definition = _cluster[1].Definition with { Disks = [next] }, StartedAs = _cluster[1].Definition with { Disks = [old] } };
+
+        Assert.Equal([old], changed.Recognized.Disks);
+        Assert.Equal([old, next], (changed with { Actual = ActualState.Fence }).Recognized.Disks);
+        Assert.Equal([old, next], (changed with { Owner = null }).Recognized.Disks);
+        Assert.Equal([next], (changed with { StartedAs = null }).Recognized.Disks);
+    }
+
+    [Fact]
     public void Answers_count_after_many_new_generations_too()
     {
         _cluster.Epoch = new Epoch(9_000_001, Cluster.Node(2), 1);

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
@@ -136,6 +137,44 @@ public sealed class OffHostsTests
         var both = outlet.Hear("bmc", readsMachine: true, new DeviceWord(readsOff, IsOn: false, ""));
 
         Assert.Equal((true, onBy), (both.IsSettled, both.OnBy));
+    }
+
+    [Theory]
+    [InlineData(true, NoticePower.ByNetwork)]
+    [InlineData(false, null)]
+    public void A_host_that_answers_is_on_at_once_and_its_silence_waits_for_the_devices(bool answers, string? onBy)
+    {
+        var asked = new PowerReturn(2).HearHost(answers);
+
+        Assert.Equal((answers, onBy), (asked.IsSettled, asked.OnBy));
+    }
+
+    [Fact]
+    public void A_host_that_is_going_down_holds_a_late_start_up_only_while_it_answers_and_for_good_once_it_should_have_been_off()
+    {
+        var node = _cluster.Add(2).Run().State.Nodes[_pve3];
+        var state = _cluster.State.With(node with { Proof = node.Proof! with { Kind = ProofKind.CleanLeave }, Leaving = new Leaving(LeaveKind.Shutdown, ShutdownPolicy.Failover) });
+        IEnumerable<Type> Decided(TimeSpan goneFor, string? onBy) => Manager.Decide(state, Seen(goneFor, onBy), ManagerSettings.Default).Select(command => command.GetType());
+        Observations Seen(TimeSpan goneFor, string? onBy) => _cluster.Seen().WithOffHost(_pve3, state.AppliedIndex, onBy, _cluster.Seen().Now) with
+        {
+            Absences = _cluster.Seen().Absences.SetItem(_pve3, new Absence(_cluster.Seen().Now - goneFor, Downed: false)),
+        };
+
+        Assert.Empty(Decided(TimeSpan.FromMinutes(1), NoticePower.ByNetwork));
+        Assert.StartsWith("waits until pve3 is off", WaitingGuests.HeldUpBy(state, _cluster[2], Seen(TimeSpan.FromMinutes(1), NoticePower.ByNetwork)), StringComparison.Ordinal);
+        Assert.Equal([typeof(PlaceStart)], Decided(TimeSpan.FromMinutes(1), onBy: null));
+        Assert.Equal([typeof(NoticePower)], Decided(TimeSpan.FromMinutes(3), NoticePower.ByNetwork));
+    }
+
+    [Fact]
+    public void A_host_that_only_time_has_proven_dead_is_waited_for_once_it_answers()
+    {
+        var node = _cluster.State.Nodes[_pve3];
+        var reset = node with { Proof = node.Proof! with { Kind = ProofKind.Bound }, HoldsStrangers = true };
+
+        Assert.True(reset.IsTakenForOff);
+        Assert.False((reset with { Power = new PowerRequest(IsOn: true, reset.ProvenIndex + 1, Open: false) }).IsTakenForOff);
+        Assert.Null(ClusterStateMachine.Refusal(_cluster.State.With(reset), new NoticePower(_pve3, NoticePower.ByNetwork, _cluster.State.AppliedIndex)));
     }
 
     private void Read(string? onBy) => _cluster.OffHosts = _cluster.OffHosts.With(_pve3, _cluster.State.AppliedIndex, onBy, _cluster.Seen().Now);

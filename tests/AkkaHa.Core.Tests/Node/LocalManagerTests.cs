@@ -48,6 +48,21 @@ public sealed class LocalManagerTests
         Assert.Equal([new LocalEffect.EndLeave(IsCommitted: false)], met.Next.Leave().Effects);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_second_copy_beside_a_guest_is_reported_once_and_ended_unless_the_cluster_is_disarmed(bool isArmed)
+    {
+        var guest = new RunningGuest("vm-101", Guid.Empty, 7, RunState.Running) { SecondCopy = 8 };
+        var running = new LocalManager(_session).Begin([new Survivor(guest)]).Next;
+
+        var (next, effects) = running.EndSecondCopies([guest], isArmed).Next.EndSecondCopies([guest], isArmed);
+
+        Assert.Equal([new SecondCopy(guest.Id!.Value, 8)], next.SecondCopies);
+        Assert.Equal(isArmed ? [new LocalEffect.EndSecondCopy(8)] : [], effects);
+        Assert.Empty(running.EndSecondCopies([guest with { State = RunState.Incoming }], isArmed).Effects);
+    }
+
     [Fact]
     public void Before_it_is_known_what_lives_there_a_node_does_not_leave_and_waits_longer_for_the_list_of_guests()
     {

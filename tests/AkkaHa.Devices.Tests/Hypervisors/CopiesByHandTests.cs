@@ -4,6 +4,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Qemu;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Watchdog;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
@@ -98,12 +99,136 @@ public sealed class CopiesByHandTests : IDisposable
     public async Task What_the_driver_itself_has_started_is_listed_once()
     {
         await using var host = Host();
-        Assert.True(host.OpenGate(TimeSpan.MaxValue));
-        var started = await host.StartAsync(new VmDefinition(Id, Uuid, [new VmDisk(_folder["d.raw"]) { Bus = DiskBus.Ide }]) { MemoryMib = 16 }, Real.Token(1));
-        Assert.True(started.Runs, started.Detail);
+        var started = await StartAsync(host, Id, Uuid);
 
-        Assert.Equal(started.Guest!.ProcessId, Assert.Single(await host.ListAsync()).ProcessId);
+        Assert.Equal(started.ProcessId, Assert.Single(await host.ListAsync()).ProcessId);
         Assert.True((await host.CloseGateAsync("the test is over", Real.Patience)).AllDead);
+    }
+
+    [Theory]
+    [InlineData("linked folder")]
+    [InlineData("link")]
+    [InlineData("hard link")]
+    [InlineData("two slashes")]
+    public async Task One_is_found_by_its_disk_under_another_path(string way)
+    {
+        await using var host = Host();
+        Directory.CreateSymbolicLink(_folder["images"], _folder.Path);
+        File.CreateSymbolicLink(_folder["link.raw"], _folder["d.raw"]);
+        Assert.True((await Real.Tools.RunAsync(new ToolCommand("ln", [_folder["d.raw"], _folder["hard.raw"]], Real.Patience))).Succeeded);
+        var path = way switch { "linked folder" => _folder["images"] + "/d.raw", "link" => _folder["link.raw"], "hard link" => _folder["hard.raw"], _ => _folder.Path + "//d.raw" };
+        host.Know([new GuestTraits(Id, Uuid, [path])]);
+        Start("-name", "web01", "-drive", "format=raw,if=ide,file={disk}");
+        await WritesAsync(_byHand[0], _folder["d.raw"]);
+
+        var found = await host.SearchAsync(new VmDefinition(Id, Uuid, [new VmDisk(path)]), isPlaced: false);
+
+        Assert.Equal((Id, _byHand[0].Process.Id), (found!.Id!.Value, found.ProcessId));
+    }
+
+    [Fact]
+    public async Task One_that_writes_a_disk_by_its_real_path_is_found_unasked_and_by_the_watchdog_too()
+    {
+        CanaryDisk.Create(_folder["d.raw"]);
+        File.CreateSymbolicLink(_folder["link.raw"], _folder["d.raw"]);
+        var file = new TraitFile(_folder["run"]);
+        await using var host = new VmHost(new QemuHypervisor(QemuHypervisorTests.Settings(_folder["run"], "pve1"), Real.Tools, Real.Time), Real.Time, known: file);
+        host.Know([new GuestTraits(Id, Uuid, [_folder["link.raw"]])]);
+        await host.FindStrangersAsync();
+        var feeder = new KnownCopies(file);
+        feeder.Learn();
+
+        Start("-name", "web01", "-drive", "format=raw,if=ide,file={disk}");
+        await WritesAsync(_byHand[0], _folder["d.raw"]);
+
+        Assert.Equal(Id, Assert.Single(await host.ListAsync()).Id);
+        Assert.True(feeder.AnyLives());
+    }
+
+    [Theory]
+    [InlineData("nbd://store/vm-4711", "-blockdev", """{"driver":"nbd","server":{"type":"inet","host":"store","port":"10809"},"export":"vm-4711","node-name":"libvirt-1-storage"}""", true)]
+    [InlineData("nbd://store/vm-4711", "-drive", "file=nbd://STORE:10809/vm-4711,format=raw", true)]
+    [InlineData("rbd:vms/vm-4711", "-blockdev", """{"driver":"rbd","pool":"vms","image":"vm-4711"}""", true)]
+    [InlineData("rbd:vms/vm-4711", "-blockdev", """{"driver":"rbd","pool":"vms","image":"vm-4711","read-only":true}""", false)]
+    [InlineData("nbd://store/vm-4711", "-drive", "file=nbd://store/vm-47110,format=raw", false)]
+    public void A_disk_on_the_network_is_recognized_however_it_is_spelt(string disk, string option, string value, bool isCopy) =>
+        Assert.Equal(isCopy, new TraitBook([new GuestTraits(Id, Uuid, [disk])]).Of(Environment.ProcessId, ["qemu-system-x86_64", "-name", "web01", option, value]) is not null);
+
+    [Fact]
+    public async Task A_guest_of_the_driver_that_is_no_resource_any_more_is_the_one_whose_disk_it_writes()
+    {
+        await using var host = Host();
+        var former = await StartAsync(host, ResourceId.Vm(4712), Guid.NewGuid());
+
+        var found = await host.SearchAsync(Definition(Id, Uuid), isPlaced: false);
+
+        Assert.Equal((Id, former.ProcessId), (found!.Id!.Value, found.ProcessId));
+        Assert.True((await host.CloseGateAsync("the test is over", Real.Patience)).AllDead);
+    }
+
+    [Fact]
+    public async Task Another_resource_that_writes_the_disk_is_named_and_not_taken_for_a_copy()
+    {
+        await using var host = Host();
+        var other = new GuestTraits(ResourceId.Vm(4712), Guid.NewGuid(), []);
+        host.Know([new GuestTraits(Id, Uuid, [_folder["d.raw"]]), other]);
+        await StartAsync(host, other.Id, other.Uuid);
+
+        Assert.Equal(other.Id, (await host.SearchAsync(Definition(Id, Uuid), isPlaced: false))!.Id);
+        Assert.Equal(other.Id, Assert.Single(await host.ListAsync()).Id);
+        Assert.True((await host.CloseGateAsync("the test is over", Real.Patience)).AllDead);
+        Assert.Null(await host.SearchAsync(Definition(Id, Uuid), isPlaced: false));
+    }
+
+    [Fact]
+    public async Task A_question_with_another_disk_than_this_node_knows_finds_who_writes_that()
+    {
+        await using var host = Host(_folder["old.raw"]);
+        Start("-name", "web01", "-drive", "format=raw,if=ide,file={disk}");
+        await WritesAsync(_byHand[0], _folder["d.raw"]);
+
+        Assert.Equal(_byHand[0].Process.Id, (await host.SearchAsync(Definition(Id, Uuid), isPlaced: false))!.ProcessId);
+    }
+
+    [Fact]
+    public async Task A_second_copy_beside_the_guest_is_told_and_ended_and_one_that_only_bears_its_name_is_not()
+    {
+        await using var host = Host();
+        var guest = await StartAsync(host, Id, Uuid);
+        Start("-name", "guest=vm-4711");
+        Start("-name", "guest=vm-4711", "-drive", "format=raw,if=ide,file.locking=off,file={disk}");
+
+        var listed = Assert.Single(await Real.EventuallyAsync(() => host.ListAsync(), guests => guests[0].SecondCopy is not null, "the second copy"));
+        Assert.Equal((guest.ProcessId, _byHand[1].Process.Id), (listed.ProcessId, listed.SecondCopy));
+        host.EndSecondCopy(listed.SecondCopy!.Value);
+        await _byHand[1].Process.Exited.WaitAsync(Real.Patience);
+
+        listed = Assert.Single(await host.ListAsync());
+        Assert.Equal((guest.ProcessId, null), (listed.ProcessId, listed.SecondCopy));
+        Assert.True((await host.CloseGateAsync("the test is over", Real.Patience)).AllDead);
+    }
+
+    [Fact]
+    public async Task The_migration_of_one_fails_at_once_and_says_what_to_type()
+    {
+        await using var host = Host();
+        Start("-name", "guest=vm-4711");
+        await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the copy");
+
+        var sent = await host.Migration!.CopyToSwitchOverAsync(Id, "unix:" + _folder["nobody"], new MigrationLimits(), _ => { });
+
+        Assert.Equal((MigrationStage.Failed, MigrationStage.None), (sent.Stage, (await host.Migration.MigrationAsync(Id)).Stage));
+        Assert.Contains("akkaha relocate vm:4711", sent.Detail, StringComparison.Ordinal);
+    }
+
+    private VmDefinition Definition(ResourceId id, Guid uuid) => new(id, uuid, [new VmDisk(_folder["d.raw"]) { Bus = DiskBus.Ide }]) { MemoryMib = 16 };
+
+    private async Task<RunningGuest> StartAsync(VmHost host, ResourceId id, Guid uuid)
+    {
+        Assert.True(host.OpenGate(TimeSpan.MaxValue));
+        var started = await host.StartAsync(Definition(id, uuid), Real.Token(1));
+        Assert.True(started.Runs, started.Detail);
+        return started.Guest!;
     }
 
     private static Task OpensAsync(ChildProcess process, string disk) => Real.EventuallyAsync(

@@ -57,6 +57,10 @@ internal static class Mistakes
         [HarmonyPostfix]
         public static void Unheard(ref FenceSight __result) => __result = __result with { IsTargetHeard = false };
 
+        [HarmonyPatch(typeof(HostAnswers), nameof(HostAnswers.Word))]
+        [HarmonyPrefix]
+        public static void Unasked(ref bool answers) => answers = false;
+
         [HarmonyPatch(typeof(FencePursuit), nameof(FencePursuit.Begin))]
         [HarmonyPrefix]
         public static void Unlogged(ref IEnumerable<NodeName> configured) => configured = [];
@@ -313,6 +317,20 @@ internal static class Mistakes
     public static class RunningDisksForgotten
     {
         public static void Postfix(ref ResourceRecord __result) => __result = __result with { StartedAs = null };
+    }
+
+    /// <summary>A device that reads off is believed though the host answers at its address.</summary>
+    [HarmonyPatch(typeof(HostAnswers), nameof(HostAnswers.Word))]
+    public static class AnsweringHostIgnored
+    {
+        public static void Prefix(ref bool answers) => answers = false;
+    }
+
+    /// <summary>A guest is started though another one writes its disk.</summary>
+    [HarmonyPatch(typeof(LocalManager), nameof(LocalManager.Searched))]
+    public static class AttachedDiskIgnored
+    {
+        public static void Prefix(LocalEffect.Search search, ref RunningGuest? guest) => guest = guest?.Id == search.Wanted.Id ? guest : null;
     }
 
     private static (FencePursuit, ImmutableList<FenceStep>) TakeForDead(FencePursuit fence, int level) =>

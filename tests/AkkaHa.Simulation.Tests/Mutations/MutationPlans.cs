@@ -36,6 +36,14 @@ internal static class MutationPlans
                 HasWatchdogs = false,
                 Faults = [new(FaultKind.BmcsCrossed, 5, 90, [hit, Other(hit)]), new(FaultKind.Freeze, at, 40, [hit])],
             },
+            // The device of a node switches a machine outside the cluster, and the node's daemon is dead: its guests live on.
+            nameof(Mistakes.AnsweringHostIgnored) => plan with
+            {
+                HasBmcs = true,
+                HasWatchdogs = false,
+                Faults = [new(FaultKind.BmcOfStranger, 5, 90, [hit]), new(FaultKind.DaemonCrash, at, 40, [hit])],
+            },
+            nameof(Mistakes.AttachedDiskIgnored) => plan with { Operator = [new(at, Other(hit), "lend-disks", chance.Of(Vms(plan)), hit)] },
             // The node stands still between request and answer, is cut off meanwhile, and what it goes on with after the answer cannot be killed.
             nameof(Mistakes.LeaseFromReply) => plan with
             {

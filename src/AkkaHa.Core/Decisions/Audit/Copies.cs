@@ -45,6 +45,8 @@ public static class Copies
                 yield return new DeclareSplit(id, alive);
         }
 
+        foreach (var incident in OnOneNode(seen))
+            yield return incident;
         if (seen.Unexpected.IsEmpty)
             yield break;
         var nodes = new NodeSights(state, seen);
@@ -56,6 +58,14 @@ public static class Copies
                 yield return adoption;
         }
     }
+
+    // The state keeps only so many incidents: more would push each other out, and be recorded again without end.
+    private static IEnumerable<RecordIncident> OnOneNode(Observations seen) =>
+        (from report in seen.Reports.Values
+         from copy in report.SecondCopies
+         select new RecordIncident(copy.Id.ToString(), FormattableString.Invariant(
+             $"split-brain: {copy.Id} ran twice on {report.Session.Node}; the copy that HA knows goes on, and the other one, the process {copy.ProcessId}, is killed. Both have written its disks: stop {copy.Id}, and check them.")))
+        .Take(ClusterState.MaxIncidents / 2);
 
     /// <summary>
     /// Where nodes report that they run a resource that nobody was ordered to run: somebody started it, or moved it there, by hand. One is adopted;

@@ -57,6 +57,10 @@ public sealed record WaitingGuests
             ]);
     }
 
+    /// <summary>What keeps a guest from starting that has a node to go to, and of which the log does not tell; null where nothing does.</summary>
+    public static string? HeldUpBy(ClusterState committed, ResourceRecord resource, Observations seen) =>
+        FreshAnswers.WaitOf(resource, seen) ?? seen.OffHosts.WaitOf(committed, resource, seen);
+
     private static TimeSpan LimitOf(ResourceRecord resource) => resource.Actual == ActualState.Frozen ? FrozenLimit : Limit;
 
     // A host may have many.
@@ -69,7 +73,7 @@ public sealed record WaitingGuests
     {
         var silent = GuestSearch.Awaited(committed, seen, resource).ToList();
         if (silent.Count == 0)
-            return seen.OffHosts.WaitOf(committed, resource, seen) ?? placements.GetValueOrDefault(resource.Id)?.Why ?? "no node can take it";
+            return HeldUpBy(committed, resource, seen) ?? placements.GetValueOrDefault(resource.Id)?.Why ?? "no node can take it";
         var wayOut = silent.Where(name => committed.Nodes.GetValueOrDefault(name) is { HostMayBeOn: true })
             .Select(name => $": {FencePursuit.WayOutOfSilence(name)}").FirstOrDefault();
         return $"{string.Join(", ", silent)} must say first whether it runs there, and does not answer{wayOut}";

@@ -6,7 +6,11 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 /// <param name="Id">The resource.</param>
 /// <param name="Uuid">Its identity.</param>
 /// <param name="Disks">The files and devices that it writes, as its definition names them.</param>
-public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string> Disks);
+public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string> Disks)
+{
+    /// <summary>Other paths of those disks on this node.</summary>
+    public IReadOnlyList<string> Aliases { get; init; } = [];
+}
 
 /// <summary>Finds copies of guests that it did not start, once it knows how guests are recognized.</summary>
 public interface ICopyFinder
@@ -16,4 +20,9 @@ public interface ICopyFinder
 
     /// <summary>Whether it was told of any.</summary>
     bool KnowsGuests => false;
+
+    /// <summary>Kills a process that was listed as the <see cref="RunningGuest.SecondCopy"/> of a guest.</summary>
+    void EndSecondCopy(int processId)
+    {
+    }
 }

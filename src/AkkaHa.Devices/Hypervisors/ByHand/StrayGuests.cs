@@ -12,11 +12,15 @@ internal sealed class StrayGuests(TimeProvider time)
 {
     private static readonly TimeSpan Death = TimeSpan.FromSeconds(5);
 
-    private readonly ConcurrentDictionary<int, Stray> _strays = new();
+    // QEMU forks while it starts, and one that finds its disk locked ends by itself.
+    private static readonly TimeSpan Settled = TimeSpan.FromSeconds(3);
+
+    private readonly ConcurrentDictionary<(int Process, ResourceId Id), Stray> _strays = new();
     private readonly ExitWatchers _watchers = new();
-    private readonly Dictionary<int, (long StartTicks, GuestTraits? Guest, bool IsUntold)> _looked = [];
+    private readonly Dictionary<int, (long StartTicks, GuestTraits? Guest, bool IsUntold, bool IsQemu)> _looked = [];
     private readonly Lock _looking = new();
     private TraitBook _book = TraitBook.Empty;
+    private bool _hasMetStranger;
 
     public void Know(IEnumerable<GuestTraits> guests)
     {
@@ -28,8 +32,19 @@ internal sealed class StrayGuests(TimeProvider time)
         }
     }
 
+    /// <summary>Whether a new QEMU process was seen since the last call that is no guest's copy as far as the book tells.</summary>
+    public bool TakeNewStranger()
+    {
+        lock (_looking)
+        {
+            (var hasMet, _hasMetStranger) = (_hasMetStranger, false);
+            return hasMet;
+        }
+    }
+
     /// <summary>All processes that may be copies, those of the driver among them: looked for before the driver is asked, so that it knows what it has just started.</summary>
-    public IReadOnlyList<(int Process, GuestTraits Guest)> Look()
+    /// <param name="isAfresh">Whether those are looked at again that were no copy before: a disk can be attached at any time.</param>
+    public IReadOnlyList<(int Process, GuestTraits Guest)> Look(bool isAfresh = false)
     {
         lock (_looking)
         {
@@ -43,10 +58,11 @@ internal sealed class StrayGuests(TimeProvider time)
             {
                 // Disks are opened a moment after the process begins, and one that did not let itself be read may do so later.
                 if (!_looked.TryGetValue(pid, out var looked) || looked.StartTicks != process.StartTicks
-                    || (looked.Guest is null && (looked.IsUntold || process.Uptime() < TimeSpan.FromMinutes(1))))
+                    || (looked.Guest is null && (looked.IsUntold || (isAfresh && looked.IsQemu) || process.Uptime() < TimeSpan.FromMinutes(1))))
                 {
                     var arguments = process.Arguments();
-                    _looked[pid] = looked = (process.StartTicks, _book.Of(pid, arguments), arguments is not null && ProcessStat.IsNameAlone(arguments));
+                    _looked[pid] = looked = (process.StartTicks, _book.Of(pid, arguments), arguments is not null && ProcessStat.IsNameAlone(arguments), arguments is not null && TraitBook.IsQemu(arguments));
+                    _hasMetStranger |= looked is { IsQemu: true, Guest: null };
                 }
 
                 if (looked.Guest is { } copied)
@@ -60,18 +76,52 @@ internal sealed class StrayGuests(TimeProvider time)
     /// <summary>The guests of the driver, and those copies that it does not know.</summary>
     public IReadOnlyList<RunningGuest> Join(IReadOnlyList<RunningGuest> known, IReadOnlyList<(int Process, GuestTraits Guest)> copies)
     {
+        // A command of the host starts guests without telling their processes: what it knows is its own. A process that the driver knows by a name which is no
+        // resource any more is the guest whose disk it writes.
+        var book = _book;
+        bool IsDrivers(int pid, ResourceId id) => known.Any(guest => guest.Id == id || (guest.ProcessId == pid && book.Has(guest.Id)));
         foreach (var (pid, copied) in copies)
         {
-            // A command of the host starts guests without telling their processes: what it knows is its own.
-            if (known.Any(guest => guest.ProcessId == pid || guest.Id == copied.Id) || _strays.ContainsKey(pid) || WatchedProcess.Open(pid) is not { } process)
+            if (IsDrivers(pid, copied.Id) || _strays.ContainsKey((pid, copied.Id)) || WatchedProcess.Open(pid) is not { } process)
                 continue;
             var stray = new Stray(copied, process);
-            if (_strays.TryAdd(pid, stray))
+            if (_strays.TryAdd((pid, copied.Id), stray))
                 _ = ReportExitAsync(stray);
         }
 
-        var strays = _strays.Values.Where(stray => !stray.Process.HasExited && known.All(guest => guest.ProcessId != stray.Process.Id && guest.Id != stray.Id)).ToList();
-        return strays.Count == 0 ? known : [.. known, .. strays.Select(Report)];
+        var strays = _strays.Values.Where(stray => !stray.Process.HasExited && !IsDrivers(stray.Process.Id, stray.Id)).Select(Report).OrderByDescending(guest => guest.Uptime).ToList();
+        var byGuest = copies.ToLookup(copy => copy.Guest.Id);
+        return [.. known.Concat(strays.DistinctBy(guest => guest.Id)).Select(guest => guest.Id is { } id && byGuest[id].Count() > 1 ? guest with { SecondCopy = SecondCopy(guest, byGuest[id]) } : guest)];
+    }
+
+    /// <summary>What the processes of HA's guests write now.</summary>
+    public static IReadOnlyList<(ResourceId Guest, Func<GuestTraits, bool> Writes)> Writers(IEnumerable<(int Process, GuestTraits Guest)> copies) =>
+        [.. from copy in copies let arguments = ProcessStat.Read(copy.Process)?.Arguments() where arguments is not null select (copy.Guest.Id, TraitBook.Writes(copy.Process, arguments))];
+
+    /// <summary>Kills a second copy, unless its number has come to mean another process since it was seen.</summary>
+    public void EndSecondCopy(int pid)
+    {
+        var process = WatchedProcess.Open(pid);
+        lock (_looking)
+        {
+            if (_looked.TryGetValue(pid, out var looked) && looked.Guest is not null && ProcessStat.Read(pid)?.StartTicks == looked.StartTicks)
+                process?.Kill();
+        }
+    }
+
+    /// <summary>A process that writes the guest's disks beside the guest itself, which is the one that its driver knows, or else the oldest.</summary>
+    private static int? SecondCopy(RunningGuest guest, IEnumerable<(int Process, GuestTraits Guest)> copies)
+    {
+        var writers = (
+            from copy in copies
+            let process = ProcessStat.Read(copy.Process)
+            where process is { IsDead: false } && process.Uptime() >= Settled
+            let arguments = process.Arguments()
+            where arguments is not null && !ProcessStat.IsNameAlone(arguments) && TraitBook.Writes(process.Id, arguments)(copy.Guest)
+            orderby process.Id == guest.ProcessId descending, process.StartTicks
+            select (process.Id, process.ParentId, TakesOver: TraitBook.After(arguments, "-incoming") is not null)).ToList();
+        // A guest can be migrated within its host, and QEMU has helpers that bear its command line.
+        return writers.Skip(1).Where(writer => !writer.TakesOver && !writers.Exists(parent => parent.Id == writer.ParentId)).Select(writer => (int?)writer.Id).FirstOrDefault();
     }
 
     /// <summary>By what a living copy of a resource was recognized; null where there is none.</summary>
@@ -110,7 +160,7 @@ internal sealed class StrayGuests(TimeProvider time)
     private async Task ReportExitAsync(Stray stray)
     {
         var exit = await stray.Process.Exited.ConfigureAwait(false);
-        _strays.TryRemove(stray.Process.Id, out _);
+        _strays.TryRemove((stray.Process.Id, stray.Id), out _);
         _watchers.Tell(new GuestExit(
             VmDefinition.NameOf(stray.Id), stray.Uuid, stray.Process.Id, stray.IsEnded ? GuestExitReason.Killed : GuestExitReason.Crashed,
             $"The process {stray.Process.Id}, a copy of {stray.Id} that was started by hand, {exit}{(stray.IsEnded ? ": this node ended it" : "")}."));

@@ -10,7 +10,6 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 internal sealed class TraitBook
 {
     private readonly Dictionary<Guid, GuestTraits> _byUuid = [];
-    private readonly Dictionary<string, GuestTraits> _byDisk = new(StringComparer.Ordinal);
     private readonly Dictionary<ResourceId, GuestTraits> _byId = [];
 
     public TraitBook(IEnumerable<GuestTraits> guests)
@@ -19,8 +18,6 @@ internal sealed class TraitBook
         {
             _byId[guest.Id] = guest;
             _byUuid[guest.Uuid] = guest;
-            foreach (var disk in guest.Disks)
-                _byDisk[disk] = guest;
         }
     }
 
@@ -44,14 +41,26 @@ internal sealed class TraitBook
         // Other clusters and labs have a vm-101, too: a UUID of its own makes it another guest, unless it writes the same disk.
         if (!hasUuid && ProcessStat.IsOfThisHost(pid) && ResourceId.TryParse(name.Replace('-', ':'), out var id) && _byId.TryGetValue(id, out var named))
             return named;
-        foreach (var (disk, owner) in _byDisk)
-        {
-            // What QEMU reaches over the network is no file of its process.
-            if (written.Contains(Resolved(disk)) || (new VmDisk(disk).IsRemote && arguments.Any(argument => Names(argument, disk))))
-                return owner;
-        }
+        return _byId.Values.FirstOrDefault(Writes(pid, arguments, written));
+    }
 
-        return null;
+    /// <summary>Whether a resource is one of HA's.</summary>
+    public bool Has(ResourceId? id) => id is { } known && _byId.ContainsKey(known);
+
+    /// <summary>Tells of each guest whether a QEMU process writes a disk of it now, whichever guest that process is.</summary>
+    public static Func<GuestTraits, bool> Writes(int pid, string[] arguments) => Writes(pid, arguments, WrittenBy(pid).ToHashSet(StringComparer.Ordinal));
+
+    /// <summary>An alias that holds for one process alone.</summary>
+    public static string AsOpenedBy(int pid, string path) => FormattableString.Invariant($"/proc/{pid}/root{path}");
+
+    private static Func<GuestTraits, bool> Writes(int pid, string[] arguments, HashSet<string> written)
+    {
+        HashSet<string> aliases = [.. written, .. written.Select(path => AsOpenedBy(pid, path))];
+        // What QEMU reaches over the network is no file of its process, and libvirt spells it otherwise than people do.
+        var remote = DiskUse.OfArguments(arguments).Select(use => use.Identity).Where(disk => disk is { Path: null, IsBelow: false }).ToList();
+        return guest => guest.Aliases.Any(aliases.Contains) || guest.Disks.Any(disk => !new VmDisk(disk).IsRemote
+            ? written.Contains(Resolved(disk))
+            : arguments.Any(argument => Names(argument, disk)) || DiskUse.Of(new DiskDefinition("", disk)).Any(use => remote.Exists(use.Identity.ClashesWith)));
     }
 
     /// <summary>The name that a QEMU process was given; empty where it has none.</summary>
@@ -76,7 +85,10 @@ internal sealed class TraitBook
     }
 
     /// <summary>The files that a process has open for writing: a backing file, which many guests read, makes none of them a copy of another.</summary>
-    internal static IEnumerable<string> WrittenBy(int pid)
+    internal static IEnumerable<string> WrittenBy(int pid) => OpenForWriting(pid).Select(file => file.Path);
+
+    /// <summary>The same, each with the link below <c>/proc</c> that leads to it.</summary>
+    internal static IEnumerable<(string Path, string Link)> OpenForWriting(int pid)
     {
         if (ProcessStat.Read(pid) is not { Folder: var folder })
             yield break;
@@ -93,8 +105,9 @@ internal sealed class TraitBook
 
         foreach (var path in open)
         {
-            if (Target(folder + "fd/" + Path.GetFileName(path)) is { } target && IsWritten(path))
-                yield return target;
+            var link = folder + "fd/" + Path.GetFileName(path);
+            if (Target(link) is { } target && IsWritten(path))
+                yield return (target, link);
         }
     }
 

@@ -1,3 +1,4 @@
+using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Log;
@@ -11,6 +12,19 @@ namespace AkkaHa.Core.Tests.Decisions.Audit;
 public class StrayCopyTests
 {
     private readonly Cluster _cluster = new(3);
+
+    [Fact]
+    public void A_second_copy_on_the_node_of_the_guest_is_recorded_as_a_split_brain_once()
+    {
+        var seen = _cluster.Add(1, on: 1).Run().Seen();
+        seen = seen with { Reports = seen.Reports.SetItem(Cluster.Node(1), seen.Reports[Cluster.Node(1)] with { SecondCopies = [new SecondCopy(Cluster.Vm(1), 4711)] }) };
+
+        var incident = Assert.IsType<RecordIncident>(Assert.Single(Manager.Decide(_cluster.State, seen, ManagerSettings.Default)));
+        _cluster.Give(incident);
+
+        Assert.StartsWith("split-brain: vm:1 ran twice on pve1", incident.Text, StringComparison.Ordinal);
+        Assert.Empty(Manager.Decide(_cluster.State, seen, ManagerSettings.Default));
+    }
 
     [Fact]
     public void A_second_copy_is_stopped_though_the_daemon_of_the_first_one_has_started_anew()

@@ -1,0 +1,85 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Storage;
+
+namespace AkkaHa.Devices.Hypervisors.ByHand;
+
+/// <summary>
+/// The other paths of guests' disks on this node. The kernel tells which path a process has open with all links resolved, and that may be a hard link, a bind mount or a
+/// loop device. To find that out touches the storage, which may hang. So it is done here, apart, and <see cref="TraitBook"/> compares paths alone.
+/// </summary>
+internal sealed class DiskAliases(TimeProvider time)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+
+    // One for each storage: one that hangs hides no disk of another.
+    private readonly ConcurrentDictionary<string, DeviceThread> _threads = new(StringComparer.Ordinal);
+    private readonly DeviceThread _processes = new("open disks");
+    private readonly ConcurrentDictionary<string, ImmutableArray<string>> _aliases = new(StringComparer.Ordinal);
+
+    /// <summary>The guest with the other paths of its disks, as far as they are known.</summary>
+    public GuestTraits Complete(GuestTraits guest) => guest with { Aliases = [.. guest.Disks.SelectMany(disk => _aliases.GetValueOrDefault(disk, []))] };
+
+    /// <summary>Takes up what the daemon before knew, until the disks are looked at.</summary>
+    public void Recall(IEnumerable<GuestTraits> guests)
+    {
+        foreach (var guest in guests.Where(guest => guest.Aliases.Count > 0 && guest.Disks.Count > 0))
+            _aliases[guest.Disks[0]] = [.. guest.Aliases];
+    }
+
+    /// <summary>Looks at disks now. Of those that do not answer in time, what was known before holds.</summary>
+    /// <returns>Whether anything is new.</returns>
+    public async Task<bool> LearnAsync(IEnumerable<VmDisk> disks)
+    {
+        var storages = disks.Where(disk => disk.Path.StartsWith('/')).ToLookup(disk => disk.Storage, disk => disk.Path);
+        if (storages.Count == 0)
+            return false;
+        var open = await WithinAsync(_processes, OpenFiles).ConfigureAwait(false) ?? Enumerable.Empty<(int, string Path)>().ToLookup(none => none.Path);
+        var found = await Task.WhenAll(storages.Select(storage => WithinAsync(
+            _threads.GetOrAdd(storage.Key, name => new DeviceThread($"disks of {name}")),
+            () => storage.Distinct().ToDictionary(disk => disk, disk => AliasesOf(disk, open))))).ConfigureAwait(false);
+        var isNew = false;
+        foreach (var (disk, aliases) in found.SelectMany(storage => storage ?? []))
+        {
+            isNew |= !aliases.SequenceEqual(_aliases.GetValueOrDefault(disk, []));
+            if (aliases.IsEmpty)
+                _aliases.TryRemove(disk, out _);
+            else
+                _aliases[disk] = aliases;
+        }
+
+        return isNew;
+    }
+
+    /// <summary>The paths that QEMU processes write, by the keys of what is behind them.</summary>
+    private static ILookup<string, (int Process, string Path)> OpenFiles() =>
+        (from process in ProcessStat.ReadAll()
+         where !process.IsDead && process.Arguments() is { } arguments && TraitBook.IsQemu(arguments) && ProcessStat.IsOfThisHost(process.Id) && !MachineMark.IsOfAnother(process.Id)
+         from file in TraitBook.OpenForWriting(process.Id)
+         from identity in DiskSight.Look(file.Link, isOverlay: false)
+         where !identity.IsBelow
+         select (identity.Key, File: (process.Id, file.Path))).ToLookup(open => open.Key, open => open.File);
+
+    // The number of a device may be another volume's in a moment. So a device is an alias only for the process that has it open now.
+    private static ImmutableArray<string> AliasesOf(string disk, ILookup<string, (int Process, string Path)> open)
+    {
+        var real = LibC.RealPath(disk) is { } path && !path.StartsWith("/dev/", StringComparison.Ordinal) ? path : disk;
+        var opened = DiskSight.Look(disk, isOverlay: false).Where(identity => !identity.IsBelow).SelectMany(identity => open[identity.Key]).Where(file => file.Path != real && file.Path != disk);
+        return [.. opened.Select(file => TraitBook.AsOpenedBy(file.Process, file.Path)).Append(real).Where(alias => alias != disk).Distinct().Order(StringComparer.Ordinal)];
+    }
+
+    private async Task<T?> WithinAsync<T>(DeviceThread thread, Func<T> look)
+        where T : class
+    {
+        try
+        {
+            return await thread.RunAsync(look, Patience, time).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return null;
+        }
+    }
+}
