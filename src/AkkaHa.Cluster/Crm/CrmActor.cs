@@ -234,7 +234,7 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
         foreach (var guest in waiting)
             _events.Tell(new RecordEvent(EventKinds.ResourceWaiting, guest.Id.ToString(), guest.Text, leadership.Leader.Epoch));
         var sought = Plan.Sought(leadership.Committed, seen, _node.Manager.Placement);
-        _seen = _seen.WithSought(sought, now);
+        _seen = _seen.WithSought(FreshAnswers.Unanswered(leadership.Committed, seen, sought), now);
         ReadOffHosts(leadership.Committed, seen.OffHosts.Due(leadership.Committed, sought, seen));
         foreach (var search in _searches.Due(GuestSearch.Open(leadership.Committed, seen, sought), now))
             TellLrm(search.Session.Node, search);

@@ -93,7 +93,7 @@ internal static class StatusReport
         return asked.IsEmpty ? null
             : asked.Where(name => state.Nodes.GetValueOrDefault(name) is { HostMayBeOn: true }).ToList() is [var dark, ..] ? $"may run on {dark}, whose daemon does not answer and whose host may be on: {FencePursuit.WayOutOfSilence(dark)}"
             : asked.Count == resource.Unheard.Count ? $"{string.Join(", ", asked)} {(asked.Count == 1 ? "is" : "are")} asked whether it runs there already"
-            : $"waits for {string.Join(", ", asked)} to say whether it runs there; the daemon's log there tells why it cannot";
+            : $"waits for {string.Join(", ", asked)} to say whether it runs there; if that lasts, the daemon's log there tells why";
     }
 
     private static NodeStatus Node(

@@ -43,6 +43,13 @@ public static class FreshAnswers
         report.HidesStrangers && (report.Of(resource.Id) is not { } guest
             || (guest.IsReleased && !(guest.SearchedAsOf >= Math.Max(resource.ChangedIndex, resource.Token.Index) && IsFresh(guest.SearchRound, seen))));
 
+    /// <summary>
+    /// Those of the guests for which an answer is out: their <see cref="Patience"/> runs. It does not while a guest waits for something else, or it would be used up when a
+    /// daemon starts anew and has not answered yet.
+    /// </summary>
+    public static IEnumerable<ResourceRecord> Unanswered(ClusterState state, Observations seen, IEnumerable<ResourceRecord> sought) =>
+        sought.Where(resource => state.Nodes.Values.Any(node => node.IsOnline && (seen.ReportOf(node) is not { } report || IsMissing(report, resource, seen))));
+
     /// <summary>Tells whether a guest may be started as far as the answers go.</summary>
     internal static Func<ResourceId, bool> Allow(ClusterState state, Observations seen)
     {

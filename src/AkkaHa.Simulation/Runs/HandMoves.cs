@@ -123,6 +123,9 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
 
     private void StartByHand(Machine host, Guest stopped)
     {
+        // Who has lent its disks to another guest knows that.
+        if (world.Machines.Values.SelectMany(m => m.Guests.Values).Any(other => other.Disks.Intersect(stopped.Disks).Any()))
+            return;
         world.Trace.Add("operator", $"{stopped.Id} is started by hand on {host.Name}");
         var guest = host.Spawn(stopped.Definition, Token.None);
         // Commands show it only to who asks for it.

@@ -44,6 +44,8 @@ public sealed class FreshAnswersTests
 
         Assert.Single(Starts(answered));
         Assert.Empty(Starts(written));
+        Assert.Empty(FreshAnswers.Unanswered(_cluster.State, written, [_cluster[1]]));
+        Assert.Single(FreshAnswers.Unanswered(_cluster.State, Seen(TimeSpan.Zero), [_cluster[1]]));
         Assert.StartsWith($"{Cluster.Vm(2)} on pve3 writes a disk of it", WaitingGuests.HeldUpBy(_cluster.State, _cluster[1], written), StringComparison.Ordinal);
     }
 

@@ -74,6 +74,8 @@ public sealed class VotesTests(ITestOutputHelper output)
         world.Machine(_n2).CutMains();
         world.Machine(_n3).CutMains();
         Await(world, () => Quorum(world, _n1) is { IsQuorate: false }, "n1 has no quorum");
+        // Within seconds n1 leaves what is left of the cluster, and a command that still waits for a silent host would end with it.
+        world.RunFor(TimeSpan.FromSeconds(10));
 
         Assert.Contains("leaves 1 votes and not 2", Refused(new ForceExpected(2, [_n2, _n3], true)), StringComparison.Ordinal);
         Assert.Contains("n9 has no vote", Refused(new ForceExpected(1, [_n2, new NodeName("n9")], true)), StringComparison.Ordinal);
