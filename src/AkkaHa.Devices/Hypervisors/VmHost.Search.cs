@@ -21,6 +21,8 @@ public sealed partial class VmHost
     private List<GuestTraits> _traits = [];
     private List<GuestTraits>? _aliased;
 
+    private StrayGuests Strays => LazyInitializer.EnsureInitialized(ref field, () => new StrayGuests(time, TellTraits));
+
     /// <inheritdoc />
     /// <remarks>
     /// A guest under another name is recognized by what its definition says. This node's replica may not have that yet when the CRM asks whether it runs here, or
@@ -104,7 +106,7 @@ public sealed partial class VmHost
         List<GuestTraits> traits;
         lock (_knowing)
         {
-            if (!_strays.TakeNewStranger() && ReferenceEquals(_aliased, _traits))
+            if (!Strays.TakeNewStranger() && ReferenceEquals(_aliased, _traits))
                 return;
             traits = _aliased = _traits;
         }
@@ -114,9 +116,7 @@ public sealed partial class VmHost
 
     private async Task LearnAliasesAsync(IEnumerable<VmDisk> disks)
     {
-        if (!await _aliases.LearnAsync(disks).ConfigureAwait(false))
-            return;
-        lock (_knowing)
+        if (await _aliases.LearnAsync(disks).ConfigureAwait(false))
             TellTraits();
     }
 
@@ -149,13 +149,13 @@ public sealed partial class VmHost
         async Task<Sight> LookAsync(List<VmDisk> disks)
         {
             await LearnAliasesAsync(disks).ConfigureAwait(false);
-            var copies = _strays.Look(isAfresh: true);
-            return new Sight(_strays.Join(await hypervisor.ListAsync(CancellationToken.None).ConfigureAwait(false), copies), StrayGuests.Writers(copies));
+            var copies = Strays.Look(isAfresh: true);
+            return new Sight(Strays.Join(await hypervisor.ListAsync(CancellationToken.None).ConfigureAwait(false), copies), StrayGuests.Writers(copies));
         }
     }
 
     /// <inheritdoc />
-    public void EndSecondCopy(int processId) => _strays.EndSecondCopy(processId);
+    public void EndSecondCopy(int processId) => Strays.EndSecondCopy(processId);
 
     /// <inheritdoc />
     public bool KnowsGuests
@@ -176,6 +176,7 @@ public sealed partial class VmHost
                 return;
             var traits = known.Read();
             _aliases.Recall(traits);
+            Strays.Recall(traits);
             Know(traits);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -198,15 +199,19 @@ public sealed partial class VmHost
 
     private void TellTraits()
     {
-        var traits = _traits.ConvertAll(_aliases.Complete);
-        _strays.Know(traits);
-        try
+        lock (_knowing)
         {
-            known?.Write(traits);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // This daemon finds copies all the same; the next change tries it again for those who look when it is dead.
+            var processes = Strays.Remembered();
+            var traits = _traits.ConvertAll(guest => _aliases.Complete(guest) with { Processes = [.. processes[guest.Id]] });
+            Strays.Know(traits);
+            try
+            {
+                known?.Write(traits);
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                // This daemon finds copies all the same; the next change tries it again for those who look when it is dead.
+            }
         }
     }
 

@@ -15,7 +15,6 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     private static readonly TimeSpan SweepPause = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _gate = new();
-    private readonly StrayGuests _strays = new(time);
     private readonly HashSet<Task> _starting = [];
     private CancellationTokenSource _closed = new();
     private readonly Func<TimeSpan> _bootTime = bootTime ?? HostClock.BootTime;
@@ -163,7 +162,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     }
 
     /// <inheritdoc />
-    public ILiveMigration? Migration => hypervisor is ILiveMigration driver ? new StrayMigration(driver, _strays) : null;
+    public ILiveMigration? Migration => hypervisor is ILiveMigration driver ? new StrayMigration(driver, Strays) : null;
 
     /// <inheritdoc />
     public IGuestControl? Control => hypervisor as IGuestControl;
@@ -201,12 +200,12 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     /// <inheritdoc />
     public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default)
     {
-        var copies = _strays.Look();
-        return _strays.Join(await hypervisor.ListAsync(cancellationToken).ConfigureAwait(false), copies);
+        var copies = Strays.Look();
+        return Strays.Join(await hypervisor.ListAsync(cancellationToken).ConfigureAwait(false), copies);
     }
 
     /// <inheritdoc />
-    public IDisposable Watch(Action<GuestExit> onExit) => new Watching(hypervisor.Watch(onExit), _strays.Watch(onExit));
+    public IDisposable Watch(Action<GuestExit> onExit) => new Watching(hypervisor.Watch(onExit), Strays.Watch(onExit));
 
     /// <summary>Lets go of the driver; the guests live on.</summary>
     public ValueTask DisposeAsync() => hypervisor.DisposeAsync();
@@ -340,10 +339,10 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     private async Task<StopOutcome> EndStraysAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken)
     {
         // What somebody has started with the administrator's own command is shut down by that command.
-        if (timeout > TimeSpan.Zero && hypervisor is IGuestSearch { HidesStrangers: true } search && _strays.Of(id) is { } copied
+        if (timeout > TimeSpan.Zero && hypervisor is IGuestSearch { HidesStrangers: true } search && Strays.Of(id) is { } copied
             && await search.SearchAsync(DefinitionOf(copied), isPlaced: false, cancellationToken).ConfigureAwait(false) is not null)
             return await hypervisor.StopAsync(id, timeout, cancellationToken).ConfigureAwait(false);
-        return await _strays.EndAsync(id, timeout, cancellationToken).ConfigureAwait(false) ?? new StopOutcome(StopVerdict.NotRunning, $"{id} does not live on this node.");
+        return await Strays.EndAsync(id, timeout, cancellationToken).ConfigureAwait(false) ?? new StopOutcome(StopVerdict.NotRunning, $"{id} does not live on this node.");
     }
 
     // As much as a command needs to find a guest and to end it.

@@ -145,6 +145,31 @@ public sealed class CopiesByHandTests : IDisposable
         Assert.True(feeder.AnyLives());
     }
 
+    [Fact]
+    public async Task One_that_was_found_stays_the_guest_for_the_next_daemon_and_the_watchdog_though_it_writes_another_file_by_then()
+    {
+        CanaryDisk.Create(_folder["d.raw"]);
+        var file = new TraitFile(_folder["run"]);
+        VmHost Daemon() => new(new QemuHypervisor(QemuHypervisorTests.Settings(_folder["run"], "pve1"), Real.Tools, Real.Time), Real.Time, known: file);
+        Start("-name", "web01", "-drive", "format=raw,if=ide,file={disk}");
+        await WritesAsync(_byHand[0], _folder["d.raw"]);
+        await using (var first = Daemon())
+        {
+            first.Know([new GuestTraits(Id, Uuid, [_folder["d.raw"]])]);
+            Assert.Single(await first.ListAsync());
+        }
+
+        File.Move(_folder["d.raw"], _folder["overlay.raw"]);
+        await using var next = Daemon();
+        next.Recall();
+        next.Know([new GuestTraits(Id, Uuid, [_folder["d.raw"]])]);
+        var feeder = new KnownCopies(file);
+        feeder.Learn();
+
+        Assert.Equal(_byHand[0].Process.Id, Assert.Single(await next.ListAsync()).ProcessId);
+        Assert.True(feeder.AnyLives());
+    }
+
     [Theory]
     [InlineData("nbd://store/vm-4711", "-blockdev", """{"driver":"nbd","server":{"type":"inet","host":"store","port":"10809"},"export":"vm-4711","node-name":"libvirt-1-storage"}""", true)]
     [InlineData("nbd://store/vm-4711", "-drive", "file=nbd://STORE:10809/vm-4711,format=raw", true)]

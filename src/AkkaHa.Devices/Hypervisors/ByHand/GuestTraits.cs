@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;
 
@@ -10,6 +11,18 @@ public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string>
 {
     /// <summary>Other paths of those disks on this node.</summary>
     public IReadOnlyList<string> Aliases { get; init; } = [];
+
+    /// <summary>The processes on this node that were once recognized as it. They stay so, whatever they write by now: after a live snapshot that is another file.</summary>
+    public IReadOnlyList<KnownProcess> Processes { get; init; } = [];
+}
+
+/// <summary>One process, also when its number is used again.</summary>
+/// <param name="Id">Its number.</param>
+/// <param name="StartTicks">When it began.</param>
+public readonly record struct KnownProcess(int Id, long StartTicks)
+{
+    /// <summary>The process that has a number now; null if none has.</summary>
+    internal static KnownProcess? Of(int id) => ProcessStat.Read(id) is { } process ? new KnownProcess(id, process.StartTicks) : null;
 }
 
 /// <summary>Finds copies of guests that it did not start, once it knows how guests are recognized.</summary>

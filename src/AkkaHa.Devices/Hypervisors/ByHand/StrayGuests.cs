@@ -8,7 +8,9 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 /// The QEMU processes on this node that are copies of HA's guests and that its hypervisor's driver does not know: somebody started them by hand,
 /// under any name and with any tool. They can be watched and ended like all others; nobody can press their power button.
 /// </summary>
-internal sealed class StrayGuests(TimeProvider time)
+/// <param name="time">The clock.</param>
+/// <param name="found">Called when another one is found.</param>
+internal sealed class StrayGuests(TimeProvider time, Action found)
 {
     private static readonly TimeSpan Death = TimeSpan.FromSeconds(5);
 
@@ -16,11 +18,27 @@ internal sealed class StrayGuests(TimeProvider time)
     private static readonly TimeSpan Settled = TimeSpan.FromSeconds(3);
 
     private readonly ConcurrentDictionary<(int Process, ResourceId Id), Stray> _strays = new();
+    private readonly ConcurrentDictionary<KnownProcess, ResourceId> _remembered = new();
     private readonly ExitWatchers _watchers = new();
     private readonly Dictionary<int, (long StartTicks, GuestTraits? Guest, bool IsUntold, bool IsQemu)> _looked = [];
     private readonly Lock _looking = new();
     private TraitBook _book = TraitBook.Empty;
     private bool _hasMetStranger;
+
+    /// <summary>Takes up the processes that the daemon before had recognized.</summary>
+    public void Recall(IEnumerable<GuestTraits> guests)
+    {
+        foreach (var (id, process) in guests.SelectMany(guest => guest.Processes, (guest, process) => (guest.Id, process)))
+            _remembered[process] = id;
+    }
+
+    /// <summary>The processes that were recognized and still live, by their guests.</summary>
+    public ILookup<ResourceId, KnownProcess> Remembered()
+    {
+        foreach (var gone in _remembered.Keys.Where(process => KnownProcess.Of(process.Id) != process))
+            _remembered.TryRemove(gone, out _);
+        return _remembered.ToLookup(known => known.Value, known => known.Key);
+    }
 
     public void Know(IEnumerable<GuestTraits> guests)
     {
@@ -85,8 +103,12 @@ internal sealed class StrayGuests(TimeProvider time)
             if (IsDrivers(pid, copied.Id) || _strays.ContainsKey((pid, copied.Id)) || WatchedProcess.Open(pid) is not { } process)
                 continue;
             var stray = new Stray(copied, process);
-            if (_strays.TryAdd((pid, copied.Id), stray))
-                _ = ReportExitAsync(stray);
+            if (!_strays.TryAdd((pid, copied.Id), stray))
+                continue;
+            _ = ReportExitAsync(stray);
+            if (KnownProcess.Of(pid) is { } identity)
+                _remembered[identity] = copied.Id;
+            found();
         }
 
         var strays = _strays.Values.Where(stray => !stray.Process.HasExited && !IsDrivers(stray.Process.Id, stray.Id)).Select(Report).OrderByDescending(guest => guest.Uptime).ToList();

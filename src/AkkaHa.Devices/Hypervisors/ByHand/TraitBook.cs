@@ -11,6 +11,7 @@ internal sealed class TraitBook
 {
     private readonly Dictionary<Guid, GuestTraits> _byUuid = [];
     private readonly Dictionary<ResourceId, GuestTraits> _byId = [];
+    private readonly Dictionary<KnownProcess, GuestTraits> _byProcess = [];
 
     public TraitBook(IEnumerable<GuestTraits> guests)
     {
@@ -18,6 +19,8 @@ internal sealed class TraitBook
         {
             _byId[guest.Id] = guest;
             _byUuid[guest.Uuid] = guest;
+            foreach (var process in guest.Processes)
+                _byProcess[process] = guest;
         }
     }
 
@@ -25,7 +28,7 @@ internal sealed class TraitBook
 
     public bool IsEmpty => _byId.Count == 0;
 
-    /// <summary>The guest that a process is a copy of: by its UUID, its name, or a disk that it writes.</summary>
+    /// <summary>The guest that a process is a copy of: by its UUID, by what it was before, by its name, or by a disk that it writes.</summary>
     /// <param name="pid">The process.</param>
     /// <param name="arguments">Its command line.</param>
     /// <returns>Null where it is none, or no QEMU.</returns>
@@ -36,6 +39,8 @@ internal sealed class TraitBook
         var hasUuid = Guid.TryParse(After(arguments, "-uuid"), out var uuid);
         if (hasUuid && _byUuid.TryGetValue(uuid, out var twin))
             return twin;
+        if (_byProcess.Count > 0 && KnownProcess.Of(pid) is { } process && _byProcess.TryGetValue(process, out var same))
+            return same;
         var written = WrittenBy(pid).ToHashSet(StringComparer.Ordinal);
         var name = ProcessStat.IsNameAlone(arguments) ? PidFileIn(written) : NameOf(arguments);
         // Other clusters and labs have a vm-101, too: a UUID of its own makes it another guest, unless it writes the same disk.
