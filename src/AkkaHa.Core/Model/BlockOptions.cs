@@ -36,6 +36,37 @@ internal static class BlockOptions
         }
     }
 
+    /// <summary>The disks that a QEMU with this command line writes. With <c>snapshot</c> it writes a temporary file instead.</summary>
+    public static IEnumerable<DiskIdentity> Written(IReadOnlyList<string> arguments)
+    {
+        var options = arguments.Zip(arguments.Skip(1)).Where(pair => pair.First.StartsWith('-')).Select(pair => (Name: pair.First.TrimStart('-'), Value: pair.Second)).ToList();
+        // Libvirt says "read-only" of the node for the format, which names the node for the disk itself.
+        var onlyRead = options.Where(o => o.Name == "blockdev").Select(o => Node(o.Value)).Where(IsReadOnly).Select(node => Text(node, "file")).Where(name => name.Length > 0).ToHashSet();
+        var isSnapshot = arguments.Any(argument => argument is "-snapshot" or "--snapshot");
+        return from option in options
+               let node = option.Name is "blockdev" or "drive" ? Node(option.Value) : []
+               where option.Name == "blockdev" ? !onlyRead.Contains(Text(node, "node-name")) : Text(node, "snapshot") is var snapshot && (snapshot == "off" || (snapshot != "on" && !isSnapshot))
+               let name = NameOf(option.Name, option.Value)
+               where name is not null
+               from disk in DiskNames.Read("", name)
+               where !disk.IsBelow
+               select disk;
+    }
+
+    private static JsonObject Node(string value)
+    {
+        try
+        {
+            return value.StartsWith('{') ? Nested(JsonNode.Parse(value)!.AsObject()) : Options(value);
+        }
+        catch (Exception e) when (e is JsonException or ArgumentException)
+        {
+            return [];
+        }
+    }
+
+    private static bool IsReadOnly(JsonObject node) => Text(node, "read-only", "readonly") is "on" or "true" || Text(node, "media") == "cdrom";
+
     private static string? NameOf(string argument, string value) => argument switch
     {
         "hda" or "hdb" or "hdc" or "hdd" or "sd" or "pflash" or "mtdblock" => value,
@@ -100,7 +131,7 @@ internal static class BlockOptions
 
     private static IEnumerable<DiskIdentity> Find(string storage, JsonObject node, bool isBelow)
     {
-        isBelow |= Text(node, "read-only", "readonly") is "on" or "true" || Text(node, "media") == "cdrom";
+        isBelow |= IsReadOnly(node);
         IEnumerable<DiskIdentity> found = Driven(node) is { } disk ? [disk]
             : Text(node, "filename") is { Length: > 0 } name ? DiskNames.Read(storage, name)
             : [];

@@ -16,8 +16,8 @@ public sealed record DiskUse(DiskDefinition Disk, DiskIdentity Identity)
     /// <summary>The disks behind one name.</summary>
     public static IEnumerable<DiskUse> Of(DiskDefinition disk) => DiskNames.Read(disk.Storage, disk.Path).Select(identity => new DiskUse(disk, identity));
 
-    /// <summary>The disks that a command line of QEMU names.</summary>
-    public static IEnumerable<DiskUse> OfArguments(IReadOnlyList<string> arguments) => BlockOptions.Drives(arguments).SelectMany(Of);
+    /// <inheritdoc cref="BlockOptions.Written" />
+    public static IEnumerable<DiskIdentity> WrittenBy(IReadOnlyList<string> arguments) => BlockOptions.Written(arguments);
 
     /// <summary>The disks of a guest, with what a node sees behind them.</summary>
     public static IEnumerable<DiskUse> Of(ResourceDefinition definition, DiskSights seen)
@@ -31,5 +31,5 @@ public sealed record DiskUse(DiskDefinition Disk, DiskIdentity Identity)
     }
 
     private static DiskUse[] Find(ResourceDefinition definition) =>
-        [.. definition.AllDisks.SelectMany(Of), .. OfArguments(definition.Hardware.ExtraArguments)];
+        [.. definition.AllDisks.Concat(BlockOptions.Drives(definition.Hardware.ExtraArguments)).SelectMany(Of)];
 }

@@ -171,13 +171,23 @@ public sealed class CopiesByHandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("nbd://store/vm-4711", "-blockdev", """{"driver":"nbd","server":{"type":"inet","host":"store","port":"10809"},"export":"vm-4711","node-name":"libvirt-1-storage"}""", true)]
-    [InlineData("nbd://store/vm-4711", "-drive", "file=nbd://STORE:10809/vm-4711,format=raw", true)]
-    [InlineData("rbd:vms/vm-4711", "-blockdev", """{"driver":"rbd","pool":"vms","image":"vm-4711"}""", true)]
-    [InlineData("rbd:vms/vm-4711", "-blockdev", """{"driver":"rbd","pool":"vms","image":"vm-4711","read-only":true}""", false)]
-    [InlineData("nbd://store/vm-4711", "-drive", "file=nbd://store/vm-47110,format=raw", false)]
-    public void A_disk_on_the_network_is_recognized_however_it_is_spelt(string disk, string option, string value, bool isCopy) =>
-        Assert.Equal(isCopy, new TraitBook([new GuestTraits(Id, Uuid, [disk])]).Of(Environment.ProcessId, ["qemu-system-x86_64", "-name", "web01", option, value]) is not null);
+    [InlineData(true, "nbd://store/vm-4711", "-blockdev", """{"driver":"nbd","server":{"type":"inet","host":"store","port":"10809"},"export":"vm-4711","node-name":"libvirt-1-storage"}""")]
+    [InlineData(true, "nbd://store/vm-4711", "-drive", "file=nbd://STORE:10809/vm-4711,format=raw")]
+    [InlineData(true, "nbd://store/vm-4711", "-hda", "nbd://store/vm-4711")]
+    [InlineData(true, "nbd://store/vm-4711", "-enable-kvm", "nbd://store/vm-4711")]
+    [InlineData(true, "nbd://store/vm-4711", "-snapshot", "-drive", "file=nbd://store/vm-4711,snapshot=off")]
+    [InlineData(true, "rbd:vms/vm-4711", "-drive", "file=rbd:vms/vm-4711:conf=/etc/ceph/ceph.conf:id=admin,if=none")]
+    [InlineData(true, "rbd:vms/vm-4711", "-blockdev", """{"driver":"rbd","pool":"vms","image":"vm-4711","node-name":"s"}""", "-blockdev", """{"driver":"raw","file":"s","read-only":false}""")]
+    [InlineData(false, "rbd:vms/vm-4711", "-blockdev", """{"driver":"rbd","pool":"vms","image":"vm-4711","node-name":"s"}""", "-blockdev", """{"driver":"raw","file":"s","read-only":true}""")]
+    [InlineData(false, "rbd:vms/vm-4711", "-blockdev", """{"driver":"rbd","pool":"vms","image":"vm-4711","read-only":true}""")]
+    [InlineData(false, "nbd://store/vm-4711", "-drive", "file=nbd://store/vm-4711,readonly=on")]
+    [InlineData(false, "nbd://store/vm-4711", "-drive", "file=nbd://store/vm-4711,snapshot=on")]
+    [InlineData(false, "nbd://store/vm-4711", "-snapshot", "-hda", "nbd://store/vm-4711")]
+    [InlineData(false, "nbd://store/vm-4711", "-cdrom", "nbd://store/vm-4711")]
+    [InlineData(false, "nbd://store/vm-4711", "-drive", "file=nbd://store/vm-47110,format=raw")]
+    [InlineData(false, "nbd://store/vm-4711", "-blockdev", "{not JSON")]
+    public void One_is_found_by_a_disk_on_the_network_that_it_writes_however_that_is_spelt(bool isCopy, string disk, params string[] arguments) =>
+        Assert.Equal(isCopy, new TraitBook([new GuestTraits(Id, Uuid, [disk])]).Of(Environment.ProcessId, ["qemu-system-x86_64", "-name", "web01", .. arguments]) is not null);
 
     [Fact]
     public async Task A_guest_of_the_driver_that_is_no_resource_any_more_is_the_one_whose_disk_it_writes()

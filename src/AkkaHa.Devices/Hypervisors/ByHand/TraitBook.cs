@@ -62,10 +62,10 @@ internal sealed class TraitBook
     {
         HashSet<string> aliases = [.. written, .. written.Select(path => AsOpenedBy(pid, path))];
         // What QEMU reaches over the network is no file of its process, and libvirt spells it otherwise than people do.
-        var remote = DiskUse.OfArguments(arguments).Select(use => use.Identity).Where(disk => disk is { Path: null, IsBelow: false }).ToList();
-        return guest => guest.Aliases.Any(aliases.Contains) || guest.Disks.Any(disk => !new VmDisk(disk).IsRemote
+        var remote = DiskUse.WrittenBy(WithFirstDisk(arguments)).Where(disk => disk.Path is null).ToList();
+        return guest => guest.Aliases.Any(aliases.Contains) || guest.Disks.Any(disk => !new VmDisk(disk).IsRemote && !disk.StartsWith("json:", StringComparison.Ordinal)
             ? written.Contains(Resolved(disk))
-            : arguments.Any(argument => Names(argument, disk)) || DiskUse.Of(new DiskDefinition("", disk)).Any(use => remote.Exists(use.Identity.ClashesWith)));
+            : DiskUse.Of(new DiskDefinition("", disk)).Any(use => !use.Identity.IsBelow && (use.Identity.Path is { } file ? written.Contains(Resolved(file)) : remote.Exists(use.Identity.ClashesWith))));
     }
 
     /// <summary>The name that a QEMU process was given; empty where it has none.</summary>
@@ -76,9 +76,9 @@ internal sealed class TraitBook
     private static string PidFileIn(IEnumerable<string> written) =>
         Path.GetFileNameWithoutExtension(written.FirstOrDefault(file => file.EndsWith(".pid", StringComparison.Ordinal))) ?? "";
 
-    // The image vm-10 is not the image vm-100.
-    private static bool Names(string argument, string disk) =>
-        argument.IndexOf(disk, StringComparison.Ordinal) is var at and >= 0 && (at + disk.Length == argument.Length || argument[at + disk.Length] is ',' or '"' or '\'' or ':');
+    // QEMU takes a disk without an option for -hda.
+    private static string[] WithFirstDisk(string[] arguments) =>
+        [.. arguments.SelectMany((argument, i) => i > 0 && new VmDisk(argument).IsRemote && arguments[i - 1].TrimStart('-') is not ("cdrom" or "fda" or "fdb") ? ["-hda", argument] : new[] { argument })];
 
     internal static bool IsQemu(string[] arguments) =>
         Path.GetFileName(arguments[0]) is var program && (program.StartsWith("qemu-system-", StringComparison.Ordinal) || program is "qemu-kvm" or "kvm");
