@@ -51,7 +51,7 @@ public sealed partial class LrmActor
     private void Know(ImmutableArray<ResourceDefinition> definitions)
     {
         if (_definitions is not { } known || !definitions.SequenceEqual(known, (one, other) => ReferenceEquals(one, other)))
-            (_node.VmHost as ICopyFinder)?.Know(definitions.Select(d => new GuestTraits(d.Id, d.Uuid, [.. d.AllDisks.Select(disk => disk.Path)])));
+            (_node.VmHost as ICopyFinder)?.Know(definitions.Select(d => new GuestTraits(d.Id, d.Uuid, [.. d.AllDisks.Select(disk => disk.Path), .. DiskUse.WrittenNames(d.Hardware.ExtraArguments)])));
         _definitions = definitions;
     }
 

@@ -66,7 +66,7 @@ public static class FreshAnswers
         from report in seen.Reports.Values
         let writer = report.Of(resource.Id)?.DiskWriter
         where writer is not null
-        select $"{writer} on {report.Session.Node} writes a disk of it; it starts once that disk is detached there, or {writer} is stopped").FirstOrDefault();
+        select $"{writer} on {report.Session.Node} writes a disk of it; it starts once that disk is detached there, or that guest is stopped").FirstOrDefault();
 
     // A name holds only the low bits of the epoch's number, which a CRM of another generation may share. Its clock is another one, and may be ahead.
     private static bool IsFresh(long round, Observations seen) =>

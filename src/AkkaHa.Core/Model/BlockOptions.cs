@@ -37,7 +37,7 @@ internal static class BlockOptions
     }
 
     /// <summary>The disks that a QEMU with this command line writes. With <c>snapshot</c> it writes a temporary file instead.</summary>
-    public static IEnumerable<DiskIdentity> Written(IReadOnlyList<string> arguments)
+    public static IEnumerable<DiskUse> Written(IReadOnlyList<string> arguments)
     {
         var options = arguments.Zip(arguments.Skip(1)).Where(pair => pair.First.StartsWith('-')).Select(pair => (Name: pair.First.TrimStart('-'), Value: pair.Second)).ToList();
         // Libvirt says "read-only" of the node for the format, which names the node for the disk itself.
@@ -48,9 +48,9 @@ internal static class BlockOptions
                where option.Name == "blockdev" ? !onlyRead.Contains(Text(node, "node-name")) : Text(node, "snapshot") is var snapshot && (snapshot == "off" || (snapshot != "on" && !isSnapshot))
                let name = NameOf(option.Name, option.Value)
                where name is not null
-               from disk in DiskNames.Read("", name)
-               where !disk.IsBelow
-               select disk;
+               from use in DiskUse.Of(new DiskDefinition("", name))
+               where !use.Identity.IsBelow
+               select use;
     }
 
     private static JsonObject Node(string value)

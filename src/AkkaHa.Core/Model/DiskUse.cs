@@ -17,7 +17,10 @@ public sealed record DiskUse(DiskDefinition Disk, DiskIdentity Identity)
     public static IEnumerable<DiskUse> Of(DiskDefinition disk) => DiskNames.Read(disk.Storage, disk.Path).Select(identity => new DiskUse(disk, identity));
 
     /// <inheritdoc cref="BlockOptions.Written" />
-    public static IEnumerable<DiskIdentity> WrittenBy(IReadOnlyList<string> arguments) => BlockOptions.Written(arguments);
+    public static IEnumerable<DiskIdentity> WrittenBy(IReadOnlyList<string> arguments) => BlockOptions.Written(arguments).Select(use => use.Identity);
+
+    /// <summary>The same by names that a definition could give them.</summary>
+    public static IEnumerable<string> WrittenNames(IReadOnlyList<string> arguments) => BlockOptions.Written(arguments).Select(use => use.Identity.Path ?? use.Disk.Path).Distinct();
 
     /// <summary>The disks of a guest, with what a node sees behind them.</summary>
     public static IEnumerable<DiskUse> Of(ResourceDefinition definition, DiskSights seen)

@@ -90,8 +90,8 @@ public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Tok
     /// <summary>With which question the node was last asked whether the guest lives there; it did not. -1 if it was not asked so.</summary>
     public long SearchRound { get; init; } = -1;
 
-    /// <summary>The other guest that wrote a disk of it there when the node was last asked: somebody has attached it by hand. Null where none did.</summary>
-    public ResourceId? DiskWriter { get; init; }
+    /// <summary>The other guest, of HA or not, that wrote a disk of it there when the node was last asked: somebody has attached it by hand. Null where none did.</summary>
+    public string? DiskWriter { get; init; }
 
     /// <summary>Whether the node answers "not running, and I refuse every token up to <see cref="Token"/>".</summary>
     public bool IsReleased => State is GuestState.Stopped or GuestState.Failed or GuestState.Departed;

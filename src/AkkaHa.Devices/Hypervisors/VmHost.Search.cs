@@ -10,7 +10,7 @@ public sealed partial class VmHost
     // Each asks by a process of its own. More at once would only wait for each other, and for their timeouts.
     private static readonly int AskedAtOnce = 2 * Environment.ProcessorCount;
 
-    private sealed record Sight(IReadOnlyList<RunningGuest> Guests, IReadOnlyList<(ResourceId Guest, Func<GuestTraits, bool> Writes)> Writers);
+    private sealed record Sight(IReadOnlyList<RunningGuest> Guests, IReadOnlyList<(RunningGuest Guest, Func<GuestTraits, bool> Writes)> Writers);
 
     private readonly DiskAliases _aliases = new(time);
     private readonly List<VmDisk> _soughtDisks = [];
@@ -48,7 +48,7 @@ public sealed partial class VmHost
 
             var sought = _aliases.Complete(TraitsOf(definition));
             return sight.Guests.FirstOrDefault(guest => guest.Id == definition.Id)
-                ?? sight.Guests.FirstOrDefault(guest => sight.Writers.Any(writer => writer.Guest == guest.Id && writer.Writes(sought)));
+                ?? sight.Writers.FirstOrDefault(writer => writer.Guest.Id != definition.Id && writer.Writes(sought)).Guest;
         }
     }
 
@@ -98,7 +98,7 @@ public sealed partial class VmHost
         _traits.Exists(known => known.Id == definition.Id && known.Uuid == definition.Uuid && TraitsOf(definition).Disks.All(known.Disks.Contains));
 
     private static GuestTraits TraitsOf(VmDefinition definition) =>
-        new(definition.Id, definition.Uuid, [.. definition.Disks.Select(disk => disk.Path).Append(definition.Firmware?.Variables).OfType<string>()]);
+        new(definition.Id, definition.Uuid, [.. definition.Disks.Select(disk => disk.Path).Append(definition.Firmware?.Variables).OfType<string>(), .. DiskUse.WrittenNames(definition.ExtraArguments)]);
 
     /// <summary>Looks at the disks of all guests, if they have changed or somebody has started a QEMU that nothing is known of.</summary>
     private async Task LearnAliasesAsync()
@@ -125,7 +125,7 @@ public sealed partial class VmHost
     {
         lock (_asking)
         {
-            _soughtDisks.AddRange(sought.Disks);
+            _soughtDisks.AddRange(TraitsOf(sought).Disks.Select(path => sought.Disks.FirstOrDefault(disk => disk.Path == path) ?? new VmDisk(path)));
             return _nextLook ??= AfterAsync(_look);
         }
 
@@ -150,7 +150,8 @@ public sealed partial class VmHost
         {
             await LearnAliasesAsync(disks).ConfigureAwait(false);
             var copies = Strays.Look(isAfresh: true);
-            return new Sight(Strays.Join(await hypervisor.ListAsync(CancellationToken.None).ConfigureAwait(false), copies), StrayGuests.Writers(copies));
+            var writers = Strays.Writers();
+            return new Sight(Strays.Join(await hypervisor.ListAsync(CancellationToken.None).ConfigureAwait(false), copies), writers);
         }
     }
 

@@ -162,7 +162,7 @@ internal static class ModelMapping
             if (guest.SearchRound >= 0)
                 entry.SearchRound = guest.SearchRound;
             if (guest.DiskWriter is { } writer)
-                entry.DiskWriter = writer.ToString();
+                entry.DiskWriter = writer;
             wire.Guests.Add(entry);
         }
 
@@ -225,6 +225,6 @@ internal static class ModelMapping
         SentPercent = wire.HasSentPercent ? wire.SentPercent : null,
         SearchedAsOf = wire.HasSearchedAsOf ? wire.SearchedAsOf : -1,
         SearchRound = wire.HasSearchRound ? wire.SearchRound : -1,
-        DiskWriter = wire.HasDiskWriter ? ResourceId.Parse(wire.DiskWriter) : null,
+        DiskWriter = wire.HasDiskWriter ? wire.DiskWriter : null,
     };
 }

@@ -39,7 +39,7 @@ public sealed class FreshAnswersTests
         var report = answered.Reports[Cluster.Node(3)];
         var written = answered with
         {
-            Reports = answered.Reports.SetItem(Cluster.Node(3), report with { Guests = report.Guests.SetItem(Cluster.Vm(1), report.Of(Cluster.Vm(1))! with { DiskWriter = Cluster.Vm(2) }) }),
+            Reports = answered.Reports.SetItem(Cluster.Node(3), report with { Guests = report.Guests.SetItem(Cluster.Vm(1), report.Of(Cluster.Vm(1))! with { DiskWriter = Cluster.Vm(2).ToString() }) }),
         };
 
         Assert.Single(Starts(answered));

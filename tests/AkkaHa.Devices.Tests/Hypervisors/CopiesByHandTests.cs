@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+using System.Text;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Hypervisors;
@@ -216,6 +218,37 @@ public sealed class CopiesByHandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_guest_outside_of_HA_that_has_the_disk_attached_is_named_as_long_as_it_writes_it_and_is_no_copy()
+    {
+        await using var host = Host();
+        CanaryDisk.Create(_folder["rescue.raw"]);
+        Start("-name", "rescue", "-drive", "format=raw,if=ide,file=" + _folder["rescue.raw"], "-monitor", $"unix:{_folder["monitor"]},server=on,wait=off");
+        await WritesAsync(_byHand[0], _folder["rescue.raw"]);
+        using var monitor = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        await monitor.ConnectAsync(new UnixDomainSocketEndPoint(_folder["monitor"]));
+
+        await monitor.SendAsync(Encoding.UTF8.GetBytes($"drive_add 0 if=none,id=lent,format=raw,file={_folder["d.raw"]}\ndevice_add virtio-blk-pci,drive=lent\n"));
+        await WritesAsync(_byHand[0], _folder["d.raw"]);
+        var writer = await host.SearchAsync(Definition(Id, Uuid), isPlaced: false);
+        Assert.Equal((null, _byHand[0].Process.Id), (writer!.Id, writer.ProcessId));
+        Assert.Empty(await host.ListAsync());
+
+        await monitor.SendAsync(Encoding.UTF8.GetBytes("drive_del lent\n"));
+        await Real.EventuallyAsync<RunningGuest?>(() => host.SearchAsync(Definition(Id, Uuid), isPlaced: false), guest => guest is null, "the free disk");
+    }
+
+    [Fact]
+    public async Task One_is_found_by_a_disk_that_only_the_further_arguments_of_the_guest_name()
+    {
+        await using var host = Host(_folder["other.raw"]);
+        Start("-name", "web01", "-drive", "format=raw,if=ide,file={disk}");
+        await WritesAsync(_byHand[0], _folder["d.raw"]);
+        var definition = new VmDefinition(Id, Uuid, [new VmDisk(_folder["other.raw"])]) { ExtraArguments = ["-drive", "format=raw,file=" + _folder["d.raw"]] };
+
+        Assert.Equal(_byHand[0].Process.Id, (await host.SearchAsync(definition, isPlaced: false))!.ProcessId);
+    }
+
+    [Fact]
     public async Task A_question_with_another_disk_than_this_node_knows_finds_who_writes_that()
     {
         await using var host = Host(_folder["old.raw"]);
@@ -226,11 +259,11 @@ public sealed class CopiesByHandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_second_copy_beside_the_guest_is_told_and_ended_and_one_that_only_bears_its_name_is_not()
+    public async Task A_second_copy_beside_the_guest_is_told_and_ended_and_one_that_waits_for_a_migration_is_not()
     {
         await using var host = Host();
         var guest = await StartAsync(host, Id, Uuid);
-        Start("-name", "guest=vm-4711");
+        Start("-name", "guest=vm-4711", "-incoming", "defer", "-drive", "format=raw,if=ide,file.locking=off,file={disk}");
         Start("-name", "guest=vm-4711", "-drive", "format=raw,if=ide,file.locking=off,file={disk}");
 
         var listed = Assert.Single(await Real.EventuallyAsync(() => host.ListAsync(), guests => guests[0].SecondCopy is not null, "the second copy"));

@@ -56,7 +56,7 @@ internal sealed class DiskAliases(TimeProvider time)
     /// <summary>The paths that QEMU processes write, by the keys of what is behind them.</summary>
     private static ILookup<string, (int Process, string Path)> OpenFiles() =>
         (from process in ProcessStat.ReadAll()
-         where !process.IsDead && process.Arguments() is { } arguments && TraitBook.IsQemu(arguments) && ProcessStat.IsOfThisHost(process.Id) && !MachineMark.IsOfAnother(process.Id)
+         where !process.IsDead && process.Arguments() is { } arguments && TraitBook.IsQemu(arguments) && !MachineMark.IsOfAnother(process.Id)
          from file in TraitBook.OpenForWriting(process.Id)
          from identity in DiskSight.Look(file.Link, isOverlay: false)
          where !identity.IsBelow

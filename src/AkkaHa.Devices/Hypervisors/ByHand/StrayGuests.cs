@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;
@@ -116,9 +117,22 @@ internal sealed class StrayGuests(TimeProvider time, Action found)
         return [.. known.Concat(strays.DistinctBy(guest => guest.Id)).Select(guest => guest.Id is { } id && byGuest[id].Count() > 1 ? guest with { SecondCopy = SecondCopy(guest, byGuest[id]) } : guest)];
     }
 
-    /// <summary>What the processes of HA's guests write now.</summary>
-    public static IReadOnlyList<(ResourceId Guest, Func<GuestTraits, bool> Writes)> Writers(IEnumerable<(int Process, GuestTraits Guest)> copies) =>
-        [.. from copy in copies let arguments = ProcessStat.Read(copy.Process)?.Arguments() where arguments is not null select (copy.Guest.Id, TraitBook.Writes(copy.Process, arguments))];
+    /// <summary>All QEMU processes of the last look, each with what it writes now. One that is no guest of HA has a name that tells no resource.</summary>
+    public IReadOnlyList<(RunningGuest Guest, Func<GuestTraits, bool> Writes)> Writers()
+    {
+        lock (_looking)
+        {
+            return
+            [
+                .. from looked in _looked
+                   where looked.Value.IsQemu && !MachineMark.IsOfAnother(looked.Key)
+                   let arguments = ProcessStat.Read(looked.Key)?.Arguments()
+                   where arguments is not null
+                   let name = looked.Value.Guest is { } guest ? VmDefinition.NameOf(guest.Id) : FormattableString.Invariant($"the QEMU process {looked.Key}")
+                   select (new RunningGuest(name, Guid.Empty, looked.Key, RunState.Running), TraitBook.Writes(looked.Key, arguments)),
+            ];
+        }
+    }
 
     /// <summary>Kills a second copy, unless its number has come to mean another process since it was seen.</summary>
     public void EndSecondCopy(int pid)
@@ -141,10 +155,14 @@ internal sealed class StrayGuests(TimeProvider time, Action found)
             let arguments = process.Arguments()
             where arguments is not null && !ProcessStat.IsNameAlone(arguments) && TraitBook.Writes(process.Id, arguments)(copy.Guest)
             orderby process.Id == guest.ProcessId descending, process.StartTicks
-            select (process.Id, process.ParentId, TakesOver: TraitBook.After(arguments, "-incoming") is not null)).ToList();
+            select (process.Id, process.ParentId, MayWait: MayWaitForGuest(arguments))).ToList();
         // A guest can be migrated within its host, and QEMU has helpers that bear its command line.
-        return writers.Skip(1).Where(writer => !writer.TakesOver && !writers.Exists(parent => parent.Id == writer.ParentId)).Select(writer => (int?)writer.Id).FirstOrDefault();
+        return writers.Skip(1).Where(writer => !writer.MayWait && !writers.Exists(parent => parent.Id == writer.ParentId)).Select(writer => (int?)writer.Id).FirstOrDefault();
     }
+
+    // One that waits for a migration opens the files of -drive for writing only when it goes on. Those of -blockdev it may open so at once, and of the network nothing is seen.
+    private static bool MayWaitForGuest(string[] arguments) =>
+        TraitBook.After(arguments, "-incoming") is not null && (TraitBook.After(arguments, "-blockdev") is not null || DiskUse.WrittenBy(arguments).Any(disk => disk.Path is null));
 
     /// <summary>By what a living copy of a resource was recognized; null where there is none.</summary>
     public GuestTraits? Of(ResourceId id) => _strays.Values.FirstOrDefault(stray => stray.Id == id && !stray.Process.HasExited)?.Copied;

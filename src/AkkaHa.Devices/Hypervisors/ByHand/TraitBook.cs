@@ -28,7 +28,7 @@ internal sealed class TraitBook
 
     public bool IsEmpty => _byId.Count == 0;
 
-    /// <summary>The guest that a process is a copy of: by its UUID, by what it was before, by its name, or by a disk that it writes.</summary>
+    /// <summary>The guest that a process is a copy of: by its UUID, by what it was before, by its name, or by a disk that it was started with.</summary>
     /// <param name="pid">The process.</param>
     /// <param name="arguments">Its command line.</param>
     /// <returns>Null where it is none, or no QEMU.</returns>
@@ -46,7 +46,18 @@ internal sealed class TraitBook
         // Other clusters and labs have a vm-101, too: a UUID of its own makes it another guest, unless it writes the same disk.
         if (!hasUuid && ProcessStat.IsOfThisHost(pid) && ResourceId.TryParse(name.Replace('-', ':'), out var id) && _byId.TryGetValue(id, out var named))
             return named;
-        return _byId.Values.FirstOrDefault(Writes(pid, arguments, written));
+        return _byId.Values.FirstOrDefault(Writes(pid, arguments, BootedWith(arguments, written)));
+    }
+
+    /// <summary>
+    /// Those of the files that a process writes which it was started with. A disk that somebody has attached since, as for a repair, makes it no copy of that disk's guest.
+    /// Where its command line does not tell plainly, all files count.
+    /// </summary>
+    private static HashSet<string> BootedWith(string[] arguments, HashSet<string> written)
+    {
+        var disks = DiskUse.WrittenBy(arguments).ToList();
+        HashSet<string> named = [.. disks.Select(disk => disk.Path).OfType<string>().Select(Resolved)];
+        return disks.Count > 0 && named.IsSubsetOf(written) ? [.. named, .. written.Where(file => arguments.Any(argument => argument.EndsWith(Path.GetFileName(file), StringComparison.Ordinal)))] : written;
     }
 
     /// <summary>Whether a resource is one of HA's.</summary>
