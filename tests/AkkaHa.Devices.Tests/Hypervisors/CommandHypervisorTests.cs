@@ -10,7 +10,7 @@ namespace AkkaHa.Devices.Tests.Hypervisors;
 /// <summary>Guests run by commands: an own script, and a real OCF agent.</summary>
 public sealed class CommandHypervisorTests : IAsyncLifetime
 {
-    // A guest is a sleep with a pidfile; 'slow' makes its start wait, 'served' leave it to a process of another session, 'shared' bring up a server for all guests, 'stubborn' its stop fail, 'stuck' its kill hang, 'mute' its status; 'wrong' makes that say no once.
+    // A guest is a sleep with a pidfile; 'slow' makes its start wait, 'served' leave it to a process of another session, 'shared' bring up a server for all guests, 'hanging' one stop hang, 'stubborn' its stop fail, 'stuck' its kill hang, 'mute' its status; 'wrong' makes that say no once.
     private const string Script = """
         #!/bin/sh
         here=$(dirname "$0"); pid="$here/$2.pid"
@@ -22,7 +22,8 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
             rm "$here/shared" 2>/dev/null && { setsid sleep 100 </dev/null >/dev/null 2>&1 & echo $! >"$here/server.pid"; }
             [ -f "$here/broken" ] && { echo "no room for $2 ($AKKAHA_MEMORY_MIB MiB)" >&2; exit 1; }
             setsid sleep 1000 </dev/null >/dev/null 2>&1 & echo $! >"$pid" ;;
-          stop) [ -f "$here/stubborn" ] && exit 1; kill "$(cat "$pid")"; while alive; do sleep 0.02; done ;;
+          stop) rm "$here/hanging" 2>/dev/null && { echo $$ >"$here/stop.pid.new"; mv "$here/stop.pid.new" "$here/stop.pid"; sleep 100; }
+            [ -f "$here/stubborn" ] && exit 1; kill "$(cat "$pid")"; while alive; do sleep 0.02; done ;;
           kill) [ -f "$here/stuck" ] && sleep 30; kill -9 "$(cat "$pid")" 2>/dev/null; while alive; do sleep 0.02; done; exit 0 ;;
           status) [ -f "$here/mute" ] && exit 1; rm "$here/wrong" 2>/dev/null && exit 3; alive || exit 3 ;;
         esac
@@ -436,6 +437,21 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
 
         hypervisor.LeaveAlone(new HashSet<ResourceId>());
         Assert.Contains("was stopped for that", (await NextExit()).Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_stop_that_an_earlier_daemon_left_hanging_is_ended_before_the_guest_starts_again()
+    {
+        await StartAsync();
+        var record = new GuestRecord(Definition, Real.Token(5));
+        await File.WriteAllTextAsync(_folder["hanging"], "");
+        var stop = Real.Tools.RunAsync(InheritedStop.Marked(new ExecCommands([_folder["guest"]]).Call(GuestAction.Stop, record, TimeSpan.FromMinutes(2)), record, _folder["run"]));
+        await Real.EventuallyAsync(() => File.Exists(_folder["stop.pid"]), hangs => hangs, "the stop that hangs");
+        await _hypervisor.StopAsync(Id, Real.Patience);
+
+        Assert.True((await StartAsync()).Runs);
+
+        Assert.NotNull((await stop.WaitAsync(Real.Patience)).Exit.Signal);
     }
 
     [Fact]

@@ -73,6 +73,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         try
         {
             record = new GuestRecord(definition, token);
+            InheritedStop.End(record, [_commands.Call(GuestAction.Stop, record, _settings.KillTimeout), _commands.Call(GuestAction.Kill, record, _settings.KillTimeout)], _settings.RunDirectory);
             record = record with { StartArguments = _commands.Call(GuestAction.Start, record, _settings.StartTimeout).Arguments, Command = _commands.Origin };
             turn.IsOwn = true;
             await _records.WriteAsync(record, cancellationToken).ConfigureAwait(false);
@@ -368,6 +369,8 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         {
             if (action == GuestAction.Start)
                 command = GuestGroup.Within(InheritedStart.Marked(command, record, _settings.RunDirectory), "commands");
+            else if (action != GuestAction.Status)
+                command = InheritedStop.Marked(command, record, _settings.RunDirectory);
             var result = await _tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
             var ended = result.TimedOut
                 ? FormattableString.Invariant($"did not end within {timeout.TotalSeconds:0.#} s and was killed")

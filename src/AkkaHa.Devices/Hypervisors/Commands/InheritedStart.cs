@@ -75,7 +75,7 @@ internal static class InheritedStart
     private static string MarkOf(GuestRecord record) => $"{record.Name} {GuestToken.Format(record.Token)}";
 
     // An interpreter may stand before the program; and agents are told by their environment alone which guest is meant.
-    private static bool IsCallOf(int processId, ToolCommand command) =>
+    internal static bool IsCallOf(int processId, ToolCommand command) =>
         Read(processId, "cmdline") is { } arguments && arguments.TakeLast(command.Arguments.Count).SequenceEqual(command.Arguments)
         && Read(processId, "environ") is { } environment && command.Environment.All(variable => environment.Contains($"{variable.Key}={variable.Value}"));
 
