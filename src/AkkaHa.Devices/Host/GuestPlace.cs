@@ -11,7 +11,7 @@ namespace AkkaHa.Devices.Host;
 /// <param name="dataDirectory">The node's data directory.</param>
 public sealed class GuestPlace(string dataDirectory)
 {
-    private string Note => Path.Combine(dataDirectory, "guests");
+    private const string Note = "guests";
 
     /// <summary>Takes note of the place, unless guests still live in another one.</summary>
     /// <param name="boot">This boot: nothing lives of an earlier one.</param>
@@ -24,13 +24,21 @@ public sealed class GuestPlace(string dataDirectory)
         if (Problem(boot, hypervisor, runDirectory, node) is { } problem)
             throw new InvalidOperationException(problem);
         string[] now = [boot.Value, hypervisor, runDirectory];
-        if (!Noted().SequenceEqual(now))
-            File.WriteAllLines(Note, now);
+        Keep(dataDirectory, now);
+        try
+        {
+            // The data directory may be lost, or replaced by a new one.
+            Keep(runDirectory, now);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A run directory that is full keeps no daemon from starting.
+        }
     }
 
     /// <summary>Why a daemon with this configuration may not start now; null if it may.</summary>
     public string? Problem(BootId boot, string hypervisor, string runDirectory, NodeName? node = null) =>
-        Noted() is [var earlier, var type, var folder] && (type, folder) != (hypervisor, runDirectory) && earlier == boot.Value && MayAnyLive(boot, type, folder, hypervisor, node)
+        (Noted(dataDirectory) is [var noted, ..] kept && noted == boot.Value ? kept : Noted(runDirectory)) is [var earlier, var type, var folder] && (type, folder) != (hypervisor, runDirectory) && earlier == boot.Value && MayAnyLive(boot, type, folder, hypervisor, node)
             ? $"Guests of an earlier daemon still live with akkaha.hypervisor.type = {type} and run-directory = {folder}, but {hypervisor} and {runDirectory} are configured now: "
                 + "this daemon would not find them, and they would run twice. Set both back, move or stop the guests, and change them then."
         : node is { } own && GuestProcess.OtherDirectory(runDirectory, own) is { } other
@@ -38,7 +46,16 @@ public sealed class GuestPlace(string dataDirectory)
                 + "this daemon would not find them, and they would run twice. Set it back, move or stop the guests, and change it then."
         : null;
 
-    private string[] Noted() => File.Exists(Note) ? File.ReadAllLines(Note) : [];
+    private static string[] Noted(string directory) => Path.Combine(directory, Note) is var note && File.Exists(note) ? File.ReadAllLines(note) : [];
+
+    private static void Keep(string directory, string[] place)
+    {
+        if (Noted(directory).SequenceEqual(place))
+            return;
+        if (OperatingSystem.IsLinux())
+            Directory.CreateDirectory(directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        File.WriteAllLines(Path.Combine(directory, Note), place);
+    }
 
     // The run directory may have been emptied since: what commands run is recorded in the boot's folder as well, and libvirt's guests are processes.
     private bool MayAnyLive(BootId boot, string type, string folder, string hypervisor, NodeName? node) =>

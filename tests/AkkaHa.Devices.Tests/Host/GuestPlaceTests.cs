@@ -28,6 +28,17 @@ public sealed class GuestPlaceTests : IDisposable
     }
 
     [Fact]
+    public void With_a_new_data_directory_the_run_directory_tells_which_hypervisor_its_guests_have()
+    {
+        _place.Enter(Boot, "ocf", _folder["run"]);
+        File.WriteAllText(_folder["run/vm-101.guest.json"], "{}");
+        var fresh = new GuestPlace(_folder["new"]);
+
+        Assert.Contains("akkaha.hypervisor.type = ocf", fresh.Problem(Boot, "qemu", _folder["run"]), StringComparison.Ordinal);
+        Assert.Null(fresh.Problem(Boot, "ocf", _folder["run"]));
+    }
+
+    [Fact]
     public async Task With_a_new_data_directory_the_processes_tell_where_guests_live()
     {
         var node = new NodeName($"n{Environment.ProcessId}");
