@@ -70,6 +70,8 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
     /// <inheritdoc />
     public IStash Stash { get; set; } = null!;
 
+    private bool IsArmed => _node.LeaseGuard.LeaseFreeSince is null;
+
     /// <inheritdoc />
     protected override void PreStart()
     {
@@ -133,7 +135,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
         Receive<GuestChecks>(m =>
         {
             if (_manager.Heeds(m.Session))
-                (_node.VmHost as IGuestRepair)?.LeaveAlone(m.LeftAlone);
+                (_node.VmHost as IGuestRepair)?.LeaveAlone(id => m.LeftAlone.Contains(id) || !IsArmed);
             foreach (var id in _manager.Checked(m.Session))
                 Resource(id).Tell(new SetHealthCheck(m.Checks.GetValueOrDefault(id)));
         });
@@ -233,7 +235,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
     private void List()
     {
         _manager = _manager.Looking();
-        Then(_node.VmHost.ListAsync(_stopped.Token), guests => Take(_manager.EndSecondCopies(guests, isArmed: _node.LeaseGuard.LeaseFreeSince is null).Then(m => m.Looked(guests))), why => Take(_manager.LookFailed(why)));
+        Then(_node.VmHost.ListAsync(_stopped.Token), guests => Take(_manager.EndSecondCopies(guests, IsArmed).Then(m => m.Looked(guests))), why => Take(_manager.LookFailed(why)));
     }
 
     /// <summary>Goes on with what a device has answered, on this actor's own thread of control.</summary>

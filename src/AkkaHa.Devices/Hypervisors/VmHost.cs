@@ -168,7 +168,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     public IGuestControl? Control => hypervisor as IGuestControl;
 
     /// <inheritdoc />
-    public void LeaveAlone(IReadOnlySet<ResourceId> guests) => (hypervisor as IGuestRepair)?.LeaveAlone(guests);
+    public void LeaveAlone(Func<ResourceId, bool> isLeftAlone) => (hypervisor as IGuestRepair)?.LeaveAlone(isLeftAlone);
 
     /// <inheritdoc />
     public async Task SettleAsync()

@@ -429,13 +429,13 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
         hypervisor.Watch(e => _exits.Writer.TryWrite(e));
         await hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
         Assert.True((await hypervisor.ContinueAsync(Id)).Runs);
-        hypervisor.LeaveAlone(new HashSet<ResourceId> { Id });
+        hypervisor.LeaveAlone(id => id == Id);
 
         await File.WriteAllTextAsync(_folder["sick"], "");
         await Real.EventuallyAsync(() => File.ReadAllLines(_folder["sick"]).Length, failures => failures > 4, "several failed monitors");
         Assert.True(File.Exists(_folder["vm-101.pid"]));
 
-        hypervisor.LeaveAlone(new HashSet<ResourceId>());
+        hypervisor.LeaveAlone(_ => false);
         Assert.Contains("was stopped for that", (await NextExit()).Detail, StringComparison.Ordinal);
     }
 

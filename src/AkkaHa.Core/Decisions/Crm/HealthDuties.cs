@@ -25,10 +25,7 @@ public static class HealthDuties
         return duties.ToImmutableSortedDictionary(d => d.Key, d => d.Value.ToImmutable());
     }
 
-    /// <summary>For each node the guests there that HA is to leave alone: all of them while the cluster is disarmed.</summary>
-    public static ILookup<NodeName, ResourceId> LeftAlone(ClusterState state) =>
-        (from resource in state.Resources.Values
-         where !state.IsArmed || resource is { Removed: true } or { Requested: RequestedState.Ignored or RequestedState.Disabled }
-         from boot in resource.MayRun
-         select (boot.Node, resource.Id)).ToLookup(guest => guest.Node, guest => guest.Id);
+    /// <summary>The guests that HA is to leave alone, on whichever node somebody has moved them to. That the cluster is disarmed, each node knows by itself.</summary>
+    public static ImmutableSortedSet<ResourceId> LeftAlone(ClusterState state) =>
+        [.. from resource in state.Resources.Values where resource is { Removed: true } or { Requested: RequestedState.Ignored or RequestedState.Disabled } select resource.Id];
 }

@@ -23,7 +23,7 @@ internal sealed class SentChecks
             || _lookedAt.IsArmed != committed.IsArmed)
         {
             var alone = HealthDuties.LeftAlone(committed);
-            _duties = [.. HealthDuties.Of(committed).Select(node => new Duty(committed.Nodes[node.Key].Session!.Value, node.Value, [.. alone[node.Key]]))];
+            _duties = [.. HealthDuties.Of(committed).Select(node => new Duty(committed.Nodes[node.Key].Session!.Value, node.Value, alone))];
         }
 
         _lookedAt = committed;

@@ -24,7 +24,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
     private readonly CancellationTokenSource _disposed = new();
     private readonly Task _monitoring;
     private readonly ExitWatchers _watchers = new();
-    private volatile IReadOnlySet<ResourceId> _leftAlone = new HashSet<ResourceId>();
+    private volatile Func<ResourceId, bool> _isLeftAlone = _ => false;
 
     /// <summary>Makes the driver; it finds the guests of an earlier daemon in the records.</summary>
     public CommandHypervisor(GuestCommands commands, CommandSettings settings, IToolRunner tools, TimeProvider time)
@@ -220,7 +220,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
     }
 
     /// <inheritdoc />
-    public void LeaveAlone(IReadOnlySet<ResourceId> guests) => _leftAlone = guests;
+    public void LeaveAlone(Func<ResourceId, bool> isLeftAlone) => _isLeftAlone = isLeftAlone;
 
     /// <inheritdoc />
     public IDisposable Watch(Action<GuestExit> onExit) => _watchers.Add(onExit);
@@ -262,7 +262,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
             var (status, _) = await SureStatusAsync(record, _disposed.Token).ConfigureAwait(false);
             turn.IsStuck &= status != GuestStatus.Running;
             // Agents call a guest failed while somebody works on it or on its host.
-            if (status is GuestStatus.Running or GuestStatus.Unknown || turn.IsStuck || (status == GuestStatus.Failed && _leftAlone.Contains(id)))
+            if (status is GuestStatus.Running or GuestStatus.Unknown || turn.IsStuck || (status == GuestStatus.Failed && _isLeftAlone(id)))
                 return;
             var gone = await EndAsync(record, GuestAction.Kill, _settings.KillTimeout).ConfigureAwait(false);
             turn.IsStuck = !gone.IsGone;

@@ -34,14 +34,14 @@ public sealed class HealthDecisionTests
         Assert.Equal("pve1: vm:1", Told(10));
 
         cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Ignored));
-        Assert.Equal("pve1: nothing, hands off vm:1", Told(11));
+        Assert.Equal("pve1: nothing, hands off vm:1; pve2: nothing, hands off vm:1", Told(11));
         Assert.Equal("", Told(20));
-        Assert.Equal("pve1: nothing, hands off vm:1", Told(21));
+        Assert.Equal("pve1: nothing, hands off vm:1; pve2: nothing, hands off vm:1", Told(21));
 
         cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Stopped));
         cluster.Run();
-        Assert.Equal("pve1: nothing", Told(22));
-        Assert.Equal("pve1: nothing", Told(32));
+        Assert.Equal("pve1: nothing; pve2: nothing", Told(22));
+        Assert.Equal("pve1: nothing; pve2: nothing", Told(32));
 
         string Told(int second) => string.Join("; ", sent.Due(cluster.State, TimeSpan.FromSeconds(second)).Select(
             told => $"{told.Session.Node}: {(told.Checks.IsEmpty ? "nothing" : string.Join(", ", told.Checks.Keys))}{string.Concat(told.LeftAlone.Select(id => $", hands off {id}"))}"));
