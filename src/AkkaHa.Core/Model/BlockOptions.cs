@@ -9,6 +9,9 @@ internal static class BlockOptions
     // Options of a driver, not nodes below it.
     private const string Server = "server";
 
+    // Any user of a host can give a process a command line, and options nest as deep as they are long.
+    private const int LongestOption = 4096;
+
     /// <summary>The disks of a tree of options. One that cannot be read, or names none, is not known.</summary>
     public static IReadOnlyList<DiskIdentity> Read(string storage, string json)
     {
@@ -39,7 +42,7 @@ internal static class BlockOptions
     /// <summary>The disks that a QEMU with this command line writes. With <c>snapshot</c> it writes a temporary file instead.</summary>
     public static IEnumerable<DiskUse> Written(IReadOnlyList<string> arguments)
     {
-        var options = arguments.Zip(arguments.Skip(1)).Where(pair => pair.First.StartsWith('-')).Select(pair => (Name: pair.First.TrimStart('-'), Value: pair.Second)).ToList();
+        var options = arguments.Zip(arguments.Skip(1)).Where(pair => pair.First.StartsWith('-') && pair.Second.Length <= LongestOption).Select(pair => (Name: pair.First.TrimStart('-'), Value: pair.Second)).ToList();
         // Libvirt says "read-only" of the node for the format, which names the node for the disk itself.
         var onlyRead = options.Where(o => o.Name == "blockdev").Select(o => Node(o.Value)).Where(IsReadOnly).Select(node => Text(node, "file")).Where(name => name.Length > 0).ToHashSet();
         var isSnapshot = arguments.Any(argument => argument is "-snapshot" or "--snapshot");

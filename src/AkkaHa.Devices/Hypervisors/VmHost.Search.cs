@@ -149,8 +149,7 @@ public sealed partial class VmHost
         async Task<Sight> LookAsync(List<VmDisk> disks)
         {
             await LearnAliasesAsync(disks).ConfigureAwait(false);
-            var copies = Strays.Look(isAfresh: true);
-            var writers = Strays.Writers();
+            var writers = Strays.Writers(out var copies);
             return new Sight(Strays.Join(await hypervisor.ListAsync(CancellationToken.None).ConfigureAwait(false), copies), writers);
         }
     }

@@ -82,6 +82,26 @@ public sealed class DiskIdentityTests
     public void Arguments_that_name_no_disk_take_none(string argument, string value) =>
         Assert.Single(DiskUse.Of(Decisions.Placement.Cluster.Definition(1) with { Hardware = GuestHardware.None with { ExtraArguments = [argument, value] } }));
 
+    [Fact]
+    public void No_command_line_makes_the_search_for_written_disks_fail()
+    {
+        string[] options = ["-drive", "-blockdev", "--blockdev", "-hda", "-snapshot", "-", ""];
+        string[] pieces =
+        [
+            "{", "}", "[", "]", ":", ",", ",,", "=", ".", "/", "@", "%", "\\", "\"", "null", "1", "true", "on", "file", "filename", "driver", "server", "read-only", "nbd", "rbd:", "nbd://", "json:",
+            "\"file\":", "\"driver\":\"nbd\"", "\"server\":", "\"file.file\":", "\"\\ud800\"", "{\"filename\":", "{\"file\":", "file=", "\"x\"}",
+        ];
+#pragma warning disable RS0030, CA5394 // Seeded: the same command lines in every run.
+        var random = new Random(1);
+        string Value() => string.Concat(random.GetItems(pieces, random.Next(7)));
+        var written = Enumerable.Range(0, 20_000).Sum(_ => DiskUse.WrittenBy(["qemu", options[random.Next(options.Length)], Value(), options[random.Next(options.Length)], Value()]).Count());
+#pragma warning restore RS0030, CA5394
+
+        Assert.True(written > 0);
+        Assert.Empty(DiskUse.WrittenBy(["qemu", "-drive", string.Concat(Enumerable.Repeat("a.", 60_000)) + "filename=/x"]));
+        Assert.Single(DiskUse.WrittenBy(["qemu", "-drive", string.Concat(Enumerable.Repeat("a.", 2_000)) + "filename=/x"]));
+    }
+
     private static bool Clash(string one, string other) => Identities(one).Any(a => Identities(other).Any(a.ClashesWith));
 
     private static DiskIdentity Identity(string path) => Assert.Single(Identities(path));

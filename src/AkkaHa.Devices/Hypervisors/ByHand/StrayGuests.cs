@@ -117,11 +117,14 @@ internal sealed class StrayGuests(TimeProvider time, Action found)
         return [.. known.Concat(strays.DistinctBy(guest => guest.Id)).Select(guest => guest.Id is { } id && byGuest[id].Count() > 1 ? guest with { SecondCopy = SecondCopy(guest, byGuest[id]) } : guest)];
     }
 
-    /// <summary>All QEMU processes of the last look, each with what it writes now. One that is no guest of HA has a name that tells no resource.</summary>
-    public IReadOnlyList<(RunningGuest Guest, Func<GuestTraits, bool> Writes)> Writers()
+    /// <summary>All QEMU processes, each with what it writes now. One that is no guest of HA has a name that tells no resource.</summary>
+    /// <param name="copies">What <see cref="Look"/> finds when it looks at each of them afresh.</param>
+    public IReadOnlyList<(RunningGuest Guest, Func<GuestTraits, bool> Writes)> Writers(out IReadOnlyList<(int Process, GuestTraits Guest)> copies)
     {
+        // Under one lock: a new book forgets what was looked at.
         lock (_looking)
         {
+            copies = Look(isAfresh: true);
             return
             [
                 .. from looked in _looked
