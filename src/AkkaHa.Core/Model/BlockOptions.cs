@@ -20,7 +20,7 @@ internal static class BlockOptions
             if (JsonNode.Parse(json) is JsonObject options && Find(storage, Nested(options), isBelow: false).ToList() is { Count: > 0 } disks)
                 return disks;
         }
-        catch (Exception e) when (e is JsonException or ArgumentException)
+        catch (Exception e) when (e is JsonException or ArgumentException or InvalidOperationException)
         {
             // Told by whoever asks: nobody can say which disk it is.
         }
@@ -60,9 +60,12 @@ internal static class BlockOptions
     {
         try
         {
-            return value.StartsWith('{') ? Nested(JsonNode.Parse(value)!.AsObject()) : Options(value);
+            var node = value.StartsWith('{') ? Nested(JsonNode.Parse(value)!.AsObject()) : Options(value);
+            // Strings are decoded when they are asked for, and one may be broken.
+            _ = node.Select(option => Text(node, option.Key)).ToList();
+            return node;
         }
-        catch (Exception e) when (e is JsonException or ArgumentException)
+        catch (Exception e) when (e is JsonException or ArgumentException or InvalidOperationException)
         {
             return [];
         }

@@ -14,7 +14,7 @@ public interface IDiskSight
 
 /// <summary>
 /// Looks at disks as the kernel knows them: a file by its file system and number, a device by its own numbers, its other names, and what lies below it.
-/// So links, mounts, hard links and relative paths make no second disk of one.
+/// So links, mounts, hard links and relative paths make no second disk of one, nor does an image whose data lie in other files.
 /// </summary>
 /// <param name="timeout">How long all of them together may take.</param>
 /// <param name="time">The clock.</param>
@@ -37,7 +37,7 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
                     foreach (var use in disks)
                     {
                         if (use.Identity.Path is { } path && !seen.ContainsKey(path))
-                            seen[path] = Look(path, use.Disk.Format == DiskFormat.Qcow2);
+                            seen[path] = Look(path, use.Disk.Format != DiskFormat.Raw);
                     }
 
                     return true;
@@ -53,14 +53,14 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
     }
 
     /// <summary>What is behind a path; nothing if it is not there. May hang with its storage.</summary>
-    internal static ImmutableArray<DiskIdentity> Look(string path, bool isOverlay)
+    internal static ImmutableArray<DiskIdentity> Look(string path, bool isImage)
     {
         var found = new Dictionary<string, DiskIdentity>(StringComparer.Ordinal);
-        LookAt(path, isOverlay, isBelow: false, found, 0);
+        LookAt(path, isImage, isBelow: false, found, 0);
         return [.. found.Values];
     }
 
-    private static void LookAt(string path, bool isOverlay, bool isBelow, Dictionary<string, DiskIdentity> found, int depth)
+    private static void LookAt(string path, bool isImage, bool isBelow, Dictionary<string, DiskIdentity> found, int depth)
     {
         if (depth > Deepest || FileNumbers.Of(path) is not { } file)
             return;
@@ -74,14 +74,24 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
             LookAt(file.FileSystem, isBelow: true, found, depth + 1);
         }
 
-        if (isOverlay && BackingFile(path) is { } backing)
+        if (!isImage)
+            return;
+        var files = ImageFiles.Of(path);
+        foreach (var data in files.Data)
+            LookAtNamed(data, isImage: false, isBelow);
+        // What kind of image it is stands in its own first bytes.
+        if (files.Backing is { } backing)
+            LookAtNamed(backing, isImage: true, isBelow: true);
+
+        void LookAtNamed(string name, bool isImage, bool isBelow)
         {
-            foreach (var identity in DiskNames.Read("", backing))
+            foreach (var identity in DiskNames.Read("", name))
             {
-                Add(identity, isBelow: true, found);
-                // What kind of image it is stands in its own first bytes.
-                if (identity.Path is { } below)
-                    LookAt(Path.Combine(Path.GetDirectoryName(Path.GetFullPath(path))!, below), isOverlay: true, isBelow: true, found, depth + 1);
+                // A relative name says nothing by itself: the images of many guests have a "disk-flat.vmdk" beside them.
+                if (identity.Path is null or ['/', ..])
+                    Add(identity, isBelow, found);
+                if (identity.Path is { } named)
+                    LookAt(Path.Combine(Path.GetDirectoryName(Path.GetFullPath(path))!, named), isImage, isBelow, found, depth + 1);
             }
         }
     }
@@ -96,7 +106,7 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
         foreach (var link in Lines($"/run/udev/data/b{device}").Where(line => line.StartsWith("S:", StringComparison.Ordinal)))
             Add(DiskNames.File("", "/dev/" + link[2..]), isBelow, found);
         if (Lines(folder + "/loop/backing_file") is [var file, ..])
-            LookAt(file, isOverlay: false, isBelow, found, depth + 1);
+            LookAt(file, isImage: false, isBelow, found, depth + 1);
         var real = new DirectoryInfo(folder).ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? folder;
         var below = Directory.Exists(real + "/slaves") ? Directory.GetDirectories(real + "/slaves").Select(slave => slave + "/dev") : [];
         foreach (var numbers in (File.Exists(real + "/partition") ? below.Append(Path.GetDirectoryName(real) + "/dev") : below).SelectMany(Lines))
@@ -111,18 +121,6 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
     {
         if (!found.TryGetValue(identity.Key, out var known) || known.IsBelow)
             found[identity.Key] = identity with { IsBelow = isBelow };
-    }
-
-    private static string? BackingFile(string path)
-    {
-        try
-        {
-            return Qcow2Header.BackingFile(path);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
     }
 
     private static string[] Lines(string path)

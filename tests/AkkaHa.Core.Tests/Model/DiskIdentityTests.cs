@@ -98,6 +98,7 @@ public sealed class DiskIdentityTests
 #pragma warning restore RS0030, CA5394
 
         Assert.True(written > 0);
+        Assert.Empty(DiskUse.WrittenBy(["qemu", "-blockdev", """{"node-name":"\ud800","filename":"\ud800"}"""]));
         Assert.Empty(DiskUse.WrittenBy(["qemu", "-drive", string.Concat(Enumerable.Repeat("a.", 60_000)) + "filename=/x"]));
         Assert.Single(DiskUse.WrittenBy(["qemu", "-drive", string.Concat(Enumerable.Repeat("a.", 2_000)) + "filename=/x"]));
     }

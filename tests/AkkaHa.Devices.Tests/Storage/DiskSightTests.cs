@@ -46,6 +46,47 @@ public sealed class DiskSightTests : IDisposable
         Assert.False(await AreOne(Overlay("a.qcow2", "vm-100.raw"), Overlay("b.qcow2", _disk)));
     }
 
+    [Theory]
+    [InlineData("web.vmdk", "web-flat.vmdk", "-f", "vmdk", "-o", "subformat=monolithicFlat")]
+    [InlineData("web.vmdk", "web-s001.vmdk", "-f", "vmdk", "-o", "subformat=twoGbMaxExtentSparse")]
+    [InlineData("web.qcow2", "data.raw", "-f", "qcow2", "-o", "data_file={folder}/data.raw")]
+    [InlineData("web.vmdk", "base.vmdk", "-f", "vmdk", "-F", "vmdk", "-b", "base.vmdk")]
+    public async Task A_file_that_an_image_keeps_its_data_in_cannot_be_written(string image, string file, params string[] options)
+    {
+        await Real.RunAsync("qemu-img", "create", "-f", "vmdk", _folder["base.vmdk"], "1M");
+        await Real.RunAsync("qemu-img", ["create", .. options.Select(option => option.Replace("{folder}", _folder.Path, StringComparison.Ordinal)), _folder[image], "1M"]);
+
+        Assert.True(await AreOne(_folder[image], _folder[file]));
+        Assert.False(await AreOne(_folder[image], _disk));
+    }
+
+    [Fact]
+    public async Task Images_whose_extents_have_one_name_in_two_folders_are_two_disks()
+    {
+        foreach (var guest in new[] { "a", "b" })
+        {
+            Directory.CreateDirectory(_folder[guest]);
+            await Real.RunAsync("qemu-img", "create", "-f", "vmdk", "-o", "subformat=monolithicFlat", _folder[guest + "/disk.vmdk"], "1M");
+        }
+
+        Assert.False(await AreOne(_folder["a/disk.vmdk"], _folder["b/disk.vmdk"]));
+    }
+
+    [Fact]
+    public async Task No_damage_to_an_image_makes_the_look_at_it_fail()
+    {
+        await Real.RunAsync("qemu-img", "create", "-f", "qcow2", "-o", "data_file=" + _folder["data.raw"], _folder["web.qcow2"], "1M");
+        var head = File.ReadAllBytes(_folder["web.qcow2"])[..512];
+        var found = 0;
+        for (var at = 0; at < head.Length; at++)
+        {
+            foreach (var damage in new byte[] { 0, 1, 0x7f, 0x80, 0xff })
+                found += ImageFiles.Parse([.. head[..at], damage, .. head[(at + 1)..]]).Data.Count + ImageFiles.Parse(head.AsSpan(0, at)).Data.Count;
+        }
+
+        Assert.True(found > 0);
+    }
+
     [Fact]
     public async Task A_device_is_known_by_its_numbers()
     {
@@ -88,5 +129,5 @@ public sealed class DiskSightTests : IDisposable
     }
 
     private static DiskUse Use(string path) =>
-        Assert.Single(DiskUse.Of(new DiskDefinition("lab", path) { Format = path.EndsWith(".qcow2", StringComparison.Ordinal) ? DiskFormat.Qcow2 : DiskFormat.Raw }));
+        Assert.Single(DiskUse.Of(new DiskDefinition("lab", path) { Format = path.EndsWith(".qcow2", StringComparison.Ordinal) ? DiskFormat.Qcow2 : path.EndsWith(".vmdk", StringComparison.Ordinal) ? DiskFormat.Vmdk : DiskFormat.Raw }));
 }

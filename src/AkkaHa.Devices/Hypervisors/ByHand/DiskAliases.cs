@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
@@ -33,13 +34,13 @@ internal sealed class DiskAliases(TimeProvider time)
     /// <returns>Whether anything is new.</returns>
     public async Task<bool> LearnAsync(IEnumerable<VmDisk> disks)
     {
-        var storages = disks.Where(disk => disk.Path.StartsWith('/')).ToLookup(disk => disk.Storage, disk => disk.Path);
+        var storages = disks.Where(disk => disk.Path.StartsWith('/')).ToLookup(disk => disk.Storage);
         if (storages.Count == 0)
             return false;
         var open = await WithinAsync(_processes, OpenFiles).ConfigureAwait(false) ?? Enumerable.Empty<(int, string Path)>().ToLookup(none => none.Path);
         var found = await Task.WhenAll(storages.Select(storage => WithinAsync(
             _threads.GetOrAdd(storage.Key, name => new DeviceThread($"disks of {name}")),
-            () => storage.Distinct().ToDictionary(disk => disk, disk => AliasesOf(disk, open))))).ConfigureAwait(false);
+            () => storage.DistinctBy(disk => disk.Path).ToDictionary(disk => disk.Path, disk => AliasesOf(disk.Path, disk.Format != DiskFormat.Raw, open))))).ConfigureAwait(false);
         var isNew = false;
         foreach (var (disk, aliases) in found.SelectMany(storage => storage ?? []))
         {
@@ -58,15 +59,15 @@ internal sealed class DiskAliases(TimeProvider time)
         (from process in ProcessStat.ReadAll()
          where !process.IsDead && process.Arguments() is { } arguments && TraitBook.IsQemu(arguments) && !MachineMark.IsOfAnother(process.Id)
          from file in TraitBook.OpenForWriting(process.Id)
-         from identity in DiskSight.Look(file.Link, isOverlay: false)
+         from identity in DiskSight.Look(file.Link, isImage: false)
          where !identity.IsBelow
          select (identity.Key, File: (process.Id, file.Path))).ToLookup(open => open.Key, open => open.File);
 
     // The number of a device may be another volume's in a moment. So a device is an alias only for the process that has it open now.
-    private static ImmutableArray<string> AliasesOf(string disk, ILookup<string, (int Process, string Path)> open)
+    private static ImmutableArray<string> AliasesOf(string disk, bool isImage, ILookup<string, (int Process, string Path)> open)
     {
         var real = LibC.RealPath(disk) is { } path && !path.StartsWith("/dev/", StringComparison.Ordinal) ? path : disk;
-        var opened = DiskSight.Look(disk, isOverlay: false).Where(identity => !identity.IsBelow).SelectMany(identity => open[identity.Key]).Where(file => file.Path != real && file.Path != disk);
+        var opened = DiskSight.Look(disk, isImage).Where(identity => !identity.IsBelow).SelectMany(identity => open[identity.Key]).Where(file => file.Path != real && file.Path != disk);
         return [.. opened.Select(file => TraitBook.AsOpenedBy(file.Process, file.Path)).Append(real).Where(alias => alias != disk).Distinct().Order(StringComparer.Ordinal)];
     }
 

@@ -1,0 +1,72 @@
+using System.Buffers.Binary;
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace AkkaHa.Devices.Storage;
+
+/// <summary>The other files that a qcow2 or VMDK image names, as it names them.</summary>
+/// <param name="Backing">The image that it is based on, and only reads; null where it has none.</param>
+/// <param name="Data">The files that hold its data: the extents of a VMDK, the <c>data_file</c> of a qcow2.</param>
+internal sealed partial record ImageFiles(string? Backing, IReadOnlyList<string> Data)
+{
+    // The first cluster of a qcow2 of the usual kind, and a descriptor with more than a thousand extents.
+    private const int HeadLength = 65536;
+    private const uint Qcow2Magic = 0x514649fb;
+    private const uint DataFileExtension = 0x44415441;
+    private const int Version3Length = 104;
+
+    private static readonly ImageFiles _none = new(null, []);
+
+    /// <summary>Reads the beginning of an image. One that cannot be read, or is of neither kind, names none.</summary>
+    public static ImageFiles Of(string path)
+    {
+        try
+        {
+            using var image = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            var head = new byte[HeadLength];
+            return Parse(head.AsSpan(0, RandomAccess.Read(image, head, 0)));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException)
+        {
+            return _none;
+        }
+    }
+
+    internal static ImageFiles Parse(ReadOnlySpan<byte> head) => head.Length >= Version3Length && BinaryPrimitives.ReadUInt32BigEndian(head) == Qcow2Magic ? OfQcow2(head) : OfVmdk(head);
+
+    // At 4 stands the version, at 8 and 16 where the name of the backing file is and how long, at 100 where the extensions begin: each has a type, a length, and whole words of 8 bytes.
+    private static ImageFiles OfQcow2(ReadOnlySpan<byte> head)
+    {
+        var backing = Name(head, BinaryPrimitives.ReadInt64BigEndian(head[8..]), BinaryPrimitives.ReadUInt32BigEndian(head[16..]));
+        var at = BinaryPrimitives.ReadUInt32BigEndian(head[4..]) >= 3 ? BinaryPrimitives.ReadUInt32BigEndian(head[100..]) : (long)head.Length;
+        while (at + 8 <= head.Length && BinaryPrimitives.ReadUInt32BigEndian(head[(int)at..]) is var type and not 0)
+        {
+            var length = BinaryPrimitives.ReadUInt32BigEndian(head[((int)at + 4)..]);
+            if (type == DataFileExtension && Name(head, at + 8, length) is { } data)
+                return new ImageFiles(backing, [data]);
+            at += 8 + ((length + 7L) & ~7L);
+        }
+
+        return new ImageFiles(backing, []);
+    }
+
+    // A sparse file bears its descriptor within, from its second sector on. That names the file itself as its extent, by the name that it was made with.
+    private static ImageFiles OfVmdk(ReadOnlySpan<byte> head)
+    {
+        var isSparse = head.StartsWith("KDMV"u8);
+        var descriptor = isSparse ? head[Math.Min(512, head.Length)..] : head;
+        var text = Encoding.UTF8.GetString(descriptor.IndexOf((byte)0) is >= 0 and var end ? descriptor[..end] : descriptor);
+        return !text.Contains("createType", StringComparison.Ordinal) ? _none : new ImageFiles(
+            Parent().Match(text) is { Success: true } parent ? parent.Groups["name"].Value : null,
+            isSparse ? [] : [.. Extent().Matches(text).Select(extent => extent.Groups["name"].Value)]);
+    }
+
+    private static string? Name(ReadOnlySpan<byte> head, long at, uint length) =>
+        at > 0 && length > 0 && at <= head.Length - length && head.Slice((int)at, (int)length) is var name && !name.Contains((byte)0) ? Encoding.UTF8.GetString(name) : null;
+
+    [GeneratedRegex("""^[ \t]*RW[ \t]+[0-9]+[ \t]+[A-Z]+[ \t]+"(?<name>[^"\r\n]+)""", RegexOptions.Multiline | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex Extent();
+
+    [GeneratedRegex("""parentFileNameHint="(?<name>[^"\r\n]+)""", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex Parent();
+}
