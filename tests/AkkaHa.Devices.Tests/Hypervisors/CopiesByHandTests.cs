@@ -224,8 +224,7 @@ public sealed class CopiesByHandTests : IDisposable
         CanaryDisk.Create(_folder["rescue.raw"]);
         Start("-name", "rescue", "-drive", "format=raw,if=ide,file=" + _folder["rescue.raw"], "-monitor", $"unix:{_folder["monitor"]},server=on,wait=off");
         await WritesAsync(_byHand[0], _folder["rescue.raw"]);
-        using var monitor = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        await monitor.ConnectAsync(new UnixDomainSocketEndPoint(_folder["monitor"]));
+        using var monitor = await MonitorAsync();
 
         await monitor.SendAsync(Encoding.UTF8.GetBytes($"drive_add 0 if=none,id=lent,format=raw,file={_folder["d.raw"]}\ndevice_add virtio-blk-pci,drive=lent\n"));
         await WritesAsync(_byHand[0], _folder["d.raw"]);
@@ -277,6 +276,23 @@ public sealed class CopiesByHandTests : IDisposable
     }
 
     [Fact]
+    public async Task One_that_has_sent_its_guest_away_stands_still_and_one_that_writes_a_snapshot_runs()
+    {
+        await using var host = Host();
+        Start("-drive", "id=d,format=raw,if=ide,file={disk}", "-monitor", $"unix:{_folder["monitor"]},server=on,wait=off");
+        await WritesAsync(_byHand[0], _folder["d.raw"]);
+        Assert.Equal(RunState.Running, Assert.Single(await host.ListAsync()).State);
+        using var monitor = await MonitorAsync();
+
+        await monitor.SendAsync(Encoding.UTF8.GetBytes($"snapshot_blkdev d {_folder["overlay.qcow2"]}\n"));
+        await Real.EventuallyAsync(() => TraitBook.WrittenBy(_byHand[0].Process.Id).Contains(_folder["d.raw"]), isWritten => !isWritten, "the snapshot");
+        Assert.Equal(RunState.Running, Assert.Single(await host.ListAsync()).State);
+
+        await monitor.SendAsync(Encoding.UTF8.GetBytes("migrate \"exec:cat >/dev/null\"\n"));
+        await Real.EventuallyAsync(() => host.ListAsync(), guests => guests[0].State == RunState.Paused, "the source that stands still");
+    }
+
+    [Fact]
     public async Task The_migration_of_one_fails_at_once_and_says_what_to_type()
     {
         await using var host = Host();
@@ -287,6 +303,13 @@ public sealed class CopiesByHandTests : IDisposable
 
         Assert.Equal((MigrationStage.Failed, MigrationStage.None), (sent.Stage, (await host.Migration.MigrationAsync(Id)).Stage));
         Assert.Contains("akkaha relocate vm:4711", sent.Detail, StringComparison.Ordinal);
+    }
+
+    private async Task<Socket> MonitorAsync()
+    {
+        var monitor = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        await monitor.ConnectAsync(new UnixDomainSocketEndPoint(_folder["monitor"]));
+        return monitor;
     }
 
     private VmDefinition Definition(ResourceId id, Guid uuid) => new(id, uuid, [new VmDisk(_folder["d.raw"]) { Bus = DiskBus.Ide }]) { MemoryMib = 16 };

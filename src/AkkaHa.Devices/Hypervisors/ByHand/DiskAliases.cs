@@ -58,7 +58,8 @@ internal sealed class DiskAliases(TimeProvider time)
     private static ILookup<string, (int Process, string Path)> OpenFiles() =>
         (from process in ProcessStat.ReadAll()
          where !process.IsDead && process.Arguments() is { } arguments && TraitBook.IsQemu(arguments) && !MachineMark.IsOfAnother(process.Id)
-         from file in TraitBook.OpenForWriting(process.Id)
+         from file in OpenFile.Of(process.Id)
+         where file.IsWritten
          from identity in DiskSight.Look(file.Link, isImage: false)
          where !identity.IsBelow
          select (identity.Key, File: (process.Id, file.Path))).ToLookup(open => open.Key, open => open.File);

@@ -195,10 +195,13 @@ internal sealed class StrayGuests(TimeProvider time, Action found)
 
     public IDisposable Watch(Action<GuestExit> onExit) => _watchers.Add(onExit);
 
-    private static RunningGuest Report(Stray stray) => new(VmDefinition.NameOf(stray.Id), stray.Uuid, stray.Process.Id, RunState.Running)
+    // Nobody can ask it what it does. One that has sent its guest away must not count as a second copy, or the one that has arrived would be ended.
+    private static RunningGuest Report(Stray stray)
     {
-        Uptime = ProcessStat.Read(stray.Process.Id)?.Uptime() ?? TimeSpan.Zero,
-    };
+        var process = ProcessStat.Read(stray.Process.Id);
+        var isStill = process?.Arguments() is { } arguments && TraitBook.HasLetGo(process.Id, arguments, stray.Copied);
+        return new RunningGuest(VmDefinition.NameOf(stray.Id), stray.Uuid, stray.Process.Id, isStill ? RunState.Paused : RunState.Running) { Uptime = process?.Uptime() ?? TimeSpan.Zero };
+    }
 
     private async Task ReportExitAsync(Stray stray)
     {

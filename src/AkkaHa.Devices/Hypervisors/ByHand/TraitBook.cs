@@ -66,6 +66,16 @@ internal sealed class TraitBook
     /// <summary>Tells of each guest whether a QEMU process writes a disk of it now, whichever guest that process is.</summary>
     public static Func<GuestTraits, bool> Writes(int pid, string[] arguments) => Writes(pid, arguments, WrittenBy(pid).ToHashSet(StringComparer.Ordinal));
 
+    /// <summary>
+    /// Whether a QEMU has let go of a guest's disks: it only reads them, and writes no other disk. QEMU does so with the files of <c>-drive</c> when it has sent its
+    /// guest to another node, and until one has arrived.
+    /// </summary>
+    public static bool HasLetGo(int pid, string[] arguments, GuestTraits guest)
+    {
+        var open = OpenFile.Of(pid).ToList();
+        return !open.Exists(file => file.MayBeWrittenDisk) && !Writes(pid, arguments, [])(guest) && Writes(pid, arguments, [.. open.Select(file => file.Path)])(guest);
+    }
+
     /// <summary>An alias that holds for one process alone.</summary>
     public static string AsOpenedBy(int pid, string path) => FormattableString.Invariant($"/proc/{pid}/root{path}");
 
@@ -101,58 +111,7 @@ internal sealed class TraitBook
     }
 
     /// <summary>The files that a process has open for writing: a backing file, which many guests read, makes none of them a copy of another.</summary>
-    internal static IEnumerable<string> WrittenBy(int pid) => OpenForWriting(pid).Select(file => file.Path);
-
-    /// <summary>The same, each with the link below <c>/proc</c> that leads to it.</summary>
-    internal static IEnumerable<(string Path, string Link)> OpenForWriting(int pid)
-    {
-        if (ProcessStat.Read(pid) is not { Folder: var folder })
-            yield break;
-        string[] open;
-        try
-        {
-            // Not the links in the folder fd: to list them, .NET looks at the files that they lead to, and one on a storage that hangs would hold it.
-            open = Directory.GetFiles(folder + "fdinfo");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsBehind(e))
-        {
-            yield break;
-        }
-
-        foreach (var path in open)
-        {
-            var link = folder + "fd/" + Path.GetFileName(path);
-            if (Target(link) is { } target && IsWritten(path))
-                yield return (target, link);
-        }
-    }
-
-    private static string? Target(string link)
-    {
-        try
-        {
-            return new FileInfo(link).LinkTarget is ['/', ..] target ? target : null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
-
-    private static bool IsWritten(string info)
-    {
-        const string Flags = "flags:";
-        const int AccessMode = 3;
-        try
-        {
-            var flags = File.ReadLines(info).FirstOrDefault(line => line.StartsWith(Flags, StringComparison.Ordinal));
-            return flags is not null && (Convert.ToInt32(flags[Flags.Length..].Trim(), 8) & AccessMode) != 0;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException && !FileShortage.IsBehind(e))
-        {
-            return false;
-        }
-    }
+    internal static IEnumerable<string> WrittenBy(int pid) => OpenFile.Of(pid).Where(file => file.IsWritten).Select(file => file.Path);
 
     // Devices have many names, and the kernel tells the one that all the others lead to. Volumes come and go with their guests, and the next one gets the
     // number of one that went: what a name leads to holds at this moment alone. Looking it up touches no storage.

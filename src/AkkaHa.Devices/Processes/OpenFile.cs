@@ -1,0 +1,67 @@
+namespace AkkaHa.Devices.Processes;
+
+/// <summary>A file that a process has open. To find that out touches no storage.</summary>
+/// <param name="Path">Its path as the process sees it, with all links resolved.</param>
+/// <param name="Link">The link below <c>/proc</c> that leads to it.</param>
+/// <param name="Access">For what it is open.</param>
+internal sealed record OpenFile(string Path, string Link, FileAccess Access)
+{
+    // What QEMU reads and writes beside its disks: memory, terminals and devices of the host.
+    private static readonly string[] _noDisks = ["/memfd:", "/dev/kvm", "/dev/null", "/dev/net/", "/dev/vhost", "/dev/vfio", "/dev/tap", "/dev/ptmx", "/dev/pts/", "/dev/tty", "/dev/hugepages", "/dev/dri/"];
+
+    public bool IsWritten => Access != FileAccess.Read;
+
+    /// <summary>Whether it may be a disk that is written. Logs and pidfiles are open for writing alone.</summary>
+    public bool MayBeWrittenDisk => Access == FileAccess.ReadWrite && !_noDisks.Any(start => Path.StartsWith(start, StringComparison.Ordinal));
+
+    /// <summary>All files of a process; none if it is gone or does not let itself be read.</summary>
+    public static IEnumerable<OpenFile> Of(int pid)
+    {
+        if (ProcessStat.Read(pid) is not { Folder: var folder })
+            yield break;
+        string[] open;
+        try
+        {
+            // Not the links in the folder fd: to list them, .NET looks at the files that they lead to, and one on a storage that hangs would hold it.
+            open = Directory.GetFiles(folder + "fdinfo");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsBehind(e))
+        {
+            yield break;
+        }
+
+        foreach (var info in open)
+        {
+            var link = folder + "fd/" + System.IO.Path.GetFileName(info);
+            if (Target(link) is { } target && AccessOf(info) is { } access)
+                yield return new OpenFile(target, link, access);
+        }
+    }
+
+    private static string? Target(string link)
+    {
+        try
+        {
+            return new FileInfo(link).LinkTarget is ['/', ..] target ? target : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    private static FileAccess? AccessOf(string info)
+    {
+        const string Flags = "flags:";
+        const int AccessMode = 3;
+        try
+        {
+            var flags = File.ReadLines(info).FirstOrDefault(line => line.StartsWith(Flags, StringComparison.Ordinal));
+            return flags is null ? null : (Convert.ToInt32(flags[Flags.Length..].Trim(), 8) & AccessMode) switch { 0 => FileAccess.Read, 1 => FileAccess.Write, _ => FileAccess.ReadWrite };
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException && !FileShortage.IsBehind(e))
+        {
+            return null;
+        }
+    }
+}
