@@ -48,7 +48,7 @@ internal static class MayRunTransitions
     /// HA did not know of the guest, or did not watch it: every boot that is not proven dead may run it, until it answers afresh or is proven.
     /// </summary>
     public static ResourceRecord Unwatched(ClusterState state, ResourceRecord resource, long index) =>
-        Ask(resource.Owner is null ? resource.LongUnseen() : resource, LiveBoots.Of(state.Nodes), index);
+        Ask(Unseen(resource), LiveBoots.Of(state.Nodes), index);
 
     /// <summary>The cluster was disarmed, and nobody watched these guests. A migration that is under way tells of its own where they are.</summary>
     public static ClusterState AfterDisarming(ClusterState state, SetArmed arming, long index)
@@ -73,7 +73,7 @@ internal static class MayRunTransitions
     public static ResourceRecord WantedAgain(ClusterState state, ResourceRecord resource, long stoppedAt, long index)
     {
         ImmutableSortedSet<Boot> lost = [.. from node in state.Nodes.Values where (node is { Condition: NodeCondition.Lost, Admitted: not null, HoldsStrangers: true } && node.DenialIndex > stoppedAt) || node.HostMayBeOn select node.Admitted!.Value];
-        return resource.Owner is not null ? resource : resource.MayRun.IsEmpty && !lost.IsEmpty ? Ask(resource.LongUnseen(), lost, index) : resource.LongUnseen();
+        return resource is { Owner: null, MayRun.IsEmpty: true } && !lost.IsEmpty ? Ask(Unseen(resource), lost, index) : Unseen(resource);
     }
 
     /// <summary>
@@ -113,6 +113,9 @@ internal static class MayRunTransitions
 
         return state;
     }
+
+    // An owner tells only that it runs as long as nothing is under way: it may have ended long ago on a node that was lost, or whose answer to its stop is out.
+    private static ResourceRecord Unseen(ResourceRecord resource) => resource is { Owner: not null, Actual: ActualState.Started } ? resource : resource.LongUnseen();
 
     private static ResourceRecord Ask(ResourceRecord resource, ImmutableSortedSet<Boot> boots, long index)
     {

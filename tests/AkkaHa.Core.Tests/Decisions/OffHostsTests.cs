@@ -79,6 +79,22 @@ public sealed class OffHostsTests
         Assert.NotNull(_cluster.Run().Where(1));
     }
 
+    [Theory]
+    [InlineData(RequestedState.Stopped)]
+    [InlineData(RequestedState.Ignored)]
+    public void A_guest_that_is_wanted_again_while_its_lost_node_waits_for_the_proof_starts_only_after_a_reading(RequestedState before)
+    {
+        _cluster.Give(new SetRequested(Cluster.Vm(1), before));
+        _cluster.Give(new LoseNode(_cluster[1].Owner!.Value.Boot, "it is not heard") { At = _cluster.Clock, Since = _cluster.Clock, HoldsStrangers = true });
+        _cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Started));
+
+        _cluster.SwitchOff(1);
+        Assert.Null(_cluster.Run().Where(1));
+
+        Read(onBy: null);
+        Assert.NotNull(_cluster.Run().Where(1));
+    }
+
     [Fact]
     public void A_reading_from_before_the_guest_was_wanted_does_not_count()
     {
