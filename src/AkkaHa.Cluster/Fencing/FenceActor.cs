@@ -71,6 +71,9 @@ public sealed class FenceActor : ReceiveActor, IWithTimers
                 OnRelayed(new FenceRelayed(m.Number, 0, [new DeviceWord(IsOff: false, IsOn: false, "it does not answer")]));
         });
         Receive<ActorIdentity>(OnAnswer);
+        // Where the log does not take a doubt, another level or the test of the devices finds the same.
+        Receive<CommandAccepted>(_ => { });
+        Receive<CommandRefused>(_ => { });
         Receive<CallEnded>(m => Do(_pursuit.CallEnded(m.Round, Sight())));
         Receive<Identified>(m => Do(_pursuit.Identified(m.Level, _node.PowerOwners.AreConfirmed(Target, _levels[m.Level], m.Told), Sight())));
     }
@@ -161,6 +164,9 @@ public sealed class FenceActor : ReceiveActor, IWithTimers
                 break;
             case FenceStep.Prove(var by):
                 Context.Parent.Tell(new FenceProven(new Proof(_order.Attempt.Boot, ProofKind.Device, by, _order.DenialIndex)));
+                break;
+            case FenceStep.Distrust(var finding):
+                Context.ActorSelection($"/user/{ActorNames.Gateway}").Tell(new Submit(finding) { By = _node.Self.Value }, Self);
                 break;
             case FenceStep.Tell(var text):
                 Context.Parent.Tell(new FenceProgress(Target, text));

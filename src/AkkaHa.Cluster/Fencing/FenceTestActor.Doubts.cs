@@ -11,11 +11,13 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Fencing;
 
 /// <content>
-/// Holds what devices have read against the nodes that answer. They are called after the reading: one that answered before may have lost its power since.
+/// Holds what devices have read against the nodes that answer, or whose hosts do. They are called after the reading: one that answered before may have lost its power since.
 /// </content>
 public sealed partial class FenceTestActor
 {
     private sealed record CallEnds(int Number);
+
+    private sealed record HostAsked(int Number, NodeName Node, bool Answers);
 
     private readonly Dictionary<int, (Read Read, ImmutableSortedSet<NodeName> Alive)> _calls = [];
 
@@ -31,6 +33,11 @@ public sealed partial class FenceTestActor
     {
         Receive<MembershipView>(OnMembership);
         Receive<ActorIdentity>(OnAlive);
+        Receive<HostAsked>(m =>
+        {
+            if (m.Answers && _calls.TryGetValue(m.Number, out var call))
+                _calls[m.Number] = call with { Alive = call.Alive.Add(m.Node) };
+        });
         Receive<CallEnds>(m =>
         {
             if (_calls.Remove(m.Number, out var call))
@@ -57,6 +64,8 @@ public sealed partial class FenceTestActor
         var others = _node.Nodes.Keys.Where(n => n != _node.Self && m.Checked.Uses.Exists(u => u.Node == n)).ToList();
         foreach (var node in others)
             Context.ActorSelection(_node.PathOn(node, ActorNames.Membership)).Tell(new Identify(Question(number, node)));
+        foreach (var node in others.Where(_away.ContainsKey))
+            _node.AskHostAsync(node, FencePursuit.CallPatience, _stopped.Token).PipeTo(Self, Self, word => new HostAsked(number, node, word.IsOn), _ => new HostAsked(number, node, Answers: false));
         if (others.Count == 0)
             Self.Tell(new CallEnds(number));
         else

@@ -58,7 +58,10 @@ public sealed record Proof(Boot Boot, ProofKind Kind, string By, long DenialInde
     public static string Relayed(string device, NodeName by) => device + UsedBy + by;
 
     /// <summary>The devices that gave the proof, by their names in the settings.</summary>
-    public IEnumerable<string> Devices => By.Split(And).Select(name => name.Split(UsedBy)[0]);
+    public IEnumerable<string> Devices => By.Split(And).Select(DeviceOf);
+
+    /// <summary>The name of a device in the settings, whoever has used it.</summary>
+    public static string DeviceOf(string used) => used.Split(UsedBy)[0];
 }
 
 /// <summary>A committed fence attempt.</summary>

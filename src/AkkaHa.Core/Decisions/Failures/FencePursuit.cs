@@ -66,6 +66,11 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
     // Whether the node itself was heard when its devices read off.
     private bool IsTargetHeard { get; init; }
 
+    // Since when each level has read off while the host answered, and when that answered last.
+    private ImmutableSortedDictionary<int, TimeSpan> ContradictedSince { get; init; } = ImmutableSortedDictionary<int, TimeSpan>.Empty;
+
+    private TimeSpan? HostAnsweredAt { get; init; }
+
     // Levels whose devices took the order and read on all the same.
     private ImmutableSortedSet<int> StillOn { get; init; } = [];
 
@@ -212,12 +217,18 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
         // The answer to an attempt that broke off: nothing is known yet of who else may be what was read.
         if (!IsBusy)
             return (this, []);
+        var host = HostAnswers.Word(Target, answers: true);
+        if (words.Contains(host) && words.TrueForAll(w => w.IsOff || w == host))
+            return Contradict(level, sight);
         if (words.Find(w => !w.IsOff) is { } on)
         {
             // Whoever was switched off in place of the node is on again; it is not to be switched off over and over.
             var isWrong = Doubtful.Contains(level) && on.IsOn;
             return (this with { Banned = isWrong ? Banned.Add(level) : Banned }).Fail(level, $"read again, {on.Detail}", sight);
         }
+
+        if (sight.Now - HostAnsweredAt < HostAnswers.RunDown)
+            return Fail(level, $"the host of {Target} has answered a moment ago", sight);
 
         // After the reading: who answers now has had power then, for nobody starts anew so fast.
         var absent = Absent(level, sight);
@@ -272,6 +283,17 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
             $"{Names(level)} reads {Target} off, but {silent} {(Silent.Overlaps(Absent(level, sight)) ? "does not answer either" : "fell silent in that moment")}: if cables or addresses are crossed, that is the node that is off, and {Target} runs on. "
                 + $"Its guests wait until {silent} answers or is off by its own devices",
             sight);
+    }
+
+    /// <summary>A level reads off, and the host answers. Where that lasts, its devices must prove nothing later, when the host is only cut off.</summary>
+    private (FencePursuit Next, ImmutableList<FenceStep> Steps) Contradict(int level, FenceSight sight)
+    {
+        var since = ContradictedSince.GetValueOrDefault(level, sight.Now);
+        var isWrong = sight.Now - since >= HostAnswers.RunDown;
+        var known = this with { ContradictedSince = ContradictedSince.SetItem(level, since), HostAnsweredAt = sight.Now, Banned = isWrong ? Banned.Add(level) : Banned };
+        var (next, steps) = known.Fail(level, $"{Names(level)} reads off, but a host answers at the address of {Target}", sight);
+        return (next, !isWrong ? steps : steps.AddRange(Levels[level].Select(
+            device => new FenceStep.Distrust(new JudgeDevice(Target, Proof.DeviceOf(device), IsBelieved: false, $"it reads {Target} as off, and the host of {Target} answers")))));
     }
 
     /// <summary>A level that reads off is not believed yet: it is read again, and switches nothing any more.</summary>

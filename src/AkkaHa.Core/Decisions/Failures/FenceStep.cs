@@ -34,6 +34,9 @@ public abstract record FenceStep
     /// <param name="By">The devices that prove it.</param>
     public sealed record Prove(string By) : FenceStep;
 
+    /// <summary>Have the log remember that a device is not believed any more.</summary>
+    public sealed record Distrust(JudgeDevice Finding) : FenceStep;
+
     /// <summary>Tell people how the pursuit stands.</summary>
     public sealed record Tell(string Text) : FenceStep;
 

@@ -14,6 +14,12 @@ public static class HostAnswers
     /// <summary>The same where there is time. Linux repeats a lost first packet after a second.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(1.5);
 
+    /// <summary>
+    /// How long a host may answer after its outlets are off, by what its power supplies hold. A device that reads off for longer than this looks at another machine. And a
+    /// host that has answered counts as on for so long: one lost packet must not make a proof.
+    /// </summary>
+    public static readonly TimeSpan RunDown = TimeSpan.FromSeconds(3);
+
     /// <summary>What a probe says, as the word of a device that reads the machine itself.</summary>
     public static DeviceWord Word(NodeName node, bool answers) => new(IsOff: false, IsOn: answers, answers ? $"{node}: a host answers at its address, so it is on." : "");
 }

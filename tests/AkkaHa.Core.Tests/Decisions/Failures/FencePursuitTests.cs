@@ -77,6 +77,7 @@ public sealed class FencePursuitTests
             FenceStep.Call c => c.Nodes.IsEmpty ? "-> listen for pve2" : $"-> call {string.Join(", ", c.Nodes)}",
             FenceStep.Identify i => $"-> ask level {i.Level + 1} whose power it switches",
             FenceStep.Prove p => $"PROVEN by {p.By}",
+            FenceStep.Distrust d => $"-> log: {d.Finding.Device} is not believed, since {d.Finding.Why}",
             FenceStep.Tell t => $"status: {t.Text}",
             FenceStep.Record r => $"event{(r.IsExhausted ? " (exhausted)" : "")}: {r.Text}",
             _ => throw new InvariantViolation($"{step} is not known"),
@@ -84,7 +85,7 @@ public sealed class FencePursuitTests
     }
 
     private static ImmutableList<DeviceWord> Says(string[] words) =>
-        [.. words[2..].Where(w => !w.Contains('=', StringComparison.Ordinal)).Select(w => new DeviceWord(w == "off", w == "on", $"it says {w}"))];
+        [.. words[2..].Where(w => !w.Contains('=', StringComparison.Ordinal)).Select(w => w == "host" ? HostAnswers.Word(_pve2, answers: true) : new DeviceWord(w == "off", w == "on", $"it says {w}"))];
 
     private static ImmutableSortedSet<NodeName> Nodes(string[] words, string name) =>
         [.. words.Where(w => w.StartsWith(name + "=", StringComparison.Ordinal)).SelectMany(w => w[(name.Length + 1)..].Split(',')).Select(n => new NodeName(n))];
