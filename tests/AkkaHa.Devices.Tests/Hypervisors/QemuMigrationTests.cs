@@ -262,6 +262,23 @@ public sealed class QemuMigrationTests : IAsyncLifetime
         Assert.Equal(RunState.Paused, Assert.Single(await source.ListAsync()).State);
     }
 
+    [Fact]
+    public async Task A_guest_whose_monitor_was_removed_is_not_sent_and_runs_on()
+    {
+        var before = Node("pve1");
+        await StartAsync(before);
+        await before.DisposeAsync();
+        _nodes.Remove(before);
+        File.Delete(_folder["pve1/vm-101.qmp"]);
+        var source = Node("pve1");
+        Assert.Single(await source.ListAsync());
+
+        var sent = await source.CopyToSwitchOverAsync(Id, "unix:" + _folder["nobody"], Limits, _ => { });
+
+        Assert.Equal((MigrationStage.Failed, MigrationStage.None), (sent.Stage, (await source.MigrationAsync(Id)).Stage));
+        await WritesAsync();
+    }
+
     private Task<QmpClient> ByHandAsync(string node) => QmpClient.ConnectAsync(_folder[node + "/vm-101.ops"], Real.Patience, Real.Time, _ => { }, CancellationToken.None);
 
     private static Task<JsonNode?> TellAsync(QmpClient qemu, string command, string arguments) =>

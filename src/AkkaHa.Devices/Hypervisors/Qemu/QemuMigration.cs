@@ -32,6 +32,13 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
     public async Task<MigrationOutcome> CopyAsync(
         LiveGuest guest, ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress, CancellationToken cancellationToken)
     {
+        if (guest.HasLostMonitor)
+        {
+            guest.IsUnsendable = true;
+            return new MigrationOutcome(
+                MigrationStage.Failed, $"{id} cannot be migrated: its monitor {guest.Files.Socket} was removed. To stop it and start it on another node: akkaha relocate {id} NODE");
+        }
+
         var moved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         void OnEvent(QmpEvent happening)
         {
@@ -109,6 +116,8 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
 
     public async Task<MigrationOutcome> StageAsync(LiveGuest guest, ResourceId id, CancellationToken cancellationToken)
     {
+        if (guest is { IsUnsendable: true, HasLostMonitor: true })
+            return new MigrationOutcome(MigrationStage.None, $"{id} is not being migrated.");
         try
         {
             return (await ReadAsync(guest, id, cancellationToken).ConfigureAwait(false)).Outcome;

@@ -24,6 +24,12 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     /// <summary>Ends with the connection, if there is one.</summary>
     public Task ConnectionClosed => _qmp?.Closed ?? Task.CompletedTask;
 
+    /// <summary>Whether nobody can speak to it any more: there is no connection, and its socket was removed.</summary>
+    public bool HasLostMonitor => ConnectionClosed.IsCompleted && !File.Exists(files.Socket);
+
+    /// <summary>Whether it was to be sent away and could not be told so: no migration of this daemon is under way.</summary>
+    public bool IsUnsendable { get; set; }
+
     /// <summary>Its content runs elsewhere now.</summary>
     public bool MovedAway { get; set; }
 
