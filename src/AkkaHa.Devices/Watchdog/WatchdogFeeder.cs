@@ -23,10 +23,10 @@ public sealed class WatchdogFeeder : IDisposable
     private readonly CancellationTokenSource _ending = new();
     private readonly Lock _feeding = new();
     private readonly KnownCopies _copies;
+    private readonly KnownRecords _records;
     private TimeSpan _leaseLimit;
     private long _deadlineNanos;
     private FeedDecision _last;
-    private bool _sawRecords;
     private FileStream? _lock;
     private CancellationTokenSource? _listening;
 
@@ -36,6 +36,7 @@ public sealed class WatchdogFeeder : IDisposable
         _watchdog = watchdog;
         _leaseLimit = settings.LeaseLimit;
         _copies = new KnownCopies(new TraitFile(settings.RunDirectory));
+        _records = new KnownRecords(settings.RunDirectory, settings.SecondDirectory);
     }
 
     /// <summary>Feeds until it is disarmed; called by the hidden sub-command that the daemon starts, with the arguments it gives.</summary>
@@ -94,6 +95,7 @@ public sealed class WatchdogFeeder : IDisposable
 
     private async Task ServeAsync()
     {
+        _records.Mark();
         FeedOnce();
 #pragma warning disable RS0030 // Feeding must not wait for a thread of the pool, and the driver may block.
         var thread = new Thread(FeedForEver) { IsBackground = true, Name = "watchdog", Priority = ThreadPriority.Highest };
@@ -153,6 +155,7 @@ public sealed class WatchdogFeeder : IDisposable
             FeedOnce();
             // After it, since a folder that hangs must not keep a node from being fed that has its lease.
             _copies.Learn();
+            _records.Notice();
             if (!File.Exists(_settings.Socket))
                 StopListening();
         }
@@ -204,7 +207,7 @@ public sealed class WatchdogFeeder : IDisposable
         try
         {
             return !LivingGuests.AnyIn(_settings.RunDirectory, _settings.LibvirtNode)
-                && !MayCommandsRunAny()
+                && !_records.MayAnyLive()
                 && !GuestGroup.AnyLivesIn(_settings.Cgroups)
                 && !_copies.AnyLives()
                 && !LivingGuests.AnyUntold();
@@ -214,16 +217,6 @@ public sealed class WatchdogFeeder : IDisposable
             // What cannot be read is not empty.
             return false;
         }
-    }
-
-    /// <summary>Records that are gone say that their guests have ended only as long as a folder stands that nobody empties.</summary>
-    private bool MayCommandsRunAny()
-    {
-        if (LivingGuests.AnyRecorded(_settings.RunDirectory) || (_settings.SecondDirectory is { } second && LivingGuests.AnyRecorded(second)))
-            _sawRecords = true;
-        else if (_settings.SecondDirectory is null || Directory.Exists(_settings.SecondDirectory))
-            _sawRecords = false;
-        return _sawRecords;
     }
 
     private async Task ServeAsync(Socket socket)
@@ -255,6 +248,7 @@ public sealed class WatchdogFeeder : IDisposable
                     return "refused: the deadline is further ahead than a lease can be";
                 lock (_feeding)
                     _deadlineNanos = deadline;
+                _records.Leased();
                 return "ok";
             case ["limit", var text] when double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds) && seconds <= LongestLimit.TotalSeconds:
                 _leaseLimit = TimeSpan.FromSeconds(seconds);
@@ -274,6 +268,8 @@ public sealed class WatchdogFeeder : IDisposable
 
     private string Disarm()
     {
+        // A daemon asks for this once the log has its word that nothing runs here.
+        _records.Mark();
         lock (_feeding)
         {
             if (!NoGuests())

@@ -107,6 +107,8 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
     [Fact]
     public async Task A_guest_that_a_command_runs_counts_as_one_though_it_is_no_process_of_the_run_directory()
     {
+        // A daemon makes it before it starts the feeder.
+        Directory.CreateDirectory(_fuse.Folder["boot"]);
         _client = Client(timeoutSeconds: 20);
         await _client.EnsureRunningAsync();
         Directory.CreateDirectory(_fuse.Folder["run"]);
