@@ -27,6 +27,9 @@ public sealed class ResolverActor : ReceiveActor, IWithTimers
         public static LookAgain Instance { get; } = new();
     }
 
+    // Between two ticks: one when a member misses a node, and one when it has read it off.
+    private const int EarlyLooksPerNode = 2;
+
     private static readonly TimeSpan TellDoorInterval = TimeSpan.FromSeconds(1);
 
     private readonly NodeContext _node;
@@ -42,6 +45,7 @@ public sealed class ResolverActor : ReceiveActor, IWithTimers
     private ImmutableSortedSet<Peer> _toldOff = [];
     private Sight? _sight;
     private TimeSpan? _toldDoorAt;
+    private int _earlyLooks;
 
     // What was seen last, and what it was seen in: the failure detector is asked with every look, the rest only when it is another one.
     private sealed record Sight(Surroundings Seen, ClusterEvent.CurrentClusterState State, ReplicaConfiguration Replica, ImmutableArray<(Member Member, MemberSight Sight)> Members);
@@ -53,14 +57,18 @@ public sealed class ResolverActor : ReceiveActor, IWithTimers
         _names = node.Nodes.ToDictionary(n => n.Value, n => n.Key);
         _self = new Peer(node.Self, _cluster.SelfUniqueAddress.Uid);
         _resolver = new VoteMajority(_self, node.Resolver, Now);
-        Receive<LookAgain>(_ => Look());
+        Receive<LookAgain>(_ =>
+        {
+            _earlyLooks = 0;
+            Look();
+        });
         Receive<ReplicaConfiguration>(configuration => _replica = configuration);
         Receive<MemberReports>(m =>
         {
             var before = _resolver.News;
             _resolver = _resolver.Heard(m.Reports, Now);
-            // Whoever is off need not be waited for.
-            if (!ReferenceEquals(_resolver.News, before) && !_resolver.Off.IsEmpty)
+            // Whoever is off need not be waited for. But each look sends reports, and members that disagree on who is one take each other's for news without end.
+            if (!ReferenceEquals(_resolver.News, before) && !_resolver.Off.IsEmpty && ++_earlyLooks <= EarlyLooksPerNode * _names.Count)
                 Look();
         });
         Receive<PowerLossFound>(OnPowerLoss);
