@@ -16,6 +16,9 @@ namespace AkkaHa.Cluster.Crm;
 /// <content>What operators do to the power of nodes: their word that one is off, and orders to switch one.</content>
 public sealed partial class CrmActor
 {
+    private sealed record HostProbed(NodeName Node, long AsOf, bool Answers);
+
+    private readonly HashSet<NodeName> _probing = [];
     private readonly SortedDictionary<NodeName, (Confirmation Confirmation, IActorRef Asker)> _confirmations = [];
     private AwaitedPower _awaited = new();
 
@@ -27,6 +30,11 @@ public sealed partial class CrmActor
             See(AwaitedPower.Found(_seen, _leadership?.Committed ?? ClusterState.Empty, node, m.Devices, m.Reading.AskedAt, _node.Hears(node)));
         });
         Receive<OffHostRead>(m => See(_seen.WithOffHost(m.Node, m.AsOf, m.OnBy, Now)));
+        Receive<HostProbed>(m =>
+        {
+            _probing.Remove(m.Node);
+            See(_seen.WithProbed(m.Node, m.AsOf, m.Answers, Now));
+        });
         Receive<ConfirmOff>(OnConfirmOff);
         Receive<WordHeard>(m =>
         {
@@ -57,6 +65,15 @@ public sealed partial class CrmActor
         var node = _node;
         foreach (var host in hosts.Where(h => Context.Child($"return-of-{h.Name}").IsNobody()))
             Context.ActorOf(Props.Create(() => new PowerReturnActor(node, host, committed)), $"return-of-{host.Name}");
+    }
+
+    private void Probe(IEnumerable<NodeName> hosts, long asOf)
+    {
+        foreach (var host in hosts.Where(_probing.Add))
+        {
+            _node.AskHostAsync(host, HostAnswers.Patience, CancellationToken.None)
+                .PipeTo(Self, Self, word => new HostProbed(host, asOf, word.IsOn), _ => new HostProbed(host, asOf, Answers: false));
+        }
     }
 
     // A proof is as good as a reading: the guests that waited for it do not wait for a dead controller once more.

@@ -78,6 +78,10 @@ public sealed partial record Observations
     /// <inheritdoc cref="OffHosts.With" />
     public Observations WithOffHost(NodeName node, long asOf, string? onBy, TimeSpan now) => this with { OffHosts = OffHosts.With(node, asOf, onBy, now) };
 
+    /// <inheritdoc cref="UnaskedHosts.With" />
+    public Observations WithProbed(NodeName node, long asOf, bool answers, TimeSpan now) =>
+        (answers ? WithOffHost(node, asOf, NoticePower.ByNetwork, now) : this) with { UnaskedHosts = UnaskedHosts.With(node, asOf, answers, now) };
+
     /// <summary>These resources are asked for now.</summary>
     public Observations WithSought(IEnumerable<ResourceRecord> sought, TimeSpan now)
     {

@@ -48,6 +48,9 @@ public sealed partial record Observations
     /// <summary>What the fence devices say of hosts that the log takes for off.</summary>
     public OffHosts OffHosts { get; init; } = OffHosts.None;
 
+    /// <summary>Which hosts answer whose daemon does not.</summary>
+    public UnaskedHosts UnaskedHosts { get; init; } = UnaskedHosts.None;
+
     /// <summary>Resources that were not to be migrated a moment ago: they are let be for a while.</summary>
     public ImmutableSortedSet<ResourceId> PausedMoves { get; init; } = [];
 

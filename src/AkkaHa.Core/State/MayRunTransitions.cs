@@ -297,6 +297,8 @@ internal static class MayRunTransitions
     public static ClusterState TakeReport(ClusterState state, LogEntry entry, NodeReport report)
     {
         var session = report.Session;
+        // Nobody knows when a guest ended while its daemon was away: it may have been moved to any node that is lost by now.
+        ImmutableArray<Boot> lost = [.. from node in state.Nodes.Values where node is { Condition: NodeCondition.Lost, Admitted: not null } select node.Admitted!.Value];
         foreach (var (_, resource) in state.Resources)
         {
             var guest = report.Of(resource.Id);
@@ -307,9 +309,9 @@ internal static class MayRunTransitions
                 if (guest?.State == GuestState.Departed && resource.Migration is null && resource.Owner?.Boot == session.Boot)
                     state = state.With(MovedAway(state, entry, resource, session.Boot, report.FindsCopies));
                 else if (report.FindsCopies && resource is { Actual: ActualState.Started, Migration: null } && resource.Owner?.Boot == session.Boot)
-                    state = state.With(Ended(state, entry, resource.LongUnseen(), session.Boot));
+                    state = state.With(Ended(state, entry, resource.LongUnseen(), session.Boot, lost));
                 else if (report.FindsCopies && !isOld && IsLastUnheard(state, resource, session.Boot))
-                    state = state.With(Ended(state, entry, resource, session.Boot));
+                    state = state.With(Ended(state, entry, resource, session.Boot, lost));
                 else if (resource.MayRun.Contains(session.Boot) && !isOld)
                     state = Keep(state, Leave(state, entry, resource, session.Boot, guest?.State == GuestState.Departed));
                 continue;

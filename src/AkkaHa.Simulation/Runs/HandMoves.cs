@@ -61,17 +61,28 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
         {
             if (isProven && host is { IsOn: false, MainsCut: false } && host.Boot == boot && IsLeftStopped(id))
             {
-                host.DaemonHeld = true;
-                host.PowerOn();
+                PowerOnWithoutDaemon(host);
                 StartByHand(host, guest);
-                world.Loop.After(_chance.Span(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(30)), () =>
-                {
-                    host.DaemonHeld = false;
-                    host.StartDaemon();
-                });
             }
 
             world.Loop.After(_chance.Span(TimeSpan.Zero, TimeSpan.FromSeconds(5)), () => client.Submit(through, new SetRequested(id, RequestedState.Started)));
+        });
+    }
+
+    /// <summary>A node loses its power and is fenced. Somebody switches it on, its daemon does not come up, and the guest is moved there.</summary>
+    public void MoveWithoutDaemon(ResourceId id, NodeName to)
+    {
+        var host = world.Machine(to);
+        if (Copy(id) is not { } guest || !Takes(host, guest))
+            return;
+        var boot = host.Boot;
+        host.PowerOff("somebody has pressed its button");
+        When(() => !host.IsOn && IsProven(boot), StopTimeout, isProven =>
+        {
+            if (!isProven || host.MainsCut || host.Boot != boot)
+                return;
+            PowerOnWithoutDaemon(host);
+            Begin(id, to, () => { }, isLookedAt: false);
         });
     }
 
@@ -91,6 +102,17 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
             }
 
             world.Loop.After(_chance.Span(TimeSpan.Zero, TimeSpan.FromSeconds(5)), () => client.Submit(through, new SetRequested(id, RequestedState.Started)));
+        });
+    }
+
+    private void PowerOnWithoutDaemon(Machine host)
+    {
+        host.DaemonHeld = true;
+        host.PowerOn();
+        world.Loop.After(_chance.Span(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(30)), () =>
+        {
+            host.DaemonHeld = false;
+            host.StartDaemon();
         });
     }
 
@@ -149,10 +171,10 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
         });
     });
 
-    private void Begin(ResourceId id, NodeName to, Action then)
+    private void Begin(ResourceId id, NodeName to, Action then, bool isLookedAt = true)
     {
         if (world.Machines.Values.FirstOrDefault(m => m.Guests.GetValueOrDefault(id) is { State: RunState.Running, Stage: MigrationStage.None }) is not { } source
-            || !Takes(world.Machine(to), source.Guests[id]))
+            || (isLookedAt && !Takes(world.Machine(to), source.Guests[id])))
         {
             then();
             return;

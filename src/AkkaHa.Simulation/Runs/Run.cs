@@ -240,6 +240,12 @@ public sealed class Run
             return;
         }
 
+        if (step.Verb == "move-without-daemon")
+        {
+            _byHand.MoveWithoutDaemon(id, _world.NodeOf(step.To!));
+            return;
+        }
+
         if (step.Verb == "lend-disks")
         {
             _byHand.LendDisks(_world.NodeOf(step.Node), id, _world.NodeOf(step.To!));

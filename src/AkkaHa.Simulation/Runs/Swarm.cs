@@ -142,7 +142,10 @@ public static class Swarm
         if (!button.Is(ShareWithHandStarts) || !options.Faults.IsEmpty || plan.Operator.Any(step => step.Verb == "disk") || !ShowsPowerReturn(plan))
             return plan;
         var switchedOn = DrawStep(button, Math.Round(plan.SafetySeconds * (0.4 + (button.NextDouble() * 0.3)), 3), names, vms);
-        return plan with { Operator = [.. plan.Operator, switchedOn with { Verb = button.Of(["start-without-daemon", "start-after-shutdown"]) }] };
+        var verb = button.Of(["start-without-daemon", "start-after-shutdown"]);
+        // A quick failover waits for no such host, so the node that the guest leaves has to stay.
+        var isMoved = !plan.StartsByCommand && IsNetworkWhole(plan) && plan.Faults.All(fault => fault.Kind is >= FaultKind.BmcSlow and <= FaultKind.BmcReset or FaultKind.GuestCrash) && button.Is(0.5);
+        return plan with { Operator = [.. plan.Operator, switchedOn with { Verb = isMoved ? "move-without-daemon" : verb }] };
     }
 
     /// <summary>The name of a run's node.</summary>

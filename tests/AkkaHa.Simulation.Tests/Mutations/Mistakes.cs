@@ -326,6 +326,13 @@ internal static class Mistakes
         public static void Prefix(ref bool answers) => answers = false;
     }
 
+    /// <summary>A guest that has ended is started again though a host answers that has no daemon.</summary>
+    [HarmonyPatch(typeof(UnaskedHosts), nameof(UnaskedHosts.With))]
+    public static class HostWithoutDaemonIgnored
+    {
+        public static void Prefix(ref bool answers) => answers = false;
+    }
+
     /// <summary>A guest is started though another one writes its disk.</summary>
     [HarmonyPatch(typeof(LocalManager), nameof(LocalManager.Searched))]
     public static class AttachedDiskIgnored

@@ -33,6 +33,14 @@ public sealed class SwarmTests(ITestOutputHelper output)
     }
 
     [SimulatedFact]
+    public void A_node_that_joins_while_another_one_is_read_off_sets_off_no_storm_of_reports()
+    {
+        var result = Run.Of(Swarm.Draw(8792, new SwarmOptions { SafetySeconds = 60 }));
+
+        Assert.InRange(result.Steps, 1, 300_000);
+    }
+
+    [SimulatedFact]
     public void The_same_plan_gives_the_same_run_step_by_step()
     {
         var plan = Swarm.Draw(5, new SwarmOptions { SafetySeconds = 60 });

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Log;
+using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Placement;
@@ -33,7 +34,7 @@ public static class Plan
     /// <summary>The starts that are due. What runs already where somebody started it by hand is adopted there: a second start would only meet its locks.</summary>
     public static IEnumerable<LogCommand> Starts(ClusterState state, Observations seen, PlacementSettings settings)
     {
-        var (mayStart, areOff) = (FreshAnswers.Allow(state, seen), seen.OffHosts.Allow(state, seen));
+        var (mayStart, areOff) = (FreshAnswers.Allow(state, seen), AreHostsOff(state, seen));
         return Turns(state, seen, settings)
             .Select(command => command is PlaceStart start && HandStarts.MustSeek(state, start.Id, seen.Clock) ? new SeekGuest(start.Id) : command)
             .Where(command => command is not PlaceStart start || (mayStart(start.Id) && areOff(start.Id)));
@@ -45,12 +46,18 @@ public static class Plan
         if (!state.IsArmed)
             return [];
         var mayStart = FreshAnswers.Allow(state, seen with { SoughtSince = seen.SoughtSince.Clear() });
-        var areOff = seen.OffHosts.Allow(state, seen);
+        var areOff = AreHostsOff(state, seen);
         return
         [
             .. Turns(state, seen, settings).OfType<PlaceStart>().Where(start => !mayStart(start.Id) || !areOff(start.Id)).Select(start => state.Resources[start.Id]),
             .. FreshAnswers.AskedEarly(state, seen).Concat(FreshAnswers.AskedOn(state, seen)).Where(r => !mayStart(r.Id)),
         ];
+    }
+
+    private static Func<ResourceId, bool> AreHostsOff(ClusterState state, Observations seen)
+    {
+        var (byReading, byProbe) = (seen.OffHosts.Allow(state, seen), seen.UnaskedHosts.Allow(state, seen.Now));
+        return id => byReading(id) && byProbe(id);
     }
 
     private static IEnumerable<LogCommand> Turns(ClusterState state, Observations seen, PlacementSettings settings)

@@ -1,6 +1,7 @@
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Crm;
+using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;
@@ -69,6 +70,38 @@ public sealed class MovedByHandTests
 
         cluster.Give(new ProveBoot(new Proof(cluster.State.Nodes[Cluster.Node(4)].Admitted!.Value, ProofKind.Device, "bmc", cluster.State.Nodes[Cluster.Node(4)].DenialIndex!.Value)));
         Assert.Equal("pve1", cluster.Run().Where(1));
+    }
+
+    [Fact]
+    public void So_may_one_that_ended_while_its_daemon_was_away()
+    {
+        var cluster = new Cluster(4).Add(1, on: 1).Run();
+        cluster.Lose(4);
+        cluster.Run().Die(1, node: 1);
+        cluster.RestartDaemon(1);
+        var starts = cluster.Starts.Count;
+
+        cluster.Run();
+
+        Assert.Equal((ActualState.Fence, starts), (cluster[1].Actual, cluster.Starts.Count));
+    }
+
+    [Fact]
+    public void A_guest_that_ended_waits_for_a_host_without_daemon_as_long_as_that_answers()
+    {
+        var cluster = new Cluster(3).Add(1, on: 1).Run();
+        cluster.Kill(3);
+        cluster.Run().Die(1, node: 1);
+        var state = cluster.State;
+        state = state.With(cluster[1] with { Owner = null, MayRun = [], Actual = ActualState.Recovery });
+        var unasked = cluster.Seen() with { UnaskedHosts = new UnaskedHosts { Probed = [Cluster.Node(3)] } };
+        Observations Probed(bool answers) => unasked.WithProbed(Cluster.Node(3), state.AppliedIndex, answers, unasked.Now);
+
+        Assert.Empty(Plan.Starts(state, unasked, cluster.Settings));
+        Assert.Equal([Cluster.Node(3)], unasked.UnaskedHosts.Due(state, Plan.Sought(state, unasked, cluster.Settings), unasked.Now));
+        Assert.Empty(Plan.Starts(state, Probed(answers: true), cluster.Settings));
+        Assert.StartsWith("may have been moved to pve3", WaitingGuests.HeldUpBy(state, state.Resources[Cluster.Vm(1)], Probed(answers: true)), StringComparison.Ordinal);
+        Assert.Single(Plan.Starts(state, Probed(answers: false), cluster.Settings));
     }
 
     [Fact]
