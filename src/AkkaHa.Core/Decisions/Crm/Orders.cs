@@ -104,14 +104,19 @@ public static class Orders
                 continue;
             foreach (var boot in resource.Unheard)
             {
-                if (committed.Nodes.TryGetValue(boot.Node, out var node) && node.IsOnline
-                    && seen.ReportOf(node) is { } report && report.AsOf < resource.UnheardSince)
+                if (committed.Nodes.TryGetValue(boot.Node, out var node) && AnsweringReport(node, boot, seen) is { } report && report.AsOf < resource.UnheardSince)
                     nodes.Add(boot.Node);
             }
         }
 
         return nodes.ToImmutable();
     }
+
+    // A boot that is back while it is being fenced must answer too: where its device fails, its own word is the only proof.
+    private static NodeReport? AnsweringReport(NodeRecord node, Boot boot, Observations seen) =>
+        node.IsOnline ? seen.ReportOf(node)
+        : node.Fence is { Open: true } && seen.Members.Contains(node.Name) && seen.Reports.TryGetValue(node.Name, out var report) && report.Session.Boot == boot ? report
+        : null;
 
     /// <summary>The fence attempts that are open.</summary>
     public static ImmutableList<FenceTask> OpenFences(ClusterState committed) =>
