@@ -44,8 +44,11 @@ internal static unsafe partial class LibC
     private const string Library = "libc";
     private const nint SysPidfdSendSignal = 424;
     private const nint SysPidfdOpen = 434;
+    private const nint SysPidfdGetfd = 438;
 
     public static int PidfdOpen(int pid) => (int)Syscall(SysPidfdOpen, pid, 0, 0, 0);
+
+    public static int PidfdGetfd(int pidfd, int descriptor) => (int)Syscall(SysPidfdGetfd, pidfd, descriptor, 0, 0);
 
     public static int PidfdSendSignal(int pidfd, int signal) => (int)Syscall(SysPidfdSendSignal, pidfd, signal, 0, 0);
 

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace AkkaHa.Devices.Processes;
 
 /// <summary>A file that a process has open. To find that out touches no storage.</summary>
@@ -17,6 +19,19 @@ internal sealed record OpenFile(string Path, string Link, FileAccess Access)
     /// <summary>All files of a process; none if it is gone or does not let itself be read.</summary>
     public static IEnumerable<OpenFile> Of(int pid)
     {
+        foreach (var (info, link, target) in Links(pid))
+        {
+            if (target is ['/', ..] && AccessOf(info) is { } access)
+                yield return new OpenFile(target, link, access);
+        }
+    }
+
+    /// <summary>All descriptors of a process, with what the kernel calls each: a path, or a word such as <c>socket:[4711]</c>.</summary>
+    public static IEnumerable<(int Number, string Target)> Descriptors(int pid) =>
+        Links(pid).Select(open => (int.Parse(System.IO.Path.GetFileName(open.Link), CultureInfo.InvariantCulture), open.Target));
+
+    private static IEnumerable<(string Info, string Link, string Target)> Links(int pid)
+    {
         if (ProcessStat.Read(pid) is not { Folder: var folder })
             yield break;
         string[] open;
@@ -33,8 +48,8 @@ internal sealed record OpenFile(string Path, string Link, FileAccess Access)
         foreach (var info in open)
         {
             var link = folder + "fd/" + System.IO.Path.GetFileName(info);
-            if (Target(link) is { } target && AccessOf(info) is { } access)
-                yield return new OpenFile(target, link, access);
+            if (Target(link) is { } target)
+                yield return (info, link, target);
         }
     }
 
@@ -42,7 +57,7 @@ internal sealed record OpenFile(string Path, string Link, FileAccess Access)
     {
         try
         {
-            return new FileInfo(link).LinkTarget is ['/', ..] target ? target : null;
+            return new FileInfo(link).LinkTarget;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 
 namespace AkkaHa.Devices.Processes;
 
@@ -70,6 +71,13 @@ public sealed class WatchedProcess
     {
         Kill();
         return await Exited.IsCompletedWithinAsync(timeout, time).ConfigureAwait(false);
+    }
+
+    /// <summary>A copy of one of its descriptors; null if the process has ended, or the kernel refuses.</summary>
+    internal SafeFileHandle? TakeCopy(int descriptor)
+    {
+        lock (_closing)
+            return !_closed && LibC.PidfdGetfd(_pidfd, descriptor) is >= 0 and var copy ? new SafeFileHandle(copy, ownsHandle: true) : null;
     }
 
     private void Close()

@@ -5,6 +5,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Qemu;
 using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Tests.Network;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
@@ -262,15 +263,52 @@ public sealed class QemuMigrationTests : IAsyncLifetime
         Assert.Equal(RunState.Paused, Assert.Single(await source.ListAsync()).State);
     }
 
-    [Fact]
-    public async Task A_guest_whose_monitor_was_removed_is_not_sent_and_runs_on()
+    [NamespacesFact]
+    public async Task A_guest_that_stands_at_the_switch_over_runs_on_though_the_run_directory_was_removed()
+    {
+        var (before, target) = (Node("pve1"), Node("pve2"));
+        await StartAsync(before);
+        var address = await PrepareAsync(target, Definition, "tcp:127.0.0.1:0");
+        Assert.Equal(MigrationStage.AtSwitchOver, (await before.CopyToSwitchOverAsync(Id, address, Limits, _ => { })).Stage);
+
+        var source = await WithoutRunDirectoryAsync(before, "pve1");
+
+        Assert.Equal(MigrationStage.AtSwitchOver, (await source.MigrationAsync(Id)).Stage);
+        Assert.Equal(MigrationStage.Failed, (await source.CancelMigrationAsync(Id)).Stage);
+        await WritesAsync();
+        AssertOneWriterAllTheTime(boots: 1);
+    }
+
+    [NamespacesFact]
+    public async Task A_guest_moves_though_the_run_directory_was_removed()
     {
         var before = Node("pve1");
         await StartAsync(before);
+
+        Assert.True(await MigrateAsync(await WithoutRunDirectoryAsync(before, "pve1"), Node("pve2"), Limits));
+
+        await WritesAsync();
+        AssertOneWriterAllTheTime(boots: 1);
+    }
+
+    private async Task<QemuHypervisor> WithoutRunDirectoryAsync(QemuHypervisor before, string name)
+    {
         await before.DisposeAsync();
         _nodes.Remove(before);
-        File.Delete(_folder["pve1/vm-101.qmp"]);
+        Directory.Delete(_folder[name], recursive: true);
+        return Node(name);
+    }
+
+    [Fact]
+    public async Task A_guest_without_a_monitor_is_not_sent_and_runs_on()
+    {
         var source = Node("pve1");
+        await StartAsync(source);
+        var arguments = File.ReadAllText($"/proc/{(await source.ListAsync())[0].ProcessId}/cmdline").TrimEnd('\0').Replace("vm-101.qmp", "elsewhere").Split('\0');
+        await source.KillAsync(Id);
+        File.Delete(_folder["pve1/vm-101.qmp"]);
+        using var byHand = ChildProcess.Start(new ChildOptions(arguments[0], [.. arguments[1..].Where(argument => argument != "-S")]));
+        await WritesAsync();
         Assert.Single(await source.ListAsync());
 
         var sent = await source.CopyToSwitchOverAsync(Id, "unix:" + _folder["nobody"], Limits, _ => { });

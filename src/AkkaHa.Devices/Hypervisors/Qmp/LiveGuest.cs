@@ -24,8 +24,17 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     /// <summary>Ends with the connection, if there is one.</summary>
     public Task ConnectionClosed => _qmp?.Closed ?? Task.CompletedTask;
 
-    /// <summary>Whether nobody can speak to it any more: there is no connection, and its socket was removed.</summary>
-    public bool HasLostMonitor => ConnectionClosed.IsCompleted && !File.Exists(files.Socket);
+    /// <summary>Whether nobody can speak to it any more: there is no connection, and its socket was removed and cannot be had from its process.</summary>
+    public bool HasLostMonitor
+    {
+        get
+        {
+            if (!ConnectionClosed.IsCompleted)
+                return false;
+            using var socket = SocketName.Find(Process, files.Socket);
+            return socket is null;
+        }
+    }
 
     /// <summary>Whether it was to be sent away and could not be told so: no migration of this daemon is under way.</summary>
     public bool IsUnsendable { get; set; }
@@ -121,7 +130,9 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
                 throw new QmpException($"The process of {files.Name} ended.", isClosed: true);
             try
             {
-                var qmp = await QmpClient.ConnectAsync(files.Socket, timeout, time, Take, cancellationToken).ConfigureAwait(false);
+                // One that is being spawned has not made its socket yet.
+                using var socket = IsAnnounced ? SocketName.Find(Process, files.Socket) : null;
+                var qmp = await QmpClient.ConnectAsync(socket?.Path ?? files.Socket, timeout, time, Take, cancellationToken).ConfigureAwait(false);
                 if (qmp.PeerId == Process.Id)
                     return qmp;
                 qmp.Dispose();

@@ -152,8 +152,11 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
     }
 
     /// <inheritdoc />
-    public Task<AgentAnswer> PingAgentAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
-        Find(id) is { } guest ? GuestAgent.PingAsync(guest.Files.Agent, timeout, _time, cancellationToken) : Task.FromResult(AgentAnswer.NoChannel);
+    public async Task<AgentAnswer> PingAgentAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default)
+    {
+        using var channel = Find(id) is { } guest ? SocketName.Find(guest.Process, guest.Files.Agent) : null;
+        return channel is null ? AgentAnswer.NoChannel : await GuestAgent.PingAsync(channel.Path, timeout, _time, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <inheritdoc />
     public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default)
@@ -199,7 +202,6 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
     }
 
     private GuestFiles FilesOf(ResourceId id) => new(_runDirectory, VmDefinition.NameOf(id));
-
 
     private async Task<StartOutcome> SpawnedAsync(VmDefinition definition, LiveGuest guest, long logged, CancellationToken cancellationToken)
     {

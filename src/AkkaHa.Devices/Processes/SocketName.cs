@@ -1,0 +1,49 @@
+using Microsoft.Win32.SafeHandles;
+
+namespace AkkaHa.Devices.Processes;
+
+/// <summary>
+/// A name by which a Unix socket of another process can be reached, also after its file was removed. The socket still holds that file, and the kernel
+/// opens it for whoever may take the socket: that needs Linux 5.6, CAP_SYS_PTRACE and CAP_NET_ADMIN.
+/// </summary>
+internal sealed class SocketName : IDisposable
+{
+    private const nuint OpenBoundFile = 0x89E0; // SIOCUNIXFILE
+    private const string Listens = "00010000"; // __SO_ACCEPTCON, as /proc/net/unix writes it
+
+    private readonly SafeFileHandle? _file;
+
+    private SocketName(string path, SafeFileHandle? file) => (Path, _file) = (path, file);
+
+    /// <summary>What to connect to, until this is disposed.</summary>
+    public string Path { get; }
+
+    /// <summary>Finds the socket that a process has bound to a path; null if the file is gone and the socket cannot be had.</summary>
+    public static SocketName? Find(WatchedProcess process, string path) => File.Exists(path) ? new SocketName(path, null) : Removed(process, path);
+
+    public void Dispose() => _file?.Dispose();
+
+    private static unsafe SocketName? Removed(WatchedProcess process, string path)
+    {
+        using var socket = Listener(process.Id, path) is { } descriptor ? process.TakeCopy(descriptor) : null;
+        var file = socket is null ? -1 : LibC.Ioctl((int)socket.DangerousGetHandle(), OpenBoundFile, null);
+        return file < 0 ? null : new SocketName(FormattableString.Invariant($"/proc/self/fd/{file}"), new SafeFileHandle(file, ownsHandle: true));
+    }
+
+    /// <summary>The descriptor by which a process listens on a path. Other processes may have bound the same path, before or since.</summary>
+    private static int? Listener(int pid, string path)
+    {
+        try
+        {
+            var sockets = File.ReadLines(FormattableString.Invariant($"/proc/{pid}/net/unix"))
+                .Select(line => line.Split(' ', 8, StringSplitOptions.RemoveEmptyEntries))
+                .Where(fields => fields is [_, _, _, Listens, _, _, _, var bound] && bound == path)
+                .Select(fields => $"socket:[{fields[6]}]").ToHashSet(StringComparer.Ordinal);
+            return OpenFile.Descriptors(pid).Where(open => sockets.Contains(open.Target)).Select(open => (int?)open.Number).FirstOrDefault();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsBehind(e))
+        {
+            return null;
+        }
+    }
+}
