@@ -251,6 +251,7 @@ internal static class Samples
     public static ImmutableArray<LogCommand> Commands { get; } =
     [
         new NoOp(),
+        new MarkRestore(),
         new Genesis(_uuid, _voters),
         new SetConfiguration(2, _voters),
         new AdmitBoot(_report),

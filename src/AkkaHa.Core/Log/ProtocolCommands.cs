@@ -24,3 +24,6 @@ public sealed record SetConfiguration(long Generation, ImmutableSortedDictionary
 
 /// <summary>Changes nothing: the first entry of an epoch, whose commit carries the adopted tail with it.</summary>
 public sealed record NoOp : LogCommand;
+
+/// <summary>The only voter was restored from a backup: what it had committed since is missing before this entry.</summary>
+public sealed record MarkRestore : LogCommand;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Membership;
+using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Log;
 
@@ -37,9 +38,20 @@ public static class Restoration
         // Whoever has the only vote has acknowledged nothing to others. But a log that lacks the newest voters can be led only in a new generation.
         if (voters is not null && !(voters.Voters.Count == 1 && voters.VoterOn(backup.Node) is not null && backup.Log.Knows(voters)))
             events.Add(new ReplicaDemoted(new Acknowledgement(backup.Id, backup.AcceptedEpoch, backup.Log.LastIndex)));
-        // It leads without a new generation, and the owner records beside the disks hold the epochs that it has led since the backup.
-        else if (before is not null && before.Configuration?.ClusterId == voters?.ClusterId && before.PromisedEpoch > backup.PromisedEpoch)
-            events.Add(new Promised(before.PromisedEpoch));
+        else if (voters is not null)
+            events.AddRange(Marked(backup, before?.Configuration?.ClusterId == voters.ClusterId ? before.PromisedEpoch : Epoch.None));
         return events.ToImmutable();
+    }
+
+    /// <summary>
+    /// The only voter leads on without a new generation: that would count for more than voters that were added since, and that live. So it writes down, in an
+    /// epoch of its own, that entries are missing. Its next CRM commits that before it decides anything.
+    /// </summary>
+    /// <param name="backup">The replica as the backup has it.</param>
+    /// <param name="led">The last epoch that it has led since; the owner records beside the disks hold it.</param>
+    private static ImmutableArray<JournalEvent> Marked(Replica backup, Epoch led)
+    {
+        var epoch = new Epoch(Math.Max(backup.PromisedEpoch.Number, led.Number) + 1, backup.Node, ProcessUid: 0);
+        return [new Promised(epoch), new EntriesAppended(epoch, [new LogEntry(backup.Log.LastIndex + 1, epoch, new MarkRestore())], backup.CommitIndex, backup.Remembered)];
     }
 }

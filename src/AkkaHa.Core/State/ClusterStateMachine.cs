@@ -26,6 +26,7 @@ public static class ClusterStateMachine
                 Configuration = new Configuration(1, entry.Index, c.Voters) { ClusterId = c.ClusterId },
             },
             SetConfiguration c => Apply(state, entry, c),
+            MarkRestore => MayRunTransitions.Doubt(state, entry.Index, off: []),
             AdmitBoot c => NodeTransitions.Apply(state, entry, c),
             OpenSession c => NodeTransitions.Apply(state, entry, c),
             LoseNode c => NodeTransitions.Apply(state, entry, c),

@@ -135,12 +135,12 @@ internal static class MayRunTransitions
     }
 
     /// <summary>
-    /// An operator has begun a new generation. What was committed with the voters that were left out may be missing in this log: a start, the return of
+    /// An operator has begun a new generation, or restored the only voter. What was committed before may be missing in this log: a start, the return of
     /// a node, or that guests live without a lease. So every boot that may live answers afresh for all that HA cares for, what stood as offline is proven
     /// to be off once more, and no time proves a boot dead before it has said that it goes by its lease.
     /// </summary>
     /// <param name="state">The state before.</param>
-    /// <param name="index">The entry of the new generation.</param>
+    /// <param name="index">The entry that says so.</param>
     /// <param name="off">The voters that were left out: a device or the operator says that they are off.</param>
     public static ClusterState Doubt(ClusterState state, long index, ImmutableSortedSet<NodeName> off)
     {

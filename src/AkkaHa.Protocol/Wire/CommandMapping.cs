@@ -15,6 +15,7 @@ internal static class CommandMapping
     public static LogCommandPb ToWire(this LogCommand command) => command switch
     {
         NoOp => new LogCommandPb { NoOp = new NoOpPb() },
+        MarkRestore => new LogCommandPb { MarkRestore = new MarkRestorePb() },
         Genesis c => new LogCommandPb { Genesis = new GenesisPb { ClusterId = c.ClusterId.ToWire(), Voters = { c.Voters.Values.Select(ModelMapping.ToWire) } } },
         SetConfiguration c => new LogCommandPb
         {
@@ -87,6 +88,7 @@ internal static class CommandMapping
     public static LogCommand FromWire(this LogCommandPb? wire) => wire?.CommandCase switch
     {
         LogCommandPb.CommandOneofCase.NoOp => new NoOp(),
+        LogCommandPb.CommandOneofCase.MarkRestore => new MarkRestore(),
         LogCommandPb.CommandOneofCase.Genesis => new Genesis(ModelMapping.Uuid(wire.Genesis.ClusterId), wire.Genesis.Voters.FromWire()),
         LogCommandPb.CommandOneofCase.SetConfiguration => new SetConfiguration(wire.SetConfiguration.Generation, wire.SetConfiguration.Voters.FromWire()),
         LogCommandPb.CommandOneofCase.AdmitBoot => new AdmitBoot(wire.AdmitBoot.Report.FromWire()),

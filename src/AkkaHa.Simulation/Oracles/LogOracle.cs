@@ -64,6 +64,18 @@ internal sealed class LogOracle(OracleBoard board)
         }
     }
 
+    /// <summary>The only voter has lost what it committed after this entry.</summary>
+    public void Rewind(long lastIndex)
+    {
+        var kept = _committed.Take((int)lastIndex + 1).ToList();
+        _committed.Clear();
+        _requested.Clear();
+        _groups.Clear();
+        _groupOf.Clear();
+        IsArmed = true;
+        kept.ForEach(Keep);
+    }
+
     public void Durable(NodeName voter, JournalEvent one)
     {
         if (!_voters.TryGetValue(voter, out var mirror))
@@ -167,6 +179,12 @@ internal sealed class LogOracle(OracleBoard board)
         board.Checked();
         if (_committed.Count > 0 && entry.Epoch < _committed[^1].Epoch)
             board.Violated("S5", $"{entry.Describe()} was committed after {_committed[^1].Describe()}, which is of a later epoch.");
+        Keep(entry);
+        board.Committed(entry);
+    }
+
+    private void Keep(LogEntry entry)
+    {
         _committed.Add(entry);
         _epochs.Add(entry.Epoch);
         switch (entry.Command)
@@ -213,8 +231,6 @@ internal sealed class LogOracle(OracleBoard board)
                 Proofs++;
                 break;
         }
-
-        board.Committed(entry);
     }
 
     /// <summary>One voter's log as its journal has it.</summary>

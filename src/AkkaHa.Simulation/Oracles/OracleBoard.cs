@@ -120,6 +120,13 @@ internal sealed class OracleBoard
             _log.Durable(machine.Name, one);
     }
 
+    /// <summary>The only voter has lost what it committed after this entry.</summary>
+    public void Rewind(long lastIndex)
+    {
+        _log.Rewind(lastIndex);
+        _mayRun.Begin(_log.CommittedEntries.Aggregate(ClusterState.Empty, (state, entry) => ClusterStateMachine.Apply(state, entry).State));
+    }
+
     /// <summary>A node's journal is an older one now.</summary>
     public void Restored(Machine machine, IEnumerable<JournalEvent> journal)
     {

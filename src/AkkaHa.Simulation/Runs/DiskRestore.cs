@@ -35,12 +35,26 @@ internal sealed class DiskRestore(SimulatedWorld world, Chance chance)
         var replica = Read(node, backup);
         if (IsOpen || machine.IsUnplugged || machine.Disk.Health == DiskHealth.Broken || replica.Configuration is null || !voters.ContainsKey(node) || !CanSpare(node))
             return;
-        world.Trace.Add("operator", FormattableString.Invariant($"{node} gets back the state log that it had at entry {replica.Log.LastIndex}"));
         machine.Unplug();
-        machine.Disk.Restore(ReplicaActor.Id, backup, [.. Restoration.Of(replica, Read(node, machine.Disk.Copy(ReplicaActor.Id)))]);
-        world.Oracles.Restored(machine, Events(backup));
+        PutBack(machine, backup);
         _last = (node, voters[node].Replica);
         machine.PlugIn();
+    }
+
+    /// <summary>Restores the only voter, whose daemon is stopped. All that it has committed since the backup is lost.</summary>
+    public void RestoreOnlyVoter(Machine machine, DiskCopy backup)
+    {
+        world.Oracles.Rewind(Read(machine.Name, backup).Log.LastIndex);
+        PutBack(machine, backup);
+    }
+
+    private void PutBack(Machine machine, DiskCopy backup)
+    {
+        var replica = Read(machine.Name, backup);
+        world.Trace.Add("operator", FormattableString.Invariant($"{machine.Name} gets back the state log that it had at entry {replica.Log.LastIndex}"));
+        var then = Restoration.Of(replica, Read(machine.Name, machine.Disk.Copy(ReplicaActor.Id)));
+        machine.Disk.Restore(ReplicaActor.Id, backup, [.. then]);
+        world.Oracles.Restored(machine, [.. Events(backup), .. then]);
     }
 
     /// <summary>

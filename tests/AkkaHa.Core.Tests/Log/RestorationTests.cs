@@ -64,7 +64,8 @@ public sealed class RestorationTests
         var restored = Restored(backup, pve1.Replica!);
 
         Assert.Null(restored.Learns);
-        Assert.Equal(5, restored.PromisedEpoch.Number);
+        Assert.Equal(6, restored.PromisedEpoch.Number);
+        Assert.IsType<MarkRestore>(restored.Log.Entries[^1].Command);
     }
 
     private static void Lead(LogWorld world, LogNode node, long epoch, ForcedGeneration? forced = null)

@@ -1,0 +1,103 @@
+using AkkaHa.Cluster.StateLog;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Protocol.Operator;
+using AkkaHa.Simulation.Persistence;
+using AkkaHa.Simulation.Runs;
+using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.World;
+using Xunit.Abstractions;
+
+namespace AkkaHa.Simulation.Tests.World;
+
+/// <summary>Three nodes with watchdogs and a guest each. n1 has the only vote, and gets back a state log that lacks what has happened since.</summary>
+public sealed class RestoredOnlyVoterTests(ITestOutputHelper output)
+{
+    private static readonly NodeName _n1 = new("n1");
+    private static readonly NodeName _n2 = new("n2");
+    private static readonly NodeName _n3 = new("n3");
+
+    [SimulatedFact]
+    public void Time_does_not_prove_a_node_off_that_was_disarmed_after_the_backup()
+    {
+        var (world, client, backup) = Start();
+        client.Submit(_n1, new SetArmed(false, "somebody works on the network"));
+        Await(world, () => world.Machines.Values.All(machine => machine.LeaseFreeSince is not null));
+        foreach (var (from, to) in new[] { (_n1, _n3), (_n3, _n1), (_n2, _n3), (_n3, _n2) })
+            world.Links.Cut(from, to);
+
+        Restore(world, backup);
+
+        world.RunFor(TimeSpan.FromSeconds(150));
+        Assert.Null(world.Oracles.Violation);
+        Assert.Single(world.Machine(_n3).Guests);
+    }
+
+    [SimulatedFact]
+    public void Time_does_not_prove_a_node_off_that_got_the_lease_of_a_restart_after_the_backup()
+    {
+        var (world, client, backup) = Start();
+        world.Machine(_n3).Daemon!.Stop(TimeSpan.FromSeconds(55));
+        Await(world, () => world.Machine(_n3).Daemon is null);
+
+        Restore(world, backup);
+
+        world.RunFor(TimeSpan.FromSeconds(150));
+        AssertAllIsWell(world, client);
+    }
+
+    [SimulatedFact]
+    public void Time_proves_a_node_off_again_once_it_has_answered_the_restored_voter()
+    {
+        var (world, client, backup) = Start();
+        var before = Guests(world);
+        Restore(world, backup);
+        world.RunFor(TimeSpan.FromSeconds(30));
+        AssertAllIsWell(world, client);
+        Assert.Equal(before, Guests(world));
+
+        world.Machine(_n3).CutMains();
+
+        Await(world, () => Guests(world).Count == 3);
+    }
+
+    private (SimulatedWorld World, OperatorClient Client, DiskCopy Backup) Start()
+    {
+        var world = new SimulatedWorld(new WorldSettings { Seed = 11, Nodes = [_n1, _n2, _n3], HasBmcs = false, NodeConfiguration = "watchdog.device = simulated" }, output.WriteLine);
+        var client = new OperatorClient(world);
+        world.PowerOn();
+        Await(world, () => client.Status(_n1) is { IsStale: false } status && status.Nodes.Count(node => node.Condition == "online") == 3);
+        foreach (var node in new[] { _n3, _n2 })
+        {
+            client.Change(_n1, new ChangeVoter(VoterChange.Remove, node));
+            Await(world, () => !world.Oracles.Log.Voters.ContainsKey(node));
+            world.RunFor(TimeSpan.FromSeconds(20));
+        }
+
+        for (var number = 101; number <= 103; number++)
+            client.Submit(_n1, new AddResource(OperatorClient.Definition(ResourceId.Vm(number), 512), RequestedState.Started));
+        Await(world, () => world.Machines.Values.All(machine => machine.Guests.Count == 1));
+        world.RunFor(TimeSpan.FromSeconds(5));
+        return (world, client, world.Machine(_n1).Disk.Copy(ReplicaActor.Id));
+    }
+
+    private static void Restore(SimulatedWorld world, DiskCopy backup)
+    {
+        var voter = world.Machine(_n1);
+        voter.Daemon!.Stop(TimeSpan.FromSeconds(1));
+        Await(world, () => voter.Daemon is null);
+        new DiskRestore(world, world.Chance).RestoreOnlyVoter(voter, backup);
+    }
+
+    private static List<Devices.Guest> Guests(SimulatedWorld world) => [.. world.Machines.Values.SelectMany(machine => machine.Guests.Values)];
+
+    private static void AssertAllIsWell(SimulatedWorld world, OperatorClient client)
+    {
+        Assert.Null(world.Oracles.Violation);
+        Assert.Equal(3, Guests(world).Count);
+        Assert.All(client.Status(_n1)!.Nodes, node => Assert.Equal("online", node.Condition));
+    }
+
+    private static void Await(SimulatedWorld world, Func<bool> condition) =>
+        Assert.True(world.RunUntil(condition, TimeSpan.FromSeconds(120)), world.Oracles.Violation?.ToString());
+}
