@@ -12,6 +12,9 @@ public sealed partial class VmHost
 
     private sealed record Sight(IReadOnlyList<RunningGuest> Guests, IReadOnlyList<(RunningGuest Guest, Func<GuestTraits, bool> Writes)> Writers);
 
+    private static readonly (RunningGuest, Func<GuestTraits, bool>) UnsentWriter = (
+        new RunningGuest("a connection that its last process has left ('ss -tn state fin-wait-1')", Guid.Empty, 0, RunState.Running), guest => guest.Disks.Any(UnsentWrites.IsOnNetwork));
+
     private readonly DiskAliases _aliases = new(time);
     private readonly List<VmDisk> _soughtDisks = [];
     private readonly Lock _knowing = new();
@@ -150,8 +153,19 @@ public sealed partial class VmHost
         {
             await LearnAliasesAsync(disks).ConfigureAwait(false);
             var writers = Strays.Writers(out var copies);
-            return new Sight(Strays.Join(await hypervisor.ListAsync(CancellationToken.None).ConfigureAwait(false), copies), writers);
+            var guests = Strays.Join(await hypervisor.ListAsync(CancellationToken.None).ConfigureAwait(false), copies);
+            // After the list: a guest that is not on it has left all that it will leave.
+            var isSent = !disks.Exists(disk => UnsentWrites.IsOnNetwork(disk.Path)) || DropUnsentWrites();
+            return new Sight(guests, isSent ? writers : [.. writers, UnsentWriter]);
         }
+    }
+
+    private bool DropUnsentWrites()
+    {
+        List<GuestTraits> traits;
+        lock (_knowing)
+            traits = _traits;
+        return UnsentWrites.Drop(traits.SelectMany(guest => guest.Disks));
     }
 
     /// <inheritdoc />
@@ -226,5 +240,6 @@ public sealed partial class VmHost
     public Task<HandOverOutcome> HandOverAsync(Guid guest, HandOverStep step, CancellationToken cancellationToken = default) =>
         hypervisor is IGuestFinder finder ? finder.HandOverAsync(guest, step, cancellationToken) : Task.FromResult(new HandOverOutcome(null));
 
+    // As much as a command needs to find a guest and to end it.
     private static VmDefinition DefinitionOf(GuestTraits guest) => new(guest.Id, guest.Uuid, [.. guest.Disks.Select(path => new VmDisk(path))]);
 }

@@ -323,14 +323,14 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
             Task[] starting;
             lock (_gate)
                 starting = [.. _starting];
-            if (guests.Count == 0 && starting.Length == 0)
+            if (guests.Count == 0 && starting.Length == 0 && DropUnsentWrites())
                 return new GateClosed(true, [.. killed], $"The gate is closed ({reason}); {Count(killed.Count)} killed, nothing runs here any more.");
             if (time.GetElapsedTime(started) >= timeout)
             {
                 var left = outcomes.Where(outcome => !outcome.IsGone).Select(outcome => outcome.Detail).ToList();
                 return new GateClosed(false, [.. killed], $"The gate is closed ({reason}), but not everything is dead after "
                     + FormattableString.Invariant($"{timeout.TotalSeconds:0.#} s: ")
-                    + (left.Count > 0 ? string.Join(" ", left) : "a start is still under way."));
+                    + (left.Count > 0 ? string.Join(" ", left) : starting.Length > 0 ? "a start is still under way." : "the kernel still sends what a guest wrote to a disk on the network."));
             }
             await Task.Delay(SweepPause, time).ConfigureAwait(false);
         }
@@ -345,7 +345,6 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
         return await Strays.EndAsync(id, timeout, cancellationToken).ConfigureAwait(false) ?? new StopOutcome(StopVerdict.NotRunning, $"{id} does not live on this node.");
     }
 
-    // As much as a command needs to find a guest and to end it.
     private static string Count(int guests) => guests == 1 ? "1 guest was" : FormattableString.Invariant($"{guests} guests were");
 
     private sealed class Watching(params IDisposable[] watches) : IDisposable

@@ -12,6 +12,9 @@ internal sealed class KnownCopies(TraitFile file)
     private TraitBook _book = TraitBook.Empty;
     private DateTime? _learnedAt;
 
+    /// <summary>The disks of all guests.</summary>
+    public IReadOnlyList<string> Disks { get; private set; } = [];
+
     /// <summary>Takes up what the daemon has written since.</summary>
     public void Learn()
     {
@@ -19,7 +22,9 @@ internal sealed class KnownCopies(TraitFile file)
         {
             if (file.WrittenAt is not { } writtenAt || writtenAt == _learnedAt)
                 return;
-            _book = new TraitBook(file.Read());
+            var guests = file.Read();
+            _book = new TraitBook(guests);
+            Disks = [.. guests.SelectMany(guest => guest.Disks)];
             _learnedAt = writtenAt;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

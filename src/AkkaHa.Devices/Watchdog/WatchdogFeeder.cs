@@ -210,7 +210,8 @@ public sealed class WatchdogFeeder : IDisposable
                 && !_records.MayAnyLive()
                 && !GuestGroup.AnyLivesIn(_settings.Cgroups)
                 && !_copies.AnyLives()
-                && !LivingGuests.AnyUntold();
+                && !LivingGuests.AnyUntold()
+                && UnsentWrites.Drop(_copies.Disks);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -65,7 +65,7 @@ public sealed class RestorationTests
 
         Assert.Null(restored.Learns);
         Assert.Equal(6, restored.PromisedEpoch.Number);
-        Assert.IsType<MarkRestore>(restored.Log.Entries[^1].Command);
+        Assert.IsType<MarkRestore>(restored.Log.Entries.Last().Command);
     }
 
     private static void Lead(LogWorld world, LogNode node, long epoch, ForcedGeneration? forced = null)

@@ -1,7 +1,10 @@
+using System.Net;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Tests.Hypervisors;
+using AkkaHa.Devices.Tests.Network;
 using AkkaHa.Devices.Watchdog;
 
 namespace AkkaHa.Devices.Tests.Watchdog;
@@ -80,6 +83,20 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
         // Five times in every timeout: without feeding it would have fired before the last.
         await _fuse.FedAsync(times: 7);
         Assert.False(_fuse.HasFired);
+    }
+
+    [NamespacesFact]
+    public async Task Without_a_lease_it_feeds_only_once_the_unsent_writes_of_ended_guests_are_dropped()
+    {
+        using var storage = new StalledStorage(IPAddress.Loopback);
+        new TraitFile(_fuse.Folder["run"]).Write([new GuestTraits(ResourceId.Vm(4713), Guid.NewGuid(), [storage.Disk])]);
+        _client = Client(timeoutSeconds: 3);
+
+        await _client.EnsureRunningAsync();
+        // It learns of the guests after its first feed.
+        await _fuse.FedAsync(times: 3);
+
+        Assert.False(await storage.GetsAllAsync());
     }
 
     [Fact]

@@ -1,0 +1,40 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using AkkaHa.Devices.Network;
+
+namespace AkkaHa.Devices.Hypervisors;
+
+/// <summary>
+/// What a guest that has ended was still writing to a disk on the network. The kernel goes on sending it, and it would land on the disk of the next copy once the
+/// link is back. Nothing tells whose such a connection was, so all are dropped that lead to the port of a storage: nobody waits for their writes.
+/// </summary>
+internal static partial class UnsentWrites
+{
+    /// <summary>Drops them.</summary>
+    /// <param name="disks">The names of the guests' disks, for ports that are not the usual ones.</param>
+    /// <returns>False if some are left.</returns>
+    public static bool Drop(IEnumerable<string> disks)
+    {
+        var remote = disks.Where(IsOnNetwork).ToList();
+        List<OrphanConnection> Find() => [.. OrphanConnection.All().Where(orphan => IsOfStorage(orphan.RemotePort) || remote.Exists(disk => MayUse(disk, orphan.RemotePort)))];
+        var found = Find();
+        found.ForEach(orphan => orphan.Drop());
+        return found.Count == 0 || Find().Count == 0;
+    }
+
+    /// <summary>Whether the hypervisor itself may reach a disk over the network.</summary>
+    public static bool IsOnNetwork(string disk) => !disk.StartsWith('/');
+
+    // NFS, iSCSI, Ceph's monitors and object stores, NBD.
+    private static bool IsOfStorage(int port) => port is 2049 or 3260 or 3300 or 6789 or (>= 6800 and <= 7568) or 10809;
+
+    // Gluster chooses the ports of its bricks by itself.
+    private static bool MayUse(string disk, int port) =>
+        (port == 22 && disk.Contains("ssh", StringComparison.Ordinal))
+        || (port is >= 49152 and <= 60999 && disk.Contains("gluster", StringComparison.Ordinal))
+        || NamedPort().Matches(disk).Any(named => named.Groups["port"].Value == port.ToString(CultureInfo.InvariantCulture));
+
+    // host:4711 in an address, port=4711 in an option, "port": "4711" in JSON.
+    [GeneratedRegex("""[:=][ "]*(?<port>[0-9]{2,5})\b""", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex NamedPort();
+}

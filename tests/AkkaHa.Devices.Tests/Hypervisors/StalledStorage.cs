@@ -1,0 +1,47 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace AkkaHa.Devices.Tests.Hypervisors;
+
+/// <summary>A server that reads nothing for now, and whose client has written more than fits and is gone.</summary>
+internal sealed class StalledStorage : IDisposable
+{
+    private readonly Socket _server;
+    private readonly long _written;
+
+    public StalledStorage(IPAddress address)
+    {
+        using var listener = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { ReceiveBufferSize = 4096 };
+        listener.Bind(new IPEndPoint(address, 0));
+        listener.Listen();
+        Disk = $"nbd://{listener.LocalEndPoint}/disk";
+        using var client = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { SendBufferSize = 65536 };
+        client.Connect(listener.LocalEndPoint!);
+        _server = listener.Accept();
+        client.Blocking = false;
+        while (client.Send(new byte[4096], SocketFlags.None, out _) is > 0 and var sent)
+            _written += sent;
+    }
+
+    public string Disk { get; }
+
+    /// <summary>Reads on, and tells whether all that was written arrives.</summary>
+    public async Task<bool> GetsAllAsync()
+    {
+        using var patience = new CancellationTokenSource(Real.Patience);
+        var (buffer, arrived) = (new byte[65536], 0L);
+        try
+        {
+            while (await _server.ReceiveAsync(buffer, patience.Token) is > 0 and var read)
+                arrived += read;
+        }
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionReset)
+        {
+            // The connection was dropped.
+        }
+
+        return arrived == _written;
+    }
+
+    public void Dispose() => _server.Dispose();
+}

@@ -1,0 +1,58 @@
+using System.Net;
+using System.Net.Sockets;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Hypervisors.Qemu;
+using AkkaHa.Devices.Tests.Network;
+
+namespace AkkaHa.Devices.Tests.Hypervisors;
+
+/// <summary>A guest has ended, and the kernel still holds what it wrote to its disk on the network.</summary>
+public sealed class UnsentWritesTests : IDisposable
+{
+    private static readonly ResourceId Id = ResourceId.Vm(4712);
+    private static readonly Guid Uuid = Guid.Parse("6a3ff6a5-6f0a-4e4c-b9c1-0d1c3d6e4712");
+
+    private readonly TempFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [NamespacesFact]
+    public async Task It_never_arrives_once_the_node_has_said_that_the_guest_is_not_there()
+    {
+        foreach (var address in Socket.OSSupportsIPv6 ? [IPAddress.Loopback, IPAddress.IPv6Loopback] : new[] { IPAddress.Loopback })
+        {
+            using var storage = new StalledStorage(address);
+            await using var host = Host();
+
+            Assert.Null(await host.SearchAsync(new VmDefinition(Id, Uuid, [new VmDisk(storage.Disk)]), isPlaced: true));
+
+            Assert.False(await storage.GetsAllAsync());
+        }
+    }
+
+    [NamespacesFact]
+    public async Task It_never_arrives_once_the_lease_has_ended()
+    {
+        using var storage = new StalledStorage(IPAddress.Loopback);
+        await using var host = Host();
+        host.Know([new GuestTraits(Id, Uuid, [storage.Disk])]);
+
+        Assert.True((await host.CloseGateAsync("lease ended", Real.Patience)).AllDead);
+
+        Assert.False(await storage.GetsAllAsync());
+    }
+
+    [Fact]
+    public async Task What_another_program_has_sent_to_another_port_still_arrives()
+    {
+        using var other = new StalledStorage(IPAddress.Loopback);
+
+        Assert.True(UnsentWrites.Drop(["nbd://127.0.0.1/vm-4712", "/mnt/vm/ssh.raw"]));
+
+        Assert.True(await other.GetsAllAsync());
+    }
+
+    private VmHost Host() => new(new QemuHypervisor(QemuHypervisorTests.Settings(_folder["run"], "pve1"), Real.Tools, Real.Time), Real.Time);
+}
