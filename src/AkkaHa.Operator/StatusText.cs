@@ -14,6 +14,8 @@ internal static class StatusText
     public static void Write(IAnsiConsole console, ClusterStatus status)
     {
         var quorum = string.Create(CultureInfo.InvariantCulture, $"{status.Votes} of {status.ExpectedVotes} votes");
+        if (!status.IsQuorate && 2 * status.Votes > status.ExpectedVotes)
+            quorum += $" answer, but {status.AnsweredBy} is in no cluster with them";
         console.MarkupLineInterpolated($"[bold]{(status.IsQuorate ? "quorate" : "NO QUORUM")}[/] ({quorum}); CRM {status.CrmNode?.Value ?? "none"}; answered by {status.AnsweredBy}");
         if (status.IsStale)
             console.MarkupLineInterpolated($"[yellow]stale:[/] this is what {status.AnsweredBy} remembers; it may have changed since");

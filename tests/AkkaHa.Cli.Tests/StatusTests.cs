@@ -37,6 +37,10 @@ public sealed class StatusTests
     }
 
     [Fact]
+    public void A_node_that_hears_a_majority_and_is_kept_out_says_so() =>
+        Assert.StartsWith("NO QUORUM (3 of 3 votes answer, but pve1 is in no cluster with them)", Text(_well with { IsQuorate = false }), StringComparison.Ordinal);
+
+    [Fact]
     public void It_tells_the_names_of_guests() => Assert.Matches("vm:100 +web +started +started +pve1", Text(_well));
 
     [Fact]

@@ -28,6 +28,8 @@ internal static class OperatorTexts
         ReleaseNode c => $"{c.Node} may run guests again",
         ReplaceMachine c => $"another machine may take the place of {c.Node}",
         ApproveFencing c => $"{c.Node} may be fenced, though many nodes are lost",
+        ProveBoot c => $"{c.Proof.Boot.Node} is confirmed as off{(c.Proof.IsForced ? ", whatever its host and its devices say" : "")}",
+        JudgeDevice c => $"fence device '{c.Device}' shall {(c.IsBelieved ? "" : "not ")}be believed for {c.Node}",
         SwitchPower c => $"{c.Node} shall be switched {(c.On ? "on" : "off")}",
         Thaw c => $"{c.Id} shall run without its node",
         SetShutdownPolicy c => $"the shutdown policy shall be {c.Policy.Word()}",
