@@ -75,8 +75,11 @@ public sealed class NodeDaemon
         await using var hypervisor = _devices.Hypervisor(_settings);
         var probes = _devices.StorageProbes(_settings);
         var fences = _devices.FenceLevels(_settings);
+        var place = new GuestPlace(_settings.DataDirectory);
         if (!_settings.Self.IsArbiter)
-            new GuestPlace(_settings.DataDirectory).Enter(boot.Id, _settings.Hypervisor.Type, _settings.Hypervisor.RunDirectory, boot.Node);
+            place.Enter(boot.Id, _settings.Hypervisor.Type, _settings.Hypervisor.RunDirectory, boot.Node);
+        else if (place.ArbiterProblem(boot.Id, _settings.Hypervisor.RunDirectory, boot.Node) is { } guests)
+            throw new InvalidOperationException(guests);
         var sight = _devices.DiskSight(_settings);
         var faults = _devices.Faults(_settings);
         var canaries = new CanaryReader(_settings.StorageProbing.Deadline, _time);

@@ -50,7 +50,7 @@ internal static class StatusReport
             [
                 .. FalseProofs.Problems(state), .. DeviceDoubts.Problems(state), .. SilentVotes.Problems(silent ?? []), .. VoteProblems.Unaware(state.LeftOut.Except(view.Members)), .. seen is null ? [] : VoteProblems.Of(voters.Voters, context.Voters, heard), .. Disarming.Problems(state, seen),
                 .. seen is null ? [] : Strangers.Problems(state, seen),
-                .. RecoveryPromises.Problems(state, seen?.Clock), .. Unguarded(context, state), .. RuleProblems.Of(state), .. seen is null ? [] : StorageFailures.Problems(state, seen),
+                .. RecoveryPromises.Problems(state, seen?.Clock), .. Unguarded(context, state), .. FormerHosts(context, state), .. RuleProblems.Of(state), .. seen is null ? [] : StorageFailures.Problems(state, seen),
                 .. seen?.Reports.Values.SelectMany(report => report.Concerns).Distinct() ?? context.Concerns?.Now ?? [],
             ],
             Incidents = state.Incidents,
@@ -67,6 +67,12 @@ internal static class StatusReport
         var gap = FenceGap.Of(context.FenceLevels, [.. hosts.Select(n => n.Name)]).Except(hosts.Where(n => n.Terms.IsArmed).Select(n => n.Name)).ToList();
         return gap.Count == 0 ? [] : [FenceGap.Text(gap)];
     }
+
+    // The daemon of an arbiter never says what runs there, so nothing but a person's word ends the wait for it.
+    private static IEnumerable<string> FormerHosts(NodeContext context, ClusterState state) =>
+        from name in context.Arbiters
+        where state.Nodes.GetValueOrDefault(name) is { HostMayBeOn: true }
+        select $"{name} ran guests before it became an arbiter, and guests may wait for its answer. If none runs there, say so: akkaha fence confirm {name} --i-know-it-is-off --force";
 
     /// <summary>What keeps a guest from running that is started or was: it does nothing, or its node waits for something.</summary>
     private static string? Still(ResourceRecord resource, ClusterState state, Observations? seen) =>

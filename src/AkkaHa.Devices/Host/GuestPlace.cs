@@ -38,13 +38,23 @@ public sealed class GuestPlace(string dataDirectory)
 
     /// <summary>Why a daemon with this configuration may not start now; null if it may.</summary>
     public string? Problem(BootId boot, string hypervisor, string runDirectory, NodeName? node = null) =>
-        (Noted(dataDirectory) is [var noted, ..] kept && noted == boot.Value ? kept : Noted(runDirectory)) is [var earlier, var type, var folder] && (type, folder) != (hypervisor, runDirectory) && earlier == boot.Value && MayAnyLive(boot, type, folder, hypervisor, node)
+        NotedIn(boot, runDirectory) is (var type, var folder) && (type, folder) != (hypervisor, runDirectory) && MayAnyLive(boot, type, folder, hypervisor, node)
             ? $"Guests of an earlier daemon still live with akkaha.hypervisor.type = {type} and run-directory = {folder}, but {hypervisor} and {runDirectory} are configured now: "
                 + "this daemon would not find them, and they would run twice. Set both back, move or stop the guests, and change them then."
         : node is { } own && GuestProcess.OtherDirectory(runDirectory, own) is { } other
             ? $"Guests of an earlier daemon still live with akkaha.hypervisor.run-directory = {other}, but {runDirectory} is configured now: "
                 + "this daemon would not find them, and they would run twice. Set it back, move or stop the guests, and change it then."
         : null;
+
+    /// <summary>Why an arbiter's daemon may not start now; null if it may. It would neither report guests nor end them.</summary>
+    public string? ArbiterProblem(BootId boot, string runDirectory, NodeName node) =>
+        NotedIn(boot, runDirectory) is (var type, var folder) && MayAnyLive(boot, type, folder, hypervisor: "", node)
+            ? $"Guests of an earlier daemon still live here, but {node} has role = arbiter now: nobody would watch them, and they would run twice. "
+                + $"Set the role back, move them away (akkaha maintenance {node} --enable --wait), and change it then."
+            : null;
+
+    private (string Hypervisor, string RunDirectory)? NotedIn(BootId boot, string runDirectory) =>
+        (Noted(dataDirectory) is [var noted, ..] kept && noted == boot.Value ? kept : Noted(runDirectory)) is [var earlier, var type, var folder] && earlier == boot.Value ? (type, folder) : null;
 
     private static string[] Noted(string directory) => Path.Combine(directory, Note) is var note && File.Exists(note) ? File.ReadAllLines(note) : [];
 

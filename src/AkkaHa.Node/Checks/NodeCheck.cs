@@ -57,7 +57,7 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
 
     private string? Guests() => RunsGuests
         ? new GuestPlace(settings.DataDirectory).Problem(HostFacts.ReadBootId(settings.BootIdFile), settings.Hypervisor.Type, settings.Hypervisor.RunDirectory, settings.Node)
-        : null;
+        : new GuestPlace(settings.DataDirectory).ArbiterProblem(HostFacts.ReadBootId(settings.BootIdFile), settings.Hypervisor.RunDirectory, settings.Node);
 
     private string? Memory() => HostFacts.MemoryMib() is { } host && host < settings.GuestMemoryMib
         ? FormattableString.Invariant($"akkaha.host.guest-memory is {settings.GuestMemoryMib} MiB, but this host has {host} MiB: guests would be placed here that do not fit.")

@@ -28,6 +28,19 @@ public sealed class GuestPlaceTests : IDisposable
     }
 
     [Fact]
+    public void A_node_becomes_an_arbiter_only_when_its_guests_have_ended()
+    {
+        var node = new NodeName("pve3");
+        Assert.Null(_place.ArbiterProblem(Boot, _folder["run"], node));
+        _place.Enter(Boot, "exec", _folder["run"]);
+        File.WriteAllText(_folder["run/vm-101.guest.json"], "{}");
+
+        Assert.Contains("akkaha maintenance pve3", _place.ArbiterProblem(Boot, _folder["run"], node), StringComparison.Ordinal);
+        File.Delete(_folder["run/vm-101.guest.json"]);
+        Assert.Null(_place.ArbiterProblem(Boot, _folder["run"], node));
+    }
+
+    [Fact]
     public void With_a_new_data_directory_the_run_directory_tells_which_hypervisor_its_guests_have()
     {
         _place.Enter(Boot, "ocf", _folder["run"]);
