@@ -66,8 +66,8 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
         _slow = new SlowRounds(node.Times.StopTimeout);
         _seen = _seen.LookAgain(node.Manager, Now) with
         {
-            OffHosts = new OffHosts([.. node.HostProbe is null ? node.FenceLevels.Keys : node.Nodes.Keys]),
-            UnaskedHosts = new UnaskedHosts { Probed = node.HostProbe is null ? [] : [.. node.Nodes.Keys] },
+            OffHosts = new OffHosts([.. (node.HostProbe is null ? node.FenceLevels.Keys : node.Nodes.Keys).Except(node.Arbiters)]),
+            UnaskedHosts = new UnaskedHosts { Probed = node.HostProbe is null ? [] : [.. node.Nodes.Keys.Except(node.Arbiters)] },
         };
         _campaigns = new Campaigns(new CampaignSettings(node.Self, node.Voters, node.Times.AuthorityTtl, node.Times.ResignAfter), Now);
         _fencing = Context.ActorOf(Props.Create(() => new FencingSupervisor(node, events)), "fencing");
@@ -240,7 +240,7 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
         var sought = Plan.Sought(leadership.Committed, seen, _node.Manager.Placement);
         _seen = _seen.WithSought(FreshAnswers.Unanswered(leadership.Committed, seen, sought), now);
         ReadOffHosts(leadership.Committed, seen.OffHosts.Due(leadership.Committed, sought, seen));
-        Probe(seen.UnaskedHosts.Due(leadership.Committed, sought, now), leadership.Committed.AppliedIndex);
+        Probe(seen.UnaskedHosts.Due(leadership.Committed, sought, seen), leadership.Committed.AppliedIndex);
         foreach (var search in _searches.Due(GuestSearch.Open(leadership.Committed, seen, sought), now))
             TellLrm(search.Session.Node, search);
         foreach (var session in Orders.ToBeReopened(leadership.Committed, seen))

@@ -7,6 +7,7 @@ namespace AkkaHa.Core.Decisions;
 /// <summary>
 /// Hosts whose daemon cannot be asked, and whose hypervisor may take a guest in all the same: it comes up without the daemon. A guest that has ended may have been moved
 /// to one. It waits while such a host answers at its address, and not for one that is silent, as while it boots: nothing can have been moved there.
+/// A host whose daemon has never joined is unknown to the log, and may also run any guest that HA did not watch. Those guests wait for it in the same way.
 /// </summary>
 public sealed record UnaskedHosts
 {
@@ -15,7 +16,7 @@ public sealed record UnaskedHosts
     /// <summary>Where no host can be probed.</summary>
     public static UnaskedHosts None { get; } = new();
 
-    /// <summary>The nodes that can.</summary>
+    /// <summary>The nodes that can be probed, and can run guests.</summary>
     public ImmutableSortedSet<NodeName> Probed { get; init; } = [];
 
     private ImmutableSortedDictionary<NodeName, Answer> Answers { get; init; } = ImmutableSortedDictionary<NodeName, Answer>.Empty;
@@ -28,30 +29,36 @@ public sealed record UnaskedHosts
     public UnaskedHosts With(NodeName node, long asOf, bool answers, TimeSpan now) => this with { Answers = Answers.SetItem(node, new Answer(asOf, now, answers)) };
 
     /// <summary>The hosts that have to be probed before these guests start.</summary>
-    public IEnumerable<NodeName> Due(ClusterState committed, IReadOnlyCollection<ResourceRecord> starting, TimeSpan now) =>
-        starting.Count == 0 ? [] : Hosts(committed).Where(host => starting.Any(r => MayHaveMoved(committed, r) && Fresh(host, r, now) is null));
+    public IEnumerable<NodeName> Due(ClusterState committed, IReadOnlyCollection<ResourceRecord> starting, Observations seen) =>
+        starting.Count == 0 ? [] : Hosts(committed).Where(host => starting.Any(r => MayRunOn(host, committed, r, seen) && Fresh(host, r, seen.Now) is null));
 
     /// <summary>Why a guest waits for such a host; null where it does not.</summary>
-    public string? WaitOf(ClusterState state, ResourceRecord resource, TimeSpan now) =>
-        resource.Actual == ActualState.Recovery && MayHaveMoved(state, resource) && Hosts(state).Where(host => Fresh(host, resource, now) is { Answers: true }).ToList() is [var on, ..]
-            ? $"may have been moved to {on}, whose host is on and whose daemon does not answer: start that daemon, or switch {on} off"
-            : null;
+    public string? WaitOf(ClusterState state, ResourceRecord resource, Observations seen) =>
+        resource.Actual != ActualState.Recovery
+            || Hosts(state).Where(host => MayRunOn(host, state, resource, seen) && Fresh(host, resource, seen.Now) is { Answers: true }).ToList() is not [var on, ..] ? null
+        : HasJoined(state, on) ? $"may have been moved to {on}, whose host is on and whose daemon does not answer: start that daemon, or switch {on} off"
+        : $"may run on {on}, whose host is on and whose daemon has never joined: start that daemon, switch {on} off, or take it out of akkaha.nodes";
 
     /// <summary>Tells whether a guest may be started as far as these hosts go.</summary>
-    internal Func<ResourceId, bool> Allow(ClusterState state, TimeSpan now)
+    internal Func<ResourceId, bool> Allow(ClusterState state, Observations seen)
     {
         ImmutableArray<NodeName> hosts = [.. Hosts(state)];
-        return id => hosts.IsEmpty || !MayHaveMoved(state, state.Resources[id]) || hosts.All(host => Fresh(host, state.Resources[id], now) is { Answers: false });
+        return id => hosts.IsEmpty || hosts.All(host => !MayRunOn(host, state, state.Resources[id], seen) || Fresh(host, state.Resources[id], seen.Now) is { Answers: false });
     }
 
-    // It ran on a node that is still there. The guests of a lost node wait for nothing but its proof.
-    private static bool MayHaveMoved(ClusterState state, ResourceRecord resource) =>
-        resource is { Owner: null, LastNode: { } last } && state.Nodes.GetValueOrDefault(last) is { IsOnline: true };
+    private static bool MayRunOn(NodeName host, ClusterState state, ResourceRecord resource, Observations seen) =>
+        resource.Owner is null && (HasJoined(state, host)
+            ? FormerHost(state, resource) is not null
+            : FormerHost(state, resource) is { TakesMovedGuests: true } || HandStarts.IsLate(resource, seen.Clock));
+
+    // The node that it ran on, if that is still there. The guests of a lost node wait for nothing but its proof.
+    private static NodeRecord? FormerHost(ClusterState state, ResourceRecord resource) =>
+        resource.LastNode is { } last && state.Nodes.GetValueOrDefault(last) is { IsOnline: true } node ? node : null;
+
+    private static bool HasJoined(ClusterState state, NodeName host) => state.Nodes.ContainsKey(host);
 
     private IEnumerable<NodeName> Hosts(ClusterState state) =>
-        from node in state.Nodes.Values
-        where node is { TakesMovedGuests: true, IsOnline: false } and not { Proof.IsForced: true } && Probed.Contains(node.Name)
-        select node.Name;
+        Probed.Where(host => state.Nodes.GetValueOrDefault(host) is null or ({ TakesMovedGuests: true, IsOnline: false } and not { Proof.IsForced: true }));
 
     // A silence from before the nodes were asked for the guest may be older than its move.
     private Answer? Fresh(NodeName host, ResourceRecord resource, TimeSpan now) =>

@@ -1,5 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Processes;
 using AkkaHa.Simulation.World;
@@ -54,6 +56,37 @@ public sealed class HandStartTests
         Assert.True(world.RunUntil(() => RunsBeside(world, other), TimeSpan.FromSeconds(120)), world.Oracles.Violation?.ToString() + string.Join('\n', world.Trace.Tail));
         Assert.False(other.IsOn, string.Join('\n', world.Trace.Tail));
     }, isHidden: true);
+
+    [SimulatedTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_new_guest_waits_for_a_host_whose_daemon_has_never_joined_until_that_joins_or_is_off(bool joins)
+    {
+        var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes] });
+        var (client, late) = (new OperatorClient(world), world.Machine(_nodes[2]));
+        late.HoldDaemon();
+        world.PowerOn();
+        world.RunFor(TimeSpan.FromSeconds(40));
+        Assert.True(world.Machine(_nodes[0]).Daemon!.Ask(InitCluster.Instance, _ => { }));
+        Assert.True(world.RunUntil(() => client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == 2, TimeSpan.FromSeconds(60)));
+        var definition = OperatorClient.Definition(_vm, 512);
+        late.Continue(late.Spawn(new VmDefinition(_vm, definition.Uuid, [.. definition.Disks.Select(disk => new VmDisk(disk.Path))]), Token.None));
+
+        client.Submit(_nodes[0], new AddResource(definition, RequestedState.Started));
+        world.RunFor(TimeSpan.FromSeconds(60));
+
+        Assert.Null(world.Oracles.Violation);
+        Assert.True(world.RunUntil(
+            () => client.Status(_nodes[0])?.Resources is [var waiting] && waiting.Reason.StartsWith("may run on n3, whose host is on and whose daemon has never joined", StringComparison.Ordinal),
+            TimeSpan.FromSeconds(5)));
+        late.DaemonHeld = false;
+        if (joins)
+            late.StartDaemon();
+        else
+            late.CutMains();
+        Assert.True(world.RunUntil(() => client.Status(_nodes[0])?.Resources[0].Actual == "started", TimeSpan.FromSeconds(60)), world.Oracles.Violation?.ToString());
+        Assert.Single(world.RunningOn(_vm));
+    }
 
     /// <summary>Begins with a guest that HA has stopped, and that somebody has started on another node since.</summary>
     private static void ForEachSeed(Action<SimulatedWorld, OperatorClient, Machine> then, bool isHidden = false)

@@ -56,7 +56,7 @@ public static class Plan
 
     private static Func<ResourceId, bool> AreHostsOff(ClusterState state, Observations seen)
     {
-        var (byReading, byProbe) = (seen.OffHosts.Allow(state, seen), seen.UnaskedHosts.Allow(state, seen.Now));
+        var (byReading, byProbe) = (seen.OffHosts.Allow(state, seen), seen.UnaskedHosts.Allow(state, seen));
         return id => byReading(id) && byProbe(id);
     }
 
