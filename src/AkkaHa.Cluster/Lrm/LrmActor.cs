@@ -261,7 +261,8 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
             SearchesGuests = _node.VmHost is IGuestSearch,
             HidesStrangers = _node.VmHost is IGuestSearch { HidesStrangers: true },
             FindsCopies = true,
-            TakesMovedGuests = _node.VmHost is IMigrationHost { Migration: not null },
+            // Also where commands run the guests: HA cannot migrate those, but the tool behind the commands may.
+            TakesMovedGuests = true,
             Machine = machine,
             Cpu = cpu,
             Foreign = _manager.Foreign,

@@ -184,6 +184,7 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
         var target = world.Machine(to);
         var copy = target.Spawn(guest.Definition, Token.None);
         copy.State = RunState.Incoming;
+        copy.IsForgotten = world.Settings.StartsByCommand;
         world.Trace.Add("operator", $"{id} is moved by hand from {source.Name} to {to}");
         world.Loop.After(_chance.Span(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(5)), () =>
         {

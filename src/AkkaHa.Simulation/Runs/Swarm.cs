@@ -120,7 +120,7 @@ public static class Swarm
         if (rare.Is(ShareWithRareSteps))
             plan = plan with { Operator = [.. plan.Operator, .. RareSteps(rare, plan, names)] };
         var hand = new Chance(seed, "steps by hand");
-        if (!plan.StartsByCommand && hand.Is(ShareWithHandMoves))
+        if (hand.Is(ShareWithHandMoves))
             plan = plan with { Operator = [.. plan.Operator, .. StepsByHand(hand, plan, names)] };
         var drills = new Chance(seed, "drills");
         if (drills.Is(ShareWithDrills))
@@ -144,7 +144,7 @@ public static class Swarm
         var switchedOn = DrawStep(button, Math.Round(plan.SafetySeconds * (0.4 + (button.NextDouble() * 0.3)), 3), names, vms);
         var verb = button.Of(["start-without-daemon", "start-after-shutdown"]);
         // A quick failover waits for no such host, so the node that the guest leaves has to stay.
-        var isMoved = !plan.StartsByCommand && IsNetworkWhole(plan) && plan.Faults.All(fault => fault.Kind is >= FaultKind.BmcSlow and <= FaultKind.BmcReset or FaultKind.GuestCrash) && button.Is(0.5);
+        var isMoved = IsNetworkWhole(plan) && plan.Faults.All(fault => fault.Kind is >= FaultKind.BmcSlow and <= FaultKind.BmcReset or FaultKind.GuestCrash) && button.Is(0.5);
         return plan with { Operator = [.. plan.Operator, switchedOn with { Verb = isMoved ? "move-without-daemon" : verb }] };
     }
 
