@@ -121,7 +121,7 @@ internal static class StatusReport
             name,
             context.Arbiters.Contains(name) ? "arbiter" : Condition(record),
             record?.Admitted?.Id.Value ?? "",
-            record is null ? "" : DrillWords.Progress(state, name) ?? Evacuations.Progress(state, record) ?? (record.Condition == NodeCondition.Online ? "" : record.Reason ?? ""),
+            record is null ? "" : DrillWords.Progress(state, name) ?? Evacuations.Progress(state, record, seen?.ReportOf(record)) ?? (record.Condition == NodeCondition.Online ? "" : record.Reason ?? ""),
             view.Members.Contains(name),
             view.Reachable.Contains(name),
             fence,

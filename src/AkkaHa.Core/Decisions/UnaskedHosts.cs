@@ -32,10 +32,10 @@ public sealed record UnaskedHosts
     public IEnumerable<NodeName> Due(ClusterState committed, IReadOnlyCollection<ResourceRecord> starting, Observations seen) =>
         starting.Count == 0 ? [] : Hosts(committed).Where(host => starting.Any(r => MayRunOn(host, committed, r, seen) && Fresh(host, r, seen.Now) is null));
 
-    /// <summary>Why a guest waits for such a host; null where it does not.</summary>
+    /// <summary>Why a guest waits for such a host, also while that is probed again; null where it does not.</summary>
     public string? WaitOf(ClusterState state, ResourceRecord resource, Observations seen) =>
         resource.Actual != ActualState.Recovery
-            || Hosts(state).Where(host => MayRunOn(host, state, resource, seen) && Fresh(host, resource, seen.Now) is { Answers: true }).ToList() is not [var on, ..] ? null
+            || Hosts(state).Where(host => MayRunOn(host, state, resource, seen) && Answers.GetValueOrDefault(host) is { Answers: true }).ToList() is not [var on, ..] ? null
         : HasJoined(state, on) ? $"may have been moved to {on}, whose host is on and whose daemon does not answer: start that daemon, or switch {on} off"
         : $"may run on {on}, whose host is on and whose daemon has never joined: start that daemon, switch {on} off, or take it out of akkaha.nodes";
 

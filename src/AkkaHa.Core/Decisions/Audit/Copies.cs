@@ -59,12 +59,21 @@ public static class Copies
         }
     }
 
+    /// <summary>A disarmed cluster ends no copy. It tells of them all the same: that is when people start guests by hand.</summary>
+    internal static IEnumerable<RecordIncident> WhileDisarmed(ClusterState state, Observations seen) =>
+        (from id in seen.Duplicated
+         let alive = Alive(state, id, seen)
+         where alive.Count > 1 && state.Resources.GetValueOrDefault(id) is { Migration: null }
+         select new RecordIncident(id.ToString(),
+             $"split-brain: {id} ran on {string.Join(" and ", alive.Select(session => session.Node))} at once while the cluster was disarmed, so HA ended neither copy. Both have written its disks: stop them, and check the disks."))
+        .Take(ClusterState.MaxIncidents / 2).Concat(OnOneNode(seen));
+
     // The state keeps only so many incidents: more would push each other out, and be recorded again without end.
     private static IEnumerable<RecordIncident> OnOneNode(Observations seen) =>
         (from report in seen.Reports.Values
          from copy in report.SecondCopies
          select new RecordIncident(copy.Id.ToString(), FormattableString.Invariant(
-             $"split-brain: {copy.Id} ran twice on {report.Session.Node}; the copy that HA knows goes on, and the other one, the process {copy.ProcessId}, is killed. Both have written its disks: stop {copy.Id}, and check them.")))
+             $"split-brain: {copy.Id} ran twice on {report.Session.Node}; the copy that HA knows goes on, and the other one, the process {copy.ProcessId}, is killed unless the cluster is disarmed. Both have written its disks: stop {copy.Id}, and check them.")))
         .Take(ClusterState.MaxIncidents / 2);
 
     /// <summary>

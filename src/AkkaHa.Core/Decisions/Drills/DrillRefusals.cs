@@ -75,7 +75,8 @@ public static class DrillRefusals
             yield break;
         if (Drill.TakesDown(command.Kind) && !node.DoubtedDevices.IsEmpty)
             yield return $"Its fence device {string.Join(", ", node.DoubtedDevices)} is not believed.";
-        var there = state.Resources.Values.Where(r => IsOn(r, node.Name)).ToList();
+        // The log does not follow a guest that is ignored: where somebody has moved it, only the node tells.
+        var there = state.Resources.Values.Where(r => IsOn(r, node.Name) || seen.ReportOf(node)?.Of(r.Id) is { IsReleased: false }).ToList();
         if (Drill.TakesDown(command.Kind) && Some(there.Where(r => !r.IsWanted)) is { } ignored)
             yield return $"{ignored} would go down there: HA does not look after what it is to leave alone.";
         if (Drill.TakesDown(command.Kind) && seen.ReportOf(node) is { Foreign.Guests: > 0 and var strangers })

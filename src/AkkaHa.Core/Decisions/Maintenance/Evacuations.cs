@@ -11,7 +11,10 @@ public static class Evacuations
         [.. state.Resources.Values.Where(r => r.MayRun.Any(boot => boot == node.Admitted)).Select(r => r.Id)];
 
     /// <summary>The progress as a sentence; null for a node that nothing is done about.</summary>
-    public static string? Progress(ClusterState state, NodeRecord node)
+    /// <param name="state">The committed state.</param>
+    /// <param name="node">The node.</param>
+    /// <param name="report">What it says itself: the log does not follow a guest that is ignored.</param>
+    public static string? Progress(ClusterState state, NodeRecord node, NodeReport? report = null)
     {
         var what = node.Leaving is { } leaving ? $"about to {leaving.Kind.Word()} (policy {leaving.Policy.Word()})"
             : node.Maintenance ? "in maintenance"
@@ -20,7 +23,7 @@ public static class Evacuations
             : null;
         if (what is null || !node.IsOnline || node is { Leaving: null, Maintenance: false, Condemned: null })
             return what;
-        var left = Left(state, node);
+        var left = Left(state, node).Union(report?.Guests.Values.Where(guest => !guest.IsReleased).Select(guest => guest.Id) ?? []).ToList();
         return left.Count == 0 ? $"{what}; empty" : $"{what}; still there: {string.Join(", ", left.Take(5))}{(left.Count > 5 ? $" and {left.Count - 5} more" : "")}";
     }
 }

@@ -60,6 +60,20 @@ public class AuditTests
         Assert.Equal([_vm], world.Node(other).Running);
     }
 
+    [Fact]
+    public void A_disarmed_cluster_tells_of_a_second_copy_and_ends_neither()
+    {
+        var (world, owner, other) = Running();
+        world.Give(new SetArmed(false, "somebody works on the network"));
+        Assert.True(world.Until(() => !world.Committed.IsArmed), world.Tail);
+        world.ByHand.Add(_vm);
+        world.Node(other).StartInSight(_vm);
+
+        Assert.True(world.Until(() => world.Committed.Incidents.Any(i => i.Text.StartsWith("split-brain: vm:100 ran on", StringComparison.Ordinal))), world.Tail);
+
+        Assert.All([owner, other], node => Assert.Contains(_vm, world.Node(node).Running));
+    }
+
     private static (World World, NodeName Owner, NodeName Other) Running()
     {
         var world = new World(7, 3, 1);

@@ -1,0 +1,43 @@
+using AkkaHa.Core.Decisions.Drills;
+using AkkaHa.Core.Decisions.Maintenance;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Core.Tests.Decisions.Placement;
+
+namespace AkkaHa.Core.Tests.Decisions.Maintenance;
+
+/// <summary>Somebody has set a guest to ignored and moved it to pve3. Only that node knows.</summary>
+public sealed class IgnoredGuestTests
+{
+    private static readonly NodeName _host = Cluster.Node(3);
+
+    [Fact]
+    public void No_drill_takes_its_new_node_down()
+    {
+        var cluster = Moved();
+
+        var refusal = DrillRefusals.Of(cluster.State, new BeginDrill(DrillKind.PowerOff, _host), cluster.Seen(), cluster.Manager);
+
+        Assert.Contains("vm:1 would go down there", refusal, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Its_new_node_is_not_called_empty()
+    {
+        var cluster = Moved();
+        cluster.Give(new SetMaintenance(_host, true));
+
+        var node = cluster.Run().State.Nodes[_host];
+
+        Assert.Equal("in maintenance; still there: vm:1", Evacuations.Progress(cluster.State, node, cluster.Seen().ReportOf(node)));
+    }
+
+    private static Cluster Moved()
+    {
+        var cluster = new Cluster(3).Add(1, on: 1).Run();
+        cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Ignored));
+        cluster.Run().Die(1, node: 1);
+        cluster.Run().RunByHand(1, node: 3);
+        return cluster.Run();
+    }
+}
