@@ -34,11 +34,13 @@ public static class EmulatedWatchdogServer
         }
 
         var tools = new ToolRunner(time);
+        // Once for each expiry: a second order would wait for whoever switches the machine on, and undo that.
+        var fired = new HashSet<(string Machine, long At)>();
         while (!stop.IsCancellationRequested)
         {
             foreach (var machine in Directory.EnumerateDirectories(machines))
             {
-                if ((TakeOrder(machine) ?? (HasExpired(machine) ? "off" : null)) is { } action)
+                if ((TakeOrder(machine) ?? (ExpiredAt(machine) is { } at && fired.Add((machine, at)) ? "off" : null)) is { } action)
                     await tools.RunAsync(new ToolCommand(Path.Combine(machine, "power.sh"), [action], ScriptTimeout), stop).ConfigureAwait(false);
             }
 
@@ -66,18 +68,20 @@ public static class EmulatedWatchdogServer
     }
 
     /// <summary>Whether the machine's watchdog has expired in its present boot.</summary>
-    public static bool HasExpired(string machine)
+    public static bool HasExpired(string machine) => ExpiredAt(machine) is not null;
+
+    private static long? ExpiredAt(string machine)
     {
         try
         {
             return File.ReadAllText(Path.Combine(machine, FileName)).Split(' ') is [var boot, var at]
                 && boot == new BootId(File.ReadAllText(Path.Combine(machine, "boot-id"))).Value
                 && long.TryParse(at, NumberStyles.None, CultureInfo.InvariantCulture, out var nanos)
-                && HostClock.BoottimeNanos() > nanos;
+                && HostClock.BoottimeNanos() > nanos ? nanos : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException)
         {
-            return false;
+            return null;
         }
     }
 }
