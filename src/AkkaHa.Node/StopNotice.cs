@@ -17,12 +17,18 @@ internal static class StopNotice
         if (guests.Count == 0)
             return null;
         var names = string.Join(", ", guests.Select(guest => guest.Id?.ToString() ?? guest.Name));
+        var empty = $"To stop it for longer, start it again and empty the node first ('akkaha maintenance {node} --enable')";
         if (isDisarmed)
-            return $"{node}: its daemon is being stopped, and {names} run on. The cluster is disarmed: nothing is done about it before 'akkaha arm'.";
+        {
+            return $"{node}: its daemon is being stopped, and {names} run on. " + (resetAfter is { } limit
+                ? FormattableString.Invariant($"If it is not back within {limit.TotalSeconds:0.#} s, its watchdog resets the node, though the cluster is disarmed. {empty}, after 'akkaha arm'.")
+                : "The cluster is disarmed: nothing is done about it before 'akkaha arm'.");
+        }
+
         var reset = resetAfter is { } after ? FormattableString.Invariant($", and after {after.TotalSeconds:0.#} s its watchdog resets it") : "";
         return FormattableString.Invariant(
             $"{node}: its daemon is being stopped, and {names} run on. If it is not back within {grace.TotalSeconds:0.#} s, the node is fenced{reset}; its guests start elsewhere then. ")
-            + $"To stop it for longer, start it again and empty the node first ('akkaha maintenance {node} --enable'), or have HA do nothing meanwhile ('akkaha disarm').";
+            + empty + (resetAfter is null ? ", or have HA do nothing meanwhile ('akkaha disarm')." : "; 'akkaha disarm' does not stop the watchdog.");
     }
 
     /// <summary>What follows where it cannot be told whether a guest runs here.</summary>

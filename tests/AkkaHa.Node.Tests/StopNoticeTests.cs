@@ -20,9 +20,13 @@ public sealed class StopNoticeTests
     public void Without_guests_nothing_is_told() => Assert.Null(Notice([]));
 
     [Fact]
-    public void In_a_disarmed_cluster_nothing_follows()
+    public void In_a_disarmed_cluster_a_watchdog_still_resets_the_node() =>
+        Assert.Contains("within 15 s, its watchdog resets the node, though the cluster is disarmed", Notice(_guests, isDisarmed: true), StringComparison.Ordinal);
+
+    [Fact]
+    public void In_a_disarmed_cluster_without_watchdogs_nothing_follows()
     {
-        var text = Notice(_guests, isDisarmed: true);
+        var text = StopNotice.Text(_pve1, _guests, isDisarmed: true, TimeSpan.FromSeconds(10), resetAfter: null);
         Assert.DoesNotContain("fenced", text, StringComparison.Ordinal);
         Assert.Contains("'akkaha arm'", text, StringComparison.Ordinal);
     }

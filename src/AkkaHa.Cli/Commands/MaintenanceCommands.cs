@@ -67,7 +67,8 @@ internal static class MaintenanceCommands
                 if (StillServing(await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false), made.Node) is { } refusal)
                     throw new OperatorException(refusal);
                 await OperatorCommand.Give(client, endpoint, made).ConfigureAwait(false);
-                await Console.Out.WriteLineAsync($"On the new machine, type: akkaha setup --join NODE --name {made.Node} (NODE holds /etc/akkaha/authority). Or give it the old one's /etc/akkaha, and start its daemon. It gets its vote and the state by itself.").ConfigureAwait(false);
+                await Console.Out.WriteLineAsync($"On the new machine, type: akkaha setup --join NODE --name {made.Node} (NODE holds /etc/akkaha/authority). Or give it the old one's /etc/akkaha, and start its daemon. It gets its vote and the state by itself. "
+                    + $"Before that, point the fence devices of {made.Node} at the new machine, in the files of all nodes: one that still switches the old machine lets guests run twice.").ConfigureAwait(false);
                 return ExitCodes.Ok;
             };
         });

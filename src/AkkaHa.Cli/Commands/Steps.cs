@@ -36,12 +36,14 @@ internal static class Steps
                 ("akkaha fence off pve3", "it is proven off"),
                 ("akkaha node replace pve3", ""),
                 ("akkaha setup --join pve1 --name pve3", "on the new machine"),
+                ("akkaha fence test pve3", "once its devices switch the new machine"),
                 ("akkaha maintenance pve3 --disable", "its guests come back"),
             ]),
             new("The old machine is dead", [
                 ("akkaha status", "wait until pve3 is offline; it says what is missing"),
                 ("akkaha node replace pve3", ""),
                 ("akkaha setup --join pve1 --name pve3", "on the new machine"),
+                ("akkaha fence test pve3", "once its devices switch the new machine"),
             ]),
         ],
     }.ToImmutableDictionary();
