@@ -66,7 +66,10 @@ public static class FreshAnswers
         from report in seen.Reports.Values
         let writer = report.Of(resource.Id)?.DiskWriter
         where writer is not null
-        select $"{writer} on {report.Session.Node} writes a disk of it; it starts once that disk is detached there, or that guest is stopped").FirstOrDefault();
+        let node = report.Session.Node
+        select writer == GuestReport.KernelAsWriter
+            ? $"the kernel of {node} still holds writes to a disk of it; it starts once {node} reaches that storage again, or is switched off: akkaha fence off {node}"
+            : $"{writer} on {node} writes a disk of it; it starts once that disk is detached there, or that guest is stopped").FirstOrDefault();
 
     // A name holds only the low bits of the epoch's number, which a CRM of another generation may share. Its clock is another one, and may be ahead.
     private static bool IsFresh(long round, Observations seen) =>

@@ -93,6 +93,9 @@ public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Tok
     /// <summary>The other guest, of HA or not, that wrote a disk of it there when the node was last asked: somebody has attached it by hand. Null where none did.</summary>
     public string? DiskWriter { get; init; }
 
+    /// <summary>The <see cref="DiskWriter"/> where no process writes, and writes of one that has ended are still on their way.</summary>
+    public const string KernelAsWriter = "the kernel";
+
     /// <summary>Whether the node answers "not running, and I refuse every token up to <see cref="Token"/>".</summary>
     public bool IsReleased => State is GuestState.Stopped or GuestState.Failed or GuestState.Departed;
 }

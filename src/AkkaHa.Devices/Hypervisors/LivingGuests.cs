@@ -22,6 +22,9 @@ public static class LivingGuests
     /// <summary>Whether a guest is recorded that a command runs. It is no process that could be found: as long as it is recorded, it may live.</summary>
     public static bool AnyRecorded(string directory) => GuestRecords.HasAny(directory);
 
+    /// <summary>Whether no write of guests that have ended can land any more. What can be dropped of them is dropped.</summary>
+    internal static bool AreWritesOver(IReadOnlyList<GuestTraits> guests) => UnsentWrites.Drop(guests.SelectMany(guest => guest.Disks)) && !guests.Any(QueuedWrites.AnyOf);
+
     /// <summary>Whether a QEMU lives that nobody can ask which guest it runs. One that was killed has lost its command line, and may still be writing.</summary>
     public static bool AnyUntold() => ProcessStat.ReadAll()
         .Any(process => !process.IsDead && process.Arguments() is { } arguments && ProcessStat.IsNameAlone(arguments) && TraitBook.IsQemu(arguments));

@@ -12,8 +12,7 @@ public sealed partial class VmHost
 
     private sealed record Sight(IReadOnlyList<RunningGuest> Guests, IReadOnlyList<(RunningGuest Guest, Func<GuestTraits, bool> Writes)> Writers);
 
-    private static readonly (RunningGuest, Func<GuestTraits, bool>) UnsentWriter = (
-        new RunningGuest("a connection that its last process has left ('ss -tn state fin-wait-1')", Guid.Empty, 0, RunState.Running), guest => guest.Disks.Any(UnsentWrites.IsOnNetwork));
+    private static readonly RunningGuest Kernel = new(GuestReport.KernelAsWriter, Guid.Empty, 0, RunState.Running);
 
     private readonly DiskAliases _aliases = new(time);
     private readonly List<VmDisk> _soughtDisks = [];
@@ -155,17 +154,15 @@ public sealed partial class VmHost
             var writers = Strays.Writers(out var copies);
             var guests = Strays.Join(await hypervisor.ListAsync(CancellationToken.None).ConfigureAwait(false), copies);
             // After the list: a guest that is not on it has left all that it will leave.
-            var isSent = !disks.Exists(disk => UnsentWrites.IsOnNetwork(disk.Path)) || DropUnsentWrites();
-            return new Sight(guests, isSent ? writers : [.. writers, UnsentWriter]);
+            var isSent = !disks.Exists(disk => UnsentWrites.IsOnNetwork(disk.Path)) || UnsentWrites.Drop(Traits().SelectMany(guest => guest.Disks));
+            return new Sight(guests, [.. writers, (Kernel, guest => QueuedWrites.AnyOf(guest) || (!isSent && guest.Disks.Any(UnsentWrites.IsOnNetwork)))]);
         }
     }
 
-    private bool DropUnsentWrites()
+    private List<GuestTraits> Traits()
     {
-        List<GuestTraits> traits;
         lock (_knowing)
-            traits = _traits;
-        return UnsentWrites.Drop(traits.SelectMany(guest => guest.Disks));
+            return _traits.ConvertAll(_aliases.Complete);
     }
 
     /// <inheritdoc />

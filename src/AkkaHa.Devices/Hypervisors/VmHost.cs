@@ -323,14 +323,14 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
             Task[] starting;
             lock (_gate)
                 starting = [.. _starting];
-            if (guests.Count == 0 && starting.Length == 0 && DropUnsentWrites())
+            if (guests.Count == 0 && starting.Length == 0 && LivingGuests.AreWritesOver(Traits()))
                 return new GateClosed(true, [.. killed], $"The gate is closed ({reason}); {Count(killed.Count)} killed, nothing runs here any more.");
             if (time.GetElapsedTime(started) >= timeout)
             {
                 var left = outcomes.Where(outcome => !outcome.IsGone).Select(outcome => outcome.Detail).ToList();
                 return new GateClosed(false, [.. killed], $"The gate is closed ({reason}), but not everything is dead after "
                     + FormattableString.Invariant($"{timeout.TotalSeconds:0.#} s: ")
-                    + (left.Count > 0 ? string.Join(" ", left) : starting.Length > 0 ? "a start is still under way." : "the kernel still sends what a guest wrote to a disk on the network."));
+                    + (left.Count > 0 ? string.Join(" ", left) : starting.Length > 0 ? "a start is still under way." : "the kernel still holds writes of a guest for its storage."));
             }
             await Task.Delay(SweepPause, time).ConfigureAwait(false);
         }

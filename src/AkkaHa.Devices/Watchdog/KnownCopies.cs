@@ -12,8 +12,8 @@ internal sealed class KnownCopies(TraitFile file)
     private TraitBook _book = TraitBook.Empty;
     private DateTime? _learnedAt;
 
-    /// <summary>The disks of all guests.</summary>
-    public IReadOnlyList<string> Disks { get; private set; } = [];
+    /// <summary>The guests of HA, wherever they run.</summary>
+    public IReadOnlyList<GuestTraits> Guests { get; private set; } = [];
 
     /// <summary>Takes up what the daemon has written since.</summary>
     public void Learn()
@@ -22,9 +22,8 @@ internal sealed class KnownCopies(TraitFile file)
         {
             if (file.WrittenAt is not { } writtenAt || writtenAt == _learnedAt)
                 return;
-            var guests = file.Read();
-            _book = new TraitBook(guests);
-            Disks = [.. guests.SelectMany(guest => guest.Disks)];
+            Guests = file.Read();
+            _book = new TraitBook(Guests);
             _learnedAt = writtenAt;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

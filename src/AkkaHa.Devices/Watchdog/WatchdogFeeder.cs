@@ -211,7 +211,7 @@ public sealed class WatchdogFeeder : IDisposable
                 && !GuestGroup.AnyLivesIn(_settings.Cgroups)
                 && !_copies.AnyLives()
                 && !LivingGuests.AnyUntold()
-                && UnsentWrites.Drop(_copies.Disks);
+                && LivingGuests.AreWritesOver(_copies.Guests);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
