@@ -54,14 +54,14 @@ internal static class StateCommand
                 throw new FormatException("A restored replica has forgotten what it acknowledged since the backup. If other voters live, remove the journal of this node instead: it is given its vote back. Only if all newer replicas are lost: --all-newer-are-lost.");
             var settings = SettingsReader.ReadFile(parsed.GetValue(config)!.FullName);
             var (content, kept) = await StateStore.Restore(
-                parsed.GetValue(file)!.FullName, settings.DataDirectory, settings.Node, SystemClock.Instance.GetUtcNow()).ConfigureAwait(false);
+                parsed.GetValue(file)!.FullName, settings.DataDirectory, settings.Node, SystemClock.Instance.GetUtcNow(), mayOthersVote: settings.Voters.Any(voter => voter != settings.Node)).ConfigureAwait(false);
             await Console.Out.WriteLineAsync(content.Describe()).ConfigureAwait(false);
             if (content.Replica is { Learns: not null, Configuration: { } configuration })
             {
                 var others = NewGeneration.OffAfterRestore(settings.Node, [.. configuration.Voters.Keys], settings.Voters);
                 var when = configuration.Voters.Keys.Any(n => n != settings.Node)
                     ? "a majority of the others gives it one by itself, with all that is newer. Only if all of them are lost, or restored as well"
-                    : "the backup is older than the entry that made it the only voter. To go on";
+                    : "it was the only voter, but the backup is older than that, or nothing tells whether others have got votes since. If they have, they give it one by themselves. Else, to go on";
                 await Console.Out.WriteLineAsync($"{settings.Node} has no vote by it: {when}: "
                     + $"leave {string.Join(" and ", others)} switched off, start {settings.Node} alone and go on with it: "
                     + $"akkaha quorum expected 1 --dead {string.Join(',', others)}. Keep the others off, or unplugged, until {settings.Node} can be reached from there. "

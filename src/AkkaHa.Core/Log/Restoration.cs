@@ -13,7 +13,8 @@ public static class Restoration
     /// <summary>The events that come behind those of the backup.</summary>
     /// <param name="backup">The replica as the backup has it.</param>
     /// <param name="before">The one whose place it takes; null if there is none, or none that can be read.</param>
-    public static ImmutableArray<JournalEvent> Of(Replica backup, Replica? before)
+    /// <param name="mayOthersVote">Whether the settings let another node vote.</param>
+    public static ImmutableArray<JournalEvent> Of(Replica backup, Replica? before, bool mayOthersVote = true)
     {
         var events = ImmutableArray.CreateBuilder<JournalEvent>();
         var voters = backup.Configuration;
@@ -36,10 +37,12 @@ public static class Restoration
         }
 
         // Whoever has the only vote has acknowledged nothing to others. But a log that lacks the newest voters can be led only in a new generation.
-        if (voters is not null && !(voters.Voters.Count == 1 && voters.VoterOn(backup.Node) is not null && backup.Log.Knows(voters)))
+        // And only the journal that is replaced tells that nobody has got a vote since the backup.
+        var isReplaced = voters is not null && before?.Configuration?.ClusterId == voters.ClusterId;
+        if (voters is not null && !(voters.Voters.Count == 1 && voters.VoterOn(backup.Node) is not null && backup.Log.Knows(voters) && (isReplaced || !mayOthersVote)))
             events.Add(new ReplicaDemoted(new Acknowledgement(backup.Id, backup.AcceptedEpoch, backup.Log.LastIndex)));
         else if (voters is not null)
-            events.AddRange(Marked(backup, before?.Configuration?.ClusterId == voters.ClusterId ? before.PromisedEpoch : Epoch.None));
+            events.AddRange(Marked(backup, isReplaced ? before!.PromisedEpoch : Epoch.None));
         return events.ToImmutable();
     }
 

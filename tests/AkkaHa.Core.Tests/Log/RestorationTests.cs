@@ -68,6 +68,22 @@ public sealed class RestorationTests
         Assert.IsType<MarkRestore>(restored.Log.Entries.Last().Command);
     }
 
+    [Theory]
+    [InlineData(true, LearnerReason.RolledBack)]
+    [InlineData(false, null)]
+    public void The_only_voter_whose_journal_is_lost_keeps_its_vote_only_where_no_other_node_can_have_got_one(bool mayOthersVote, LearnerReason? learns)
+    {
+        var world = new LogWorld(LogSettings.Default, ["pve1"]);
+        var pve1 = world.Nodes[new NodeName("pve1")];
+        world.StartReplica(pve1);
+        Lead(world, pve1, epoch: 1);
+        var backup = Replica.Recover(pve1.Name, LogSettings.Default, pve1.Durable);
+
+        var restored = Restoration.Of(backup, before: null, mayOthersVote).Aggregate(backup, (replica, e) => replica.Apply(e));
+
+        Assert.Equal(learns, restored.Learns);
+    }
+
     private static void Lead(LogWorld world, LogNode node, long epoch, ForcedGeneration? forced = null)
     {
         world.Campaign(node, new Epoch(epoch, node.Name, 1), [.. world.Nodes.Keys], forced);
