@@ -74,7 +74,8 @@ internal static class NodeContexts
                 FenceStormLimit = settings.FenceStormLimit,
                 SwitchedOnAgain = settings.SwitchedOnAgain,
                 Placement = settings.Placement,
-                Fenceable = [.. machine.FenceLevels.Where(n => !n.Value.IsEmpty).Select(n => n.Key)],
+                // The log may still hold an arbiter as the node that it once was. To switch it off would cost a vote, and end no guest.
+                Fenceable = [.. machine.FenceLevels.Where(n => !n.Value.IsEmpty).Select(n => n.Key).Except(settings.Arbiters)],
             },
             Resolver = ResolverSettings.Of(timing.StableAfter, timing.HeartbeatInterval + timing.AcceptablePause),
             Formation = FormationSettings.Default with { QuorumTimeout = timing.QuorumTimeout },

@@ -71,7 +71,7 @@ internal static class StatusReport
     // The daemon of an arbiter never says what runs there, so nothing but a person's word ends the wait for it.
     private static IEnumerable<string> FormerHosts(NodeContext context, ClusterState state) =>
         from name in context.Arbiters
-        where state.Nodes.GetValueOrDefault(name) is { HostMayBeOn: true }
+        where state.Nodes.GetValueOrDefault(name) is { HostMayBeOn: true } or { Condition: NodeCondition.Lost }
         select $"{name} ran guests before it became an arbiter, and guests may wait for its answer. If none runs there, say so: akkaha fence confirm {name} --i-know-it-is-off --force";
 
     /// <summary>What keeps a guest from running that is started or was: it does nothing, or its node waits for something.</summary>

@@ -58,7 +58,7 @@ public static class Disarming
                 + (bound.Count == 0 ? "" : $"; not yet told: {Names(bound)}, whose guests still end with their leases");
         }
 
-        foreach (var node in state.Nodes.Values.Where(n => state.IsArmed && n is { LeaseFreeSince: not null, OutlivesProof: false }))
+        foreach (var node in state.Nodes.Values.Where(n => state.IsArmed && n is { LeaseFreeSince: not null, OutlivesProof: false, Condition: not NodeCondition.Offline }))
             yield return $"{node.Name} was disarmed, or may have been by what the state log has lost, and has not answered that it is armed: until it does, only a fence device or an operator can prove it off";
     }
 
