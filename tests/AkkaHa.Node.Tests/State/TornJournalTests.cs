@@ -66,9 +66,10 @@ public sealed class TornJournalTests : IDisposable
         Assert.Equal((header.Replica, 5L), (saved.Replica.Id, saved.Replica.Log.LastIndex));
         await Assert.ThrowsAsync<StateException>(() => StateStore.BackUp(data, backup, _self));
         var (restored, kept) = await StateStore.Restore(backup, data, _self, DateTimeOffset.UnixEpoch);
-        Assert.Equal(saved.Describe(), restored.Describe());
+        Assert.Equal((saved.Replica.Id, saved.Replica.CommitIndex), (restored.Replica.Id, restored.Replica.CommitIndex));
+        Assert.Equal([.. saved.Replica.Log.Entries.Select(e => e.Describe()), nameof(MarkRestore)], restored.Replica.Log.Entries.Select(e => e.Command is MarkRestore ? nameof(MarkRestore) : e.Describe()));
         Assert.Equal(StateStore.JournalIn(data) + ".before-19700101-000000", kept);
-        Assert.Equal(saved.Describe(), (await StateStore.Verify(StateStore.JournalIn(data), _self)).Describe());
+        Assert.Equal(restored.Describe(), (await StateStore.Verify(StateStore.JournalIn(data), _self)).Describe());
     }
 
     [Fact]
