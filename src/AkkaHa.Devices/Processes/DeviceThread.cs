@@ -15,19 +15,29 @@ public sealed class DeviceThread(string name, int abandonedLimit = 4)
     /// <exception cref="TimeoutException">The call did not end in time, or too many earlier ones still hang.</exception>
     public async Task<T> RunAsync<T>(Func<T> call, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken = default)
     {
+        var result = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (Start(call, result) is null)
+            throw new TimeoutException($"{name}: {abandonedLimit} earlier calls still hang; nothing further is tried until one of them ends.");
+        if (!await result.Task.IsCompletedWithinAsync(timeout, time, cancellationToken).ConfigureAwait(false))
+            throw new TimeoutException(FormattableString.Invariant($"{name}: no answer within {timeout.TotalSeconds:0.###} s."));
+        return await result.Task.ConfigureAwait(false);
+    }
+
+    /// <summary>Runs the call for a caller that cannot await, and tells whether it has ended in time.</summary>
+    internal bool EndsWithin<T>(Func<T> call, TimeSpan timeout) => Start(call, new TaskCompletionSource<T>())?.Join(timeout) == true;
+
+    private Thread? Start<T>(Func<T> call, TaskCompletionSource<T> result)
+    {
         if (Interlocked.Increment(ref _busy) > abandonedLimit)
         {
             Interlocked.Decrement(ref _busy);
-            throw new TimeoutException($"{name}: {abandonedLimit} earlier calls still hang; nothing further is tried until one of them ends.");
+            return null;
         }
-        var result = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
 #pragma warning disable RS0030 // A call into a dead storage holds its thread for ever: it must not be one of the pool's.
         var thread = new Thread(() => Call(call, result)) { IsBackground = true, Name = name };
 #pragma warning restore RS0030
         thread.Start();
-        if (!await result.Task.IsCompletedWithinAsync(timeout, time, cancellationToken).ConfigureAwait(false))
-            throw new TimeoutException(FormattableString.Invariant($"{name}: no answer within {timeout.TotalSeconds:0.###} s."));
-        return await result.Task.ConfigureAwait(false);
+        return thread;
     }
 
     private void Call<T>(Func<T> call, TaskCompletionSource<T> result)

@@ -59,14 +59,33 @@ public sealed class QueuedWritesTests : IAsyncLifetime
         Assert.True((await host.CloseGateAsync("lease ended", Real.Patience)).AllDead);
     }
 
-    private async Task<string> StallAsync()
+    [NamespacesFact]
+    public async Task What_lies_in_the_cache_of_the_host_is_on_the_disk_before_the_node_says_that_the_guest_is_gone()
+    {
+        var device = await DeviceAsync();
+        await using var host = Host();
+        using var stillOpen = File.OpenHandle(device, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+        await RandomAccess.WriteAsync(stillOpen, "last words"u8.ToArray(), 0);
+
+        await Real.EventuallyAsync<RunningGuest?>(() => host.SearchAsync(new VmDefinition(Id, Uuid, [new VmDisk(device)]), isPlaced: true), writer => writer is null, "the answer");
+
+        Assert.StartsWith("last words", await File.ReadAllTextAsync(_folder["fs/disk"]), StringComparison.Ordinal);
+    }
+
+    private async Task<string> DeviceAsync()
     {
         var made = await Real.RunAsync("sh", "-ec", """
             cd "$1"; mkdir fs; truncate -s 16M fs.img; mkfs.ext4 -q fs.img; mount -o loop fs.img fs
-            truncate -s 1M fs/disk; losetup -f --show fs/disk; fsfreeze --freeze fs
+            truncate -s 1M fs/disk; losetup -f --show fs/disk
             """, "sh", _folder.Path);
-        (_device, _isFrozen) = (made.Output.Trim(), true);
-        Assert.StartsWith("/dev/loop", _device, StringComparison.Ordinal);
+        return _device = made.Output.Trim();
+    }
+
+    private async Task<string> StallAsync()
+    {
+        _device = await DeviceAsync();
+        await Real.RunAsync("fsfreeze", "--freeze", _folder["fs"]);
+        _isFrozen = true;
         _writer = ChildProcess.Start(new ChildOptions("dd", ["if=/dev/zero", "of=" + _device, "bs=4096", "count=1", "oflag=direct"]));
         await Real.EventuallyAsync(() => File.ReadAllText($"/sys/class/block/{Path.GetFileName(_device)}/inflight").TrimEnd(), counts => counts.EndsWith('1'), "the write");
         return _device;
