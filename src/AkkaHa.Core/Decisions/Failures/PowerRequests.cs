@@ -36,7 +36,8 @@ public static class PowerRequests
             yield return new EndPower(ended.Task.Node, ended.Task.Request.Index, ended.Result);
         foreach (var notice in seen.OffHosts.Notices(state, seen))
             yield return notice;
-        foreach (var name in settings.SwitchedOnAgain.Where(n => settings.Fenceable?.Contains(n) != false))
+        // Voters that were left out do not know of it, and would form the old majority: only a person knows when they can reach this cluster.
+        foreach (var name in settings.SwitchedOnAgain.Except(state.LeftOut).Where(n => settings.Fenceable?.Contains(n) != false))
         {
             // Not one that fails again and again, nor one whose end a person has seen to or has shut down.
             if (state.Nodes.TryGetValue(name, out var node) && node is { Condition: NodeCondition.Offline, Power: null, DenialIndex: not null, IsQuarantined: false, Proof.Kind: ProofKind.Device or ProofKind.Bound }

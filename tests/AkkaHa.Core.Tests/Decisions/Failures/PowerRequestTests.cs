@@ -98,6 +98,15 @@ public class PowerRequestTests
     }
 
     [Fact]
+    public void A_voter_that_was_left_out_is_not_switched_on_by_policy()
+    {
+        _cluster.Lose(3);
+        _cluster.Change(state => state with { LeftOut = [_pve3] });
+        Prove();
+        Assert.Empty(Decided());
+    }
+
+    [Fact]
     public void A_node_that_an_operator_had_switched_off_stays_off()
     {
         _cluster.Give(new SwitchPower(_pve3, On: false, ""));
