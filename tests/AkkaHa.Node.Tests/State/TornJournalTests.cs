@@ -67,7 +67,8 @@ public sealed class TornJournalTests : IDisposable
         await Assert.ThrowsAsync<StateException>(() => StateStore.BackUp(data, backup, _self));
         var (restored, kept) = await StateStore.Restore(backup, data, _self, DateTimeOffset.UnixEpoch);
         Assert.Equal((saved.Replica.Id, saved.Replica.CommitIndex), (restored.Replica.Id, restored.Replica.CommitIndex));
-        Assert.Equal([.. saved.Replica.Log.Entries.Select(e => e.Describe()), nameof(MarkRestore)], restored.Replica.Log.Entries.Select(e => e.Command is MarkRestore ? nameof(MarkRestore) : e.Describe()));
+        Assert.Equal(saved.Replica.Log.Entries.Select(e => e.Describe()), restored.Replica.Log.Entries.SkipLast(1).Select(e => e.Describe()));
+        Assert.IsType<MarkRestore>(restored.Replica.Log.Entries.Last().Command);
         Assert.Equal(StateStore.JournalIn(data) + ".before-19700101-000000", kept);
         Assert.Equal(restored.Describe(), (await StateStore.Verify(StateStore.JournalIn(data), _self)).Describe());
     }

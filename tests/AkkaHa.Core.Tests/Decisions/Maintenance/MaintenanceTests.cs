@@ -66,7 +66,7 @@ public class MaintenanceTests
 
         Assert.True(world.Until(() => world.AllRun && world.On(_pve1) == 0), world.Tail);
         Assert.Empty(Evacuations.Left(world.Committed, world.Committed.Nodes[_pve1]));
-        Assert.EndsWith("; empty", Evacuations.Progress(world.Committed, world.Committed.Nodes[_pve1]), StringComparison.Ordinal);
+        Assert.EndsWith("; empty", Evacuations.Progress(world.Committed, world.Committed.Nodes[_pve1], report: null), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,0 +1,31 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing;
+using AkkaHa.Node.Settings;
+
+namespace AkkaHa.Node.Tests;
+
+public sealed class NodeContextsTests : IDisposable
+{
+    private readonly string _file = Path.GetTempFileName();
+
+    public void Dispose() => File.Delete(_file);
+
+    [Fact]
+    public void An_arbiter_is_not_fenced_though_it_has_a_fence_device()
+    {
+        File.WriteAllText(_file, """
+            akkaha {
+              node = pve1
+              data-directory = /var/lib/akkaha
+              nodes { pve1 { address = "10.0.0.1:4400" }, pve2 { address = "10.0.0.2:4400", role = arbiter } }
+            }
+            """);
+        var settings = SettingsReader.ReadFile(_file);
+        ImmutableList<ImmutableList<IFenceDevice>> levels = [[]];
+        var machine = new NodeMachine(
+            new Boot(settings.Node, new BootId("b1")), () => 0, "machine-1", null!, null!, "none", settings.Nodes.Keys.ToImmutableSortedDictionary(node => node, _ => levels), () => Guid.Empty, () => 0);
+
+        Assert.Equal([settings.Node], NodeContexts.Of(settings, machine).Manager.Fenceable!);
+    }
+}
