@@ -61,7 +61,7 @@ internal static class StateCommand
                 var others = NewGeneration.OffAfterRestore(settings.Node, [.. configuration.Voters.Keys], settings.Voters);
                 var when = configuration.Voters.Keys.Any(n => n != settings.Node)
                     ? "a majority of the others gives it one by itself, with all that is newer. Only if all of them are lost, or restored as well"
-                    : "it was the only voter, but the backup is older than that, or nothing tells whether others have got votes since. If they have, they give it one by themselves. Else, to go on";
+                    : "it cannot tell from the backup that it still is the only voter. If other nodes vote, they give it a vote by themselves. Only if none does";
                 await Console.Out.WriteLineAsync($"{settings.Node} has no vote by it: {when}: "
                     + $"leave {string.Join(" and ", others)} switched off, start {settings.Node} alone and go on with it: "
                     + $"akkaha quorum expected 1 --dead {string.Join(',', others)}. Keep the others off, or unplugged, until {settings.Node} can be reached from there. "

@@ -33,11 +33,12 @@ public sealed record UnaskedHosts
         starting.Count == 0 ? [] : Hosts(committed).Where(host => starting.Any(r => MayRunOn(host, committed, r, seen) && Fresh(host, r, seen.Now) is null));
 
     /// <summary>Why a guest waits for such a host, also while that is probed again; null where it does not.</summary>
-    public string? WaitOf(ClusterState state, ResourceRecord resource, Observations seen) =>
-        resource.Actual != ActualState.Recovery
-            || Hosts(state).Where(host => MayRunOn(host, state, resource, seen) && Answers.GetValueOrDefault(host) is { Answers: true }).ToList() is not [var on, ..] ? null
-        : HasJoined(state, on) ? $"may have been moved to {on}, whose host is on and whose daemon does not answer: start that daemon, or switch {on} off"
-        : $"may run on {on}, whose host is on and whose daemon has never joined: start that daemon, switch {on} off, or take it out of akkaha.nodes";
+    public string? WaitOf(ClusterState state, ResourceRecord resource, Observations seen) => resource.Actual != ActualState.Recovery ? null : (
+        from host in Hosts(state)
+        where MayRunOn(host, state, resource, seen) && Answers.GetValueOrDefault(host) is { Answers: true }
+        select HasJoined(state, host)
+            ? $"may have been moved to {host}, whose host is on and whose daemon does not answer: start that daemon, or switch {host} off"
+            : $"may run on {host}, whose host is on and whose daemon has never joined: start that daemon, switch {host} off, or take it out of akkaha.nodes").FirstOrDefault();
 
     /// <summary>Tells whether a guest may be started as far as these hosts go.</summary>
     internal Func<ResourceId, bool> Allow(ClusterState state, Observations seen)

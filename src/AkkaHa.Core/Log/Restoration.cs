@@ -36,19 +36,22 @@ public static class Restoration
             events.Add(new ConfigurationHeard(voters));
         }
 
+        if (voters is null)
+            return events.ToImmutable();
         // Whoever has the only vote has acknowledged nothing to others. But a log that lacks the newest voters can be led only in a new generation.
-        // And only the journal that is replaced tells that nobody has got a vote since the backup.
-        var isReplaced = voters is not null && before?.Configuration?.ClusterId == voters.ClusterId;
-        if (voters is not null && !(voters.Voters.Count == 1 && voters.VoterOn(backup.Node) is not null && backup.Log.Knows(voters) && (isReplaced || !mayOthersVote)))
+        var hadOnlyVote = voters.Voters.Count == 1 && voters.VoterOn(backup.Node) is not null && backup.Log.Knows(voters);
+        // Only the journal that is replaced tells that nobody has got a vote since the backup.
+        var replaced = before?.Configuration?.ClusterId == voters.ClusterId ? before : null;
+        if (hadOnlyVote && (replaced is not null || !mayOthersVote))
+            events.AddRange(Marked(backup, replaced?.PromisedEpoch ?? Epoch.None));
+        else
             events.Add(new ReplicaDemoted(new Acknowledgement(backup.Id, backup.AcceptedEpoch, backup.Log.LastIndex)));
-        else if (voters is not null)
-            events.AddRange(Marked(backup, isReplaced ? before!.PromisedEpoch : Epoch.None));
         return events.ToImmutable();
     }
 
     /// <summary>
-    /// The only voter leads on without a new generation: that would count for more than voters that were added since, and that live. So it writes down, in an
-    /// epoch of its own, that entries are missing. Its next CRM commits that before it decides anything.
+    /// Writes down, in an epoch of its own, that entries are missing. The next CRM commits that before it decides anything. A new generation would do
+    /// the same, but it would also overrule a living cluster that this node knows nothing of.
     /// </summary>
     /// <param name="backup">The replica as the backup has it.</param>
     /// <param name="led">The last epoch that it has led since; the owner records beside the disks hold it.</param>

@@ -139,7 +139,7 @@ public sealed record NodeReport(
     /// <summary>Whether the node's hypervisor moves running guests to and from other nodes.</summary>
     public bool MigratesLive { get; init; }
 
-    /// <summary>Whether somebody can move a running guest there by hand. Every node says so, but those of earlier versions.</summary>
+    /// <summary>Whether somebody can move a running guest there by hand. Only nodes of earlier versions say no.</summary>
     public bool TakesMovedGuests { get; init; }
 
     /// <summary>Whether the node looks for a guest that it is asked for; one of an earlier version does not.</summary>

@@ -67,9 +67,7 @@ public static class EmulatedWatchdogServer
         }
     }
 
-    /// <summary>Whether the machine's watchdog has expired in its present boot.</summary>
-    public static bool HasExpired(string machine) => ExpiredAt(machine) is not null;
-
+    /// <summary>When the machine's watchdog has expired in its present boot; null if it has not.</summary>
     private static long? ExpiredAt(string machine)
     {
         try

@@ -76,7 +76,7 @@ public static class StateStore
     /// <remarks>The node has no vote by it where others could have newer entries: see <see cref="Restoration"/>.</remarks>
     /// <returns>What it holds, and where the old journal is; null if there was none.</returns>
     /// <exception cref="StateException">The backup is no state log, or damaged.</exception>
-    public static async Task<(StateContent Content, string? Kept)> Restore(string file, string dataDirectory, NodeName node, DateTimeOffset now, bool mayOthersVote = false)
+    public static async Task<(StateContent Content, string? Kept)> Restore(string file, string dataDirectory, NodeName node, DateTimeOffset now, bool mayOthersVote = true)
     {
         using var daemonLock = DaemonLock.Take(dataDirectory);
         var journal = JournalIn(dataDirectory);

@@ -59,7 +59,7 @@ public static class Disarming
         }
 
         foreach (var node in state.Nodes.Values.Where(n => state.IsArmed && n is { LeaseFreeSince: not null, OutlivesProof: false, Condition: not NodeCondition.Offline }))
-            yield return $"{node.Name} was disarmed, or may have been by what the state log has lost, and has not answered that it is armed: until it does, only a fence device or an operator can prove it off";
+            yield return $"{node.Name} may run guests without a lease: until it answers that it is armed, only a fence device or an operator can prove it off";
     }
 
     private static bool HasArmed(NodeRecord node, NodeReport report) => report.LeaseFreeSince is null && report.ArmedAt > node.LeaseFreeSince;

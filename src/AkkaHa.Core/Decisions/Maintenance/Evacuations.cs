@@ -14,7 +14,7 @@ public static class Evacuations
     /// <param name="state">The committed state.</param>
     /// <param name="node">The node.</param>
     /// <param name="report">What it says itself: the log does not follow a guest that is ignored.</param>
-    public static string? Progress(ClusterState state, NodeRecord node, NodeReport? report = null)
+    public static string? Progress(ClusterState state, NodeRecord node, NodeReport? report)
     {
         var what = node.Leaving is { } leaving ? $"about to {leaving.Kind.Word()} (policy {leaving.Policy.Word()})"
             : node.Maintenance ? "in maintenance"
