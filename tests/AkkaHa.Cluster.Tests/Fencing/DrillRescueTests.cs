@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.TestKit;
 using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.StateLog;
+using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Cluster.Tests.Fencing;
@@ -40,18 +41,21 @@ public sealed class DrillRescueTests : ActorTests
     public void What_is_off_for_longer_than_an_hour_may_be_off_on_purpose() =>
         AssertLeftAlone(Drill() with { StruckAt = Time.Now - TimeSpan.FromHours(2) });
 
-    private void AssertLeftAlone(Drill drill)
+    [Fact]
+    public void A_voter_that_was_left_out_of_a_new_generation_stays_off() => AssertLeftAlone(Drill(), leftOut: TestNode.Pve2);
+
+    private void AssertLeftAlone(Drill drill, params NodeName[] leftOut)
     {
-        var rescue = Start(drill);
+        var rescue = Start(drill, leftOut);
         Await(() => Ended(rescue));
         Assert.Empty(_calls);
     }
 
     private Drill Drill() => new(7, DrillKind.PowerOff, TestNode.Pve2, Time.Now) { Phase = DrillPhase.Struck, StruckAt = Time.Now, Rto = TimeSpan.FromSeconds(60) };
 
-    private IActorRef Start(Drill drill)
+    private IActorRef Start(Drill drill, params NodeName[] leftOut)
     {
-        var state = ClusterState.Empty with { Drills = [drill] };
+        var state = ClusterState.Empty with { Drills = [drill], LeftOut = [.. leftOut] };
         Sys.ActorOf(Props.Create(() => new Replica(state)), ActorNames.Replica);
         var node = TestNode.Context(null, [[new FakeFenceDevice("bmc2", _calls)]]);
         var rescue = Sys.ActorOf(Props.Create(() => new DrillRescueActor(node)));

@@ -7,7 +7,8 @@ namespace AkkaHa.Core.Decisions.Drills;
 
 /// <summary>
 /// A drill has a node switched off, and another one fails for good reason: then no majority may be left that could have the first one switched on again. Any
-/// node does it that has heard of the drill. Power that comes on proves nothing and starts nothing, so no majority is needed.
+/// node does it that has heard of the drill. Power that comes on proves nothing and starts nothing, so no majority is needed. A voter that was left out of
+/// a new generation stays off: it could form the old majority.
 /// </summary>
 public static class DrillRescue
 {
@@ -20,7 +21,7 @@ public static class DrillRescue
     /// <param name="clock">The wall clock.</param>
     public static (PowerTask Task, TimeSpan After, ImmutableSortedSet<(NodeName Node, string Device)> Doubted)? Due(ClusterState committed, NodeName self, DateTimeOffset clock) =>
         committed.OpenDrill is { Kind: DrillKind.PowerOff, StruckAt: { } struckAt, Phase: DrillPhase.Struck or DrillPhase.Healing } drill
-        && drill.Node != self && clock - struckAt < ValidFor
+        && drill.Node != self && !committed.LeftOut.Contains(drill.Node) && clock - struckAt < ValidFor
             ? (new PowerTask(drill.Node, new PowerRequest(IsOn: true, drill.Index, Open: true)), drill.Lasts, DeviceDoubts.Of(committed))
             : null;
 }

@@ -34,6 +34,9 @@ public static class DrillSteps
         if (state.OpenDrill is not { } drill)
             return DrillCalendar.Decide(state, seen, settings);
         var news = DrillSights.News(state, drill, seen);
+        // Healing would switch it on, and it could form the old majority.
+        if (drill is { TakesNodeDown: true, Phase: DrillPhase.Struck or DrillPhase.Healing } && state.LeftOut.Contains(drill.Node))
+            return [Interrupt(drill, news, $"{drill.Node} was named as dead by 'akkaha quorum expected', so the drill does not switch it on") with { Phase = DrillPhase.Ended, Conflicts = CanaryDuties.Conflicts(drill, seen) }];
         if (drill.Interrupted is null && Interruption(state, drill, seen) is { } interruption)
             return [Interrupt(drill, news, interruption)];
         if (drill is { Phase: DrillPhase.Preparing, Interrupted: null } && Invitation(state, drill, seen, settings) is { } invitation)

@@ -10,7 +10,7 @@ public static class PowerRequests
     /// <summary>The open orders. A node that was admitted meanwhile has none: it is on, and may run guests.</summary>
     public static ImmutableList<PowerTask> Open(ClusterState committed) =>
         [.. from node in committed.Nodes.Values
-            where committed.IsArmed && node is { Condition: NodeCondition.Offline, Power.Open: true }
+            where committed.IsArmed && node is { Condition: NodeCondition.Offline, Power.Open: true } && !IsOutdated(committed, node)
             select new PowerTask(node.Name, node.Power!)];
 
     /// <summary>Why an operator's order is not taken now, beyond what the log can tell; null where it is.</summary>
@@ -34,6 +34,8 @@ public static class PowerRequests
     {
         foreach (var ended in seen.Switched)
             yield return new EndPower(ended.Task.Node, ended.Task.Request.Index, ended.Result);
+        foreach (var node in state.Nodes.Values.Where(node => IsOutdated(state, node)))
+            yield return new EndPower(node.Name, node.Power!.Index, $"{node.Name} is not switched on: 'akkaha quorum expected' has named it as dead since the order was given");
         foreach (var notice in seen.OffHosts.Notices(state, seen))
             yield return notice;
         // Voters that were left out do not know of it, and would form the old majority: only a person knows when they can reach this cluster.
@@ -45,4 +47,8 @@ public static class PowerRequests
                 yield return new SwitchPower(name, On: true, "it was fenced, and akkaha.fencing.after-fence is on");
         }
     }
+
+    // Who gave the order did not know that the node would be left out.
+    private static bool IsOutdated(ClusterState state, NodeRecord node) =>
+        node.Power is { IsOn: true, Open: true } order && state.LeftOut.Contains(node.Name) && order.Index < state.Configuration?.Index;
 }

@@ -53,6 +53,9 @@ internal sealed class DrillTranscript
             case "lose":
                 _cluster.Lose(Number(words[1]));
                 break;
+            case "left-out":
+                _cluster.LeaveOut(Number(words[1]));
+                break;
             case "silent":
                 _cluster.CutOff(Number(words[1]));
                 break;

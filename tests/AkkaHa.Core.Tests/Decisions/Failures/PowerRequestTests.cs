@@ -107,6 +107,21 @@ public class PowerRequestTests
     }
 
     [Fact]
+    public void An_order_to_switch_on_a_voter_ends_when_that_is_left_out_and_a_later_one_is_carried_out()
+    {
+        _cluster.Kill(3);
+        _cluster.Give(new SwitchPower(_pve3, On: true, "the drill is over"));
+        _cluster.LeaveOut(3);
+
+        Assert.Empty(PowerRequests.Open(_cluster.State));
+        _cluster.Give(Assert.Single(Decided().OfType<EndPower>()));
+
+        _cluster.Give(new SwitchPower(_pve3, On: true, "its cable is back"));
+        Assert.Single(PowerRequests.Open(_cluster.State));
+        Assert.Empty(Decided().OfType<EndPower>());
+    }
+
+    [Fact]
     public void A_node_that_an_operator_had_switched_off_stays_off()
     {
         _cluster.Give(new SwitchPower(_pve3, On: false, ""));

@@ -191,6 +191,9 @@ internal sealed class Cluster
         Give(new LoseNode(State.Nodes[Node(number)].Admitted!.Value, "it is not heard") { HoldsStrangers = true });
     }
 
+    /// <summary>An operator begins a new generation of the votes without the node.</summary>
+    public void LeaveOut(int number) => Give(new SetConfiguration(State.Configuration!.Generation + 1, State.Configuration.Voters.Remove(Node(number))));
+
     /// <summary>Nobody hears the node any more, and the log does not say so yet.</summary>
     public void CutOff(int number) => _members.Remove(Node(number));
 
