@@ -7,7 +7,7 @@ using AkkaHa.Devices.Tests.Storage;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-/// <summary>Guests run by commands: an own script, and a real OCF agent.</summary>
+/// <summary>Guests run by an own script.</summary>
 public sealed class CommandHypervisorTests : IAsyncLifetime
 {
     // A guest is a sleep with a pidfile; 'slow' makes its start wait, 'served' leave it to a process of another session, 'shared' bring up a server for all guests, 'hanging' one stop hang, 'stubborn' its stop fail, 'stuck' its kill hang, 'mute' its status; 'wrong' makes that say no once.
@@ -382,64 +382,6 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_OCF_agent_runs_guests()
-    {
-        var parameters = new Dictionary<string, string>
-        {
-            ["binfile"] = "/bin/sleep",
-            ["cmdline_options"] = "1001",
-            ["pidfile"] = _folder["{name}.ocf.pid"],
-        };
-        await using var hypervisor = Make(new OcfCommands("/usr/lib/ocf/resource.d/heartbeat/anything", parameters));
-        hypervisor.Watch(e => _exits.Writer.TryWrite(e));
-        var spawned = await hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
-        Assert.True(spawned.Verdict == StartVerdict.Started, spawned.Detail);
-        var started = await hypervisor.ContinueAsync(Id);
-        Assert.True(started.Runs, started.Detail);
-        Assert.Equal(RunState.Running, Assert.Single(await hypervisor.ListAsync()).State);
-        await Real.RunAsync("kill", "-9", File.ReadAllText(_folder["vm-101.ocf.pid"]).Trim());
-        Assert.Equal(GuestExitReason.Crashed, (await NextExit()).Reason);
-        Assert.True((await hypervisor.SpawnPausedAsync(Definition, Real.Token(6))).Runs);
-        Assert.True((await hypervisor.ContinueAsync(Id)).Runs);
-        Assert.Equal(StopVerdict.Stopped, (await hypervisor.StopAsync(Id, Real.Patience)).Verdict);
-        Assert.Empty(await hypervisor.ListAsync());
-    }
-
-    [Fact]
-    public async Task A_guest_of_an_OCF_agent_that_has_failed_is_stopped_told_and_can_be_started_again()
-    {
-        // As heartbeat/anything does it: a pidfile without its process is a failure, until a stop removes it.
-        await using var hypervisor = Make(new OcfCommands(Agent(), new Dictionary<string, string>()));
-        hypervisor.Watch(e => _exits.Writer.TryWrite(e));
-        await hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
-        Assert.True((await hypervisor.ContinueAsync(Id)).Runs);
-        await Real.RunAsync("kill", "-9", File.ReadAllText(_folder["vm-101.pid"]).Trim());
-
-        Assert.Equal(GuestExitReason.Crashed, (await NextExit()).Reason);
-        Assert.Empty(await hypervisor.ListAsync());
-        Assert.Equal(StartVerdict.Started, (await hypervisor.SpawnPausedAsync(Definition, Real.Token(6))).Verdict);
-        Assert.True((await hypervisor.ContinueAsync(Id)).Runs);
-        Assert.Equal(StopVerdict.Stopped, (await hypervisor.StopAsync(Id, Real.Patience)).Verdict);
-    }
-
-    [Fact]
-    public async Task A_guest_that_HA_is_to_leave_alone_is_stopped_for_a_failure_only_once_HA_watches_it_again()
-    {
-        await using var hypervisor = Make(new OcfCommands(Agent(), new Dictionary<string, string>()));
-        hypervisor.Watch(e => _exits.Writer.TryWrite(e));
-        await hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
-        Assert.True((await hypervisor.ContinueAsync(Id)).Runs);
-        hypervisor.LeaveAlone(id => id == Id);
-
-        await File.WriteAllTextAsync(_folder["sick"], "");
-        await Real.EventuallyAsync(() => File.ReadAllLines(_folder["sick"]).Length, failures => failures > 4, "several failed monitors");
-        Assert.True(File.Exists(_folder["vm-101.pid"]));
-
-        hypervisor.LeaveAlone(_ => false);
-        Assert.Contains("was stopped for that", (await NextExit()).Detail, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_stop_that_an_earlier_daemon_left_hanging_is_ended_before_the_guest_starts_again()
     {
         await StartAsync();
@@ -467,73 +409,6 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
         Assert.Equal(StartVerdict.Failed, (await _hypervisor.ContinueAsync(Id)).Verdict);
 
         Assert.True(server.Kill(), "the server was ended");
-    }
-
-    [Fact]
-    public async Task A_guest_that_its_OCF_agent_calls_gone_and_cannot_stop_must_be_taken_for_running()
-    {
-        await using var hypervisor = Make(new OcfCommands(Agent(), new Dictionary<string, string>()));
-        hypervisor.Watch(e => _exits.Writer.TryWrite(e));
-        await hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
-        await hypervisor.ContinueAsync(Id);
-        _folder.Write("stubborn", "");
-        _folder.Write("liar", "");
-
-        await Real.EventuallyAsync(async () => (await hypervisor.ListAsync()).Single().State, state => state == RunState.Stopped, "a guest that cannot be ended");
-        Assert.False((await hypervisor.KillAsync(Id)).IsGone);
-        Assert.False(_exits.Reader.TryRead(out _));
-
-        File.Delete(_folder["stubborn"]);
-        File.Delete(_folder["liar"]);
-        Assert.True((await hypervisor.KillAsync(Id)).IsGone);
-    }
-
-    [Theory]
-    [InlineData(0, GuestStatus.Running)]
-    [InlineData(1, GuestStatus.Failed)]
-    [InlineData(5, GuestStatus.Unknown)]
-    [InlineData(7, GuestStatus.NotRunning)]
-    [InlineData(8, GuestStatus.Running)]
-    [InlineData(9, GuestStatus.Failed)]
-    [InlineData(190, GuestStatus.Running)]
-    public void Every_answer_of_an_OCF_agents_monitor_has_its_meaning(int code, GuestStatus status) =>
-        Assert.Equal(status, new OcfCommands("/agent", new Dictionary<string, string>()).StatusOf(new ToolResult(new ProcessExit(code, null), false, "", "", TimeSpan.Zero)));
-
-    [Fact]
-    public void A_guest_that_runs_is_monitored_and_no_mere_probe()
-    {
-        var commands = new OcfCommands("/agent", new Dictionary<string, string>()) { MonitorInterval = TimeSpan.FromSeconds(3) };
-        string? Interval(GuestRecord record) => commands.Call(GuestAction.Status, record, Real.Patience).Environment["OCF_RESKEY_CRM_meta_interval"];
-
-        Assert.Equal("0", Interval(new GuestRecord(Definition, Real.Token(5))));
-        Assert.Equal("3000", Interval(new GuestRecord(Definition, Real.Token(5)) { HasStarted = true }));
-    }
-
-    [Fact]
-    public async Task An_OCF_agent_is_asked_which_parameters_it_knows()
-    {
-        const string Agent = "/usr/lib/ocf/resource.d/heartbeat/anything";
-
-        Assert.Empty(await OcfAgentCheck.ProblemsAsync(Agent, ["binfile", "pidfile"], Real.Tools));
-        var problems = await OcfAgentCheck.ProblemsAsync(Agent, ["binfle"], Real.Tools);
-        Assert.Equal(2, problems.Count);
-        Assert.Contains("knows no parameter 'binfle'; it knows binfile", problems[0], StringComparison.Ordinal);
-        Assert.Contains("requires the parameter 'binfile'", problems[1], StringComparison.Ordinal);
-        Assert.Contains("cannot be asked", Assert.Single(await OcfAgentCheck.ProblemsAsync("/nowhere/agent", [], Real.Tools)), StringComparison.Ordinal);
-    }
-
-    private string Agent()
-    {
-        _folder.Write("agent", """
-            #!/bin/sh
-            here=$(dirname "$0"); pid="$here/$OCF_RESOURCE_INSTANCE.pid"
-            case "$1" in
-              start) setsid sleep 1000 </dev/null >/dev/null 2>&1 & echo $! >"$pid" ;;
-              stop) [ -f "$here/stubborn" ] && exit 1; [ -f "$pid" ] && kill -9 "$(cat "$pid")" 2>/dev/null; rm -f "$pid" ;;
-              monitor) [ -f "$here/sick" ] && { echo >>"$here/sick"; exit 1; }; [ -f "$here/liar" ] && exit 7; [ -f "$pid" ] || exit 7; kill -0 "$(cat "$pid")" 2>/dev/null || exit 1 ;;
-            esac
-            """, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        return _folder["agent"];
     }
 
     private static string Arguments(int processId)

@@ -208,9 +208,17 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         {
             GuestStatus.Running => await AdoptAsync(record, turn, status).ConfigureAwait(false),
             GuestStatus.Unknown => throw new IOException($"whether {record.Definition.Id} was started by hand cannot be told. {problem}"),
+            // A guest that has failed may live and write. To report it could make a split brain of what an earlier one has left.
+            GuestStatus.Failed when await EndFailedAsync(record).ConfigureAwait(false) is { } doubt => throw new IOException(doubt),
             _ => null,
         };
     }
+
+    /// <summary>Stops a guest that its agent calls failed; tells why it may live on, if it may.</summary>
+    private async Task<string?> EndFailedAsync(GuestRecord record) =>
+        _isLeftAlone(record.Definition.Id) ? $"{record.Definition.Id} has failed here, says its command, and HA is not to stop it."
+        : await EndAsync(record with { HasStarted = true }, GuestAction.Kill, _settings.KillTimeout).ConfigureAwait(false) is { IsGone: false } left ? left.Detail
+        : null;
 
     private async Task<RunningGuest> AdoptAsync(GuestRecord record, Turn turn, GuestStatus status)
     {
