@@ -35,6 +35,9 @@ public sealed partial class VmHost
     /// <inheritdoc />
     public async Task<RunningGuest?> SearchAsync(VmDefinition definition, bool isPlaced, CancellationToken cancellationToken = default)
     {
+        // The daemon that saw it live here may have lost its files.
+        if (isPlaced)
+            NoteWriters([TraitsOf(definition)]);
         if (hypervisor is IGuestSearch search && await search.SearchAsync(definition, isPlaced, cancellationToken).ConfigureAwait(false) is { } found)
             return found;
         while (true)
@@ -58,6 +61,8 @@ public sealed partial class VmHost
     public async Task<IReadOnlyList<RunningGuest>> FindStrangersAsync(CancellationToken cancellationToken = default)
     {
         await LearnAliasesAsync().ConfigureAwait(false);
+        if (Shares.IsAnyWritten)
+            await Shares.SettleAsync(() => ListAsync(cancellationToken)).ConfigureAwait(false);
         if (hypervisor is not IGuestSearch { HidesStrangers: true } search)
             return [];
         var listed = (await ListAsync(cancellationToken).ConfigureAwait(false)).Select(guest => guest.Id).ToHashSet();
@@ -152,17 +157,17 @@ public sealed partial class VmHost
         {
             await LearnAliasesAsync(disks).ConfigureAwait(false);
             var writers = Strays.Writers(out var copies);
-            var guests = Strays.Join(await hypervisor.ListAsync(CancellationToken.None).ConfigureAwait(false), copies);
+            var guests = await Shares.SettleAsync(() => ListAsync(copies, CancellationToken.None)).ConfigureAwait(false);
             // After the list: a guest that is not on it has left all that it will leave.
             var isSent = !disks.Exists(disk => UnsentWrites.IsOnNetwork(disk.Path)) || UnsentWrites.Drop(Traits().SelectMany(guest => guest.Disks));
-            return new Sight(guests, [.. writers, (Kernel, guest => QueuedWrites.AnyOf(guest) || (!isSent && guest.Disks.Any(UnsentWrites.IsOnNetwork)))]);
+            return new Sight(guests, [.. writers, (Kernel, guest => !Shares.Of(guest.Id).IsEmpty || QueuedWrites.AnyOf(guest) || (!isSent && guest.Disks.Any(UnsentWrites.IsOnNetwork)))]);
         }
     }
 
     private List<GuestTraits> Traits()
     {
         lock (_knowing)
-            return _traits.ConvertAll(_aliases.Complete);
+            return _traits.ConvertAll(guest => _aliases.Complete(guest) with { WrittenOnShares = Shares.Of(guest.Id) });
     }
 
     /// <inheritdoc />
@@ -187,6 +192,7 @@ public sealed partial class VmHost
                 return;
             var traits = known.Read();
             _aliases.Recall(traits);
+            Shares.Recall(traits);
             Strays.Recall(traits);
             Know(traits);
         }
@@ -213,7 +219,7 @@ public sealed partial class VmHost
         lock (_knowing)
         {
             var processes = Strays.Remembered();
-            var traits = _traits.ConvertAll(guest => _aliases.Complete(guest) with { Processes = [.. processes[guest.Id]] });
+            var traits = Traits().ConvertAll(guest => guest with { Processes = [.. processes[guest.Id]] });
             Strays.Know(traits);
             try
             {

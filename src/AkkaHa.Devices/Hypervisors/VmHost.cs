@@ -103,9 +103,12 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
 
         async Task<StartOutcome> SpawnAsync()
         {
+            NoteWriters([TraitsOf(definition)]);
             if (Begin(admission, abort => hypervisor.SpawnPausedAsync(definition, token, abort)) is not { } spawning)
                 return ClosedMeanwhile(definition.Id);
             var spawned = await spawning.ConfigureAwait(false);
+            // Again: a look in between did not find it yet, and took it for ended.
+            NoteWriters([TraitsOf(definition)]);
             // One that the hypervisor made after the try before had been given up waits to be let run as well.
             return spawned is { Verdict: StartVerdict.Started } or { Verdict: StartVerdict.AlreadyRunning, Guest.State: RunState.Prelaunch } ? await LetRunAsync(definition.Id, admission, spawned, cancellationToken).ConfigureAwait(false) : spawned;
         }
@@ -151,6 +154,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
         {
             if (await NotOwnedAsync(definition, token, arrives: true, admission.Abort).ConfigureAwait(false) is { } refused)
                 return await EndCopyAsync(definition, refused).ConfigureAwait(false);
+            NoteWriters([TraitsOf(definition)]);
             return Begin(admission, _ => hypervisor.ContinueAsync(id, cancellationToken)) is { } running
                 ? await running.ConfigureAwait(false)
                 : ClosedMeanwhile(id);
@@ -198,11 +202,8 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     }
 
     /// <inheritdoc />
-    public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default)
-    {
-        var copies = Strays.Look();
-        return Strays.Join(await hypervisor.ListAsync(cancellationToken).ConfigureAwait(false), copies);
-    }
+    public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default) =>
+        await ListAsync(Strays.Look(), cancellationToken).ConfigureAwait(false);
 
     /// <inheritdoc />
     public IDisposable Watch(Action<GuestExit> onExit) => new Watching(hypervisor.Watch(onExit), Strays.Watch(onExit));

@@ -67,7 +67,7 @@ public static class NetworkCheck
     {
         if (!File.Exists("/proc/self/mounts"))
             yield break;
-        foreach (var mount in NetworkMount.Parse(File.ReadLines("/proc/self/mounts")))
+        foreach (var mount in NetworkMount.All())
             yield return ($"storage {mount.MountPoint}", DeviceToward(mount.Server), mount.Server);
     }
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Network;
 
@@ -7,6 +8,9 @@ namespace AkkaHa.Devices.Network;
 /// <param name="Server">The host it comes from.</param>
 internal sealed record NetworkMount(string MountPoint, string Server)
 {
+    /// <summary>Those of this host.</summary>
+    public static IReadOnlyList<NetworkMount> All() => Parse(File.ReadLines("/proc/self/mounts"));
+
     /// <summary>Those in a mount table (<c>/proc/self/mounts</c>), read without touching any of them.</summary>
     public static IReadOnlyList<NetworkMount> Parse(IEnumerable<string> mounts) =>
         [.. mounts.Select(line => line.Split(' ')).Where(fields => fields.Length > 2).Select(Of).OfType<NetworkMount>()];
@@ -14,8 +18,8 @@ internal sealed record NetworkMount(string MountPoint, string Server)
     private static NetworkMount? Of(string[] fields) => fields[2] switch
     {
         // server:/export, [2001:db8::1]:/export; several servers of Ceph are divided by commas, the first stands for all.
-        "nfs" or "nfs4" or "ceph" or "glusterfs" or "fuse.glusterfs" when ServerOf(fields[0].Split(',')[0]) is { } server => new(fields[1], server),
-        "cifs" or "smb3" when fields[0].TrimStart('/').Split('/')[0] is { Length: > 0 } server => new(fields[1], server),
+        "nfs" or "nfs4" or "ceph" or "glusterfs" or "fuse.glusterfs" when ServerOf(fields[0].Split(',')[0]) is { } server => new(Mounts.Unescape(fields[1]), server),
+        "cifs" or "smb3" when fields[0].TrimStart('/').Split('/')[0] is { Length: > 0 } server => new(Mounts.Unescape(fields[1]), server),
         _ => null,
     };
 

@@ -11,11 +11,14 @@ internal static partial class Mounts
             ? $"{point} is not mounted"
             : null;
 
-    /// <summary>The mount points: the fifth field, with blanks written as <c>\040</c>.</summary>
+    /// <summary>The mount points: the fifth field.</summary>
     internal static IReadOnlySet<string> Parse(IEnumerable<string> mountInfo) =>
         mountInfo.Select(line => line.Split(' ')).Where(fields => fields.Length > 4)
-            .Select(fields => Octal().Replace(fields[4], match => ((char)Convert.ToInt32(match.Groups[1].Value, 8)).ToString()))
+            .Select(fields => Unescape(fields[4]))
             .ToHashSet(StringComparer.Ordinal);
+
+    /// <summary>A path of a mount table, where blanks are written as <c>\040</c>.</summary>
+    internal static string Unescape(string field) => Octal().Replace(field, match => ((char)Convert.ToInt32(match.Groups[1].Value, 8)).ToString());
 
     [GeneratedRegex(@"\\([0-7]{3})")]
     private static partial Regex Octal();

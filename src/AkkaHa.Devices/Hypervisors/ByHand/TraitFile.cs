@@ -19,7 +19,7 @@ public sealed partial class TraitFile(string runDirectory)
     public void Write(IEnumerable<GuestTraits> guests)
     {
         Directory.CreateDirectory(runDirectory);
-        WholeFile.Write(File, JsonSerializer.Serialize([.. guests.Select(guest => new Entry(guest.Id.ToString(), guest.Uuid, guest.Disks, guest.Aliases, guest.Processes))], Json.Default.EntryArray));
+        WholeFile.Write(File, JsonSerializer.Serialize([.. guests.Select(guest => new Entry(guest.Id.ToString(), guest.Uuid, guest.Disks, guest.Aliases, guest.Processes, guest.WrittenOnShares))], Json.Default.EntryArray));
     }
 
     /// <summary>Reads it.</summary>
@@ -28,7 +28,8 @@ public sealed partial class TraitFile(string runDirectory)
     {
         try
         {
-            return [.. JsonSerializer.Deserialize(System.IO.File.ReadAllText(File), Json.Default.EntryArray)!.Select(entry => new GuestTraits(ResourceId.Parse(entry.Id), entry.Uuid, entry.Disks) { Aliases = entry.Aliases ?? [], Processes = entry.Processes ?? [] })];
+            return [.. JsonSerializer.Deserialize(System.IO.File.ReadAllText(File), Json.Default.EntryArray)!
+                .Select(entry => new GuestTraits(ResourceId.Parse(entry.Id), entry.Uuid, entry.Disks) { Aliases = entry.Aliases ?? [], Processes = entry.Processes ?? [], WrittenOnShares = entry.WrittenOnShares ?? [] })];
         }
         catch (Exception e) when (e is JsonException or FormatException)
         {
@@ -49,7 +50,7 @@ public sealed partial class TraitFile(string runDirectory)
         }
     }
 
-    internal sealed record Entry(string Id, Guid Uuid, IReadOnlyList<string> Disks, IReadOnlyList<string>? Aliases, IReadOnlyList<KnownProcess>? Processes);
+    internal sealed record Entry(string Id, Guid Uuid, IReadOnlyList<string> Disks, IReadOnlyList<string>? Aliases, IReadOnlyList<KnownProcess>? Processes, IReadOnlyList<string>? WrittenOnShares);
 
     // Written ahead of time: the native program has no other way.
     [JsonSerializable(typeof(Entry[]))]

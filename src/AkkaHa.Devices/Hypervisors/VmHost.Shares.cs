@@ -1,0 +1,25 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.ByHand;
+
+namespace AkkaHa.Devices.Hypervisors;
+
+// Which guests have lived here with files on a mounted share: their writes may outlive them.
+public sealed partial class VmHost
+{
+    private ShareWrites Shares => LazyInitializer.EnsureInitialized(ref field, () => new ShareWrites(time, TellTraits));
+
+    private async Task<IReadOnlyList<RunningGuest>> ListAsync(IReadOnlyList<(int Process, GuestTraits Guest)> copies, CancellationToken cancellationToken)
+    {
+        var guests = Strays.Join(await hypervisor.ListAsync(cancellationToken).ConfigureAwait(false), copies);
+        if (guests.Count > 0)
+        {
+            var living = guests.Select(guest => guest.Id).ToHashSet();
+            lock (_knowing)
+                NoteWriters(_traits.Where(guest => living.Contains(guest.Id)));
+        }
+
+        return guests;
+    }
+
+    private void NoteWriters(IEnumerable<GuestTraits> guests) => Shares.Note(guests.Select(_aliases.Complete));
+}

@@ -1,0 +1,97 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Hypervisors.Qemu;
+using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Tests.Network;
+
+namespace AkkaHa.Devices.Tests.Hypervisors;
+
+/// <summary>A guest has its disk on a mounted share that does not answer. The share is a mount of FUSE whose client reads no request; when that ends, all of them fail.</summary>
+public sealed class ShareWritesTests : IAsyncLifetime
+{
+    private static readonly ResourceId Id = ResourceId.Vm(4715);
+    private static readonly Guid Uuid = Guid.Parse("6a3ff6a5-6f0a-4e4c-b9c1-0d1c3d6e4715");
+
+    private readonly TempFolder _folder = new();
+    private ChildProcess? _client;
+
+    private string Share => _folder["the share"];
+
+    private VmDefinition Guest => new(Id, Uuid, [new VmDisk(Share + "/d.raw")]);
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        if (_client is not null)
+        {
+            await AnswerAsync();
+            await Real.RunAsync("sh", "-c", "umount --lazy --no-canonicalize \"$0\" || true", Share);
+            _client.Dispose();
+        }
+
+        _folder.Dispose();
+    }
+
+    [NamespacesFact]
+    public async Task The_disk_of_a_guest_that_was_killed_here_counts_as_written_until_the_share_answers()
+    {
+        await MountAsync();
+        await using var host = Host();
+        host.Know([new GuestTraits(Id, Uuid, [Guest.Disks[0].Path])]);
+        using var copy = ChildProcess.Start(new ChildOptions("qemu-system-x86_64", ["-S", "-nodefaults", "-display", "none", "-uuid", Uuid.ToString()]));
+        await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the guest");
+
+        Assert.False((await host.CloseGateAsync("lease ended", TimeSpan.Zero)).AllDead);
+        await copy.Process.Exited;
+        Assert.False((await host.CloseGateAsync("lease ended", TimeSpan.Zero)).AllDead);
+        Assert.Equal(GuestReport.KernelAsWriter, (await host.SearchAsync(Guest, isPlaced: false))?.Name);
+
+        await AnswerAsync();
+        await Real.EventuallyAsync<RunningGuest?>(() => host.SearchAsync(Guest, isPlaced: false), writer => writer is null, "the answer");
+        Assert.True((await host.CloseGateAsync("lease ended", Real.Patience)).AllDead);
+        await Real.EventuallyAsync(() => new TraitFile(_folder["run"]).Read().Single().WrittenOnShares, files => files.Count == 0, "the word to the watchdog");
+    }
+
+    [NamespacesFact]
+    public async Task A_share_that_hangs_holds_up_no_guest_that_has_not_lived_here()
+    {
+        await MountAsync();
+        await using var host = Host();
+
+        Assert.Null(await host.SearchAsync(Guest, isPlaced: false));
+        Assert.True((await host.CloseGateAsync("lease ended", TimeSpan.Zero)).AllDead);
+    }
+
+    [NamespacesFact]
+    public async Task The_next_daemon_and_the_watchdog_wait_as_well_also_when_the_share_was_detached()
+    {
+        await MountAsync();
+        await using var host = Host();
+        Assert.Equal(GuestReport.KernelAsWriter, (await host.SearchAsync(Guest, isPlaced: true))?.Name);
+        await Real.RunAsync("umount", "--lazy", "--no-canonicalize", Share);
+
+        await using var next = Host();
+        next.Recall();
+        Assert.Equal(GuestReport.KernelAsWriter, (await next.SearchAsync(Guest, isPlaced: false))?.Name);
+        Assert.False(LivingGuests.AreWritesOver(new TraitFile(_folder["run"]).Read()));
+    }
+
+    private async Task MountAsync()
+    {
+        Directory.CreateDirectory(Share);
+        _client = ChildProcess.Start(new ChildOptions("sh", ["-ec", """
+            exec 3<>/dev/fuse; mount -i -t fuse.glusterfs -o fd=3,rootmode=40000,user_id=0,group_id=0 127.0.0.1:/vm "$0"; touch "$0.mounted"; exec sleep 600
+            """, Share]));
+        await Real.EventuallyAsync(() => File.Exists(Share + ".mounted"), isMounted => isMounted, "the mount");
+    }
+
+    private async Task AnswerAsync()
+    {
+        _client!.Process.Kill();
+        await _client.Process.Exited;
+    }
+
+    private VmHost Host() => new(new QemuHypervisor(QemuHypervisorTests.Settings(_folder["run"], "pve1"), Real.Tools, Real.Time), Real.Time, known: new TraitFile(_folder["run"]));
+}
