@@ -1,4 +1,5 @@
 using AkkaHa.Core.Decisions.Maintenance;
+using AkkaHa.Core.Membership;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Operator;
@@ -37,7 +38,12 @@ internal static class NextSteps
             yield return new NextStep($"akkaha setup --join {status.AnsweredBy} --name {node.Name}", $"on the new machine; {node.Name} waits for it");
         var fenced = status.Nodes.Where(n => n is { Condition: "offline", IsMember: false } && !IsReplaced(n) && n.Fence.StartsWith("proven off by", StringComparison.Ordinal)).ToList();
         foreach (var node in fenced)
-            yield return new NextStep($"akkaha fence on {node.Name}", "switch it on again once you know why it was lost");
+        {
+            yield return new NextStep($"akkaha fence on {node.Name}", status.Problems.Any(problem => VoteProblems.IsToStayOff(problem, node.Name))
+                ? "only once this cluster can be reached from there, and one node at a time"
+                : "switch it on again once you know why it was lost");
+        }
+
         foreach (var node in fenced)
             yield return new NextStep($"akkaha node replace {node.Name}", "or, if it is broken, let a new machine take its place");
         foreach (var resource in status.Resources.Where(r => r.Actual == "frozen"))

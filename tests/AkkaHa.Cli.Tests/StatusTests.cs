@@ -66,6 +66,16 @@ public sealed class StatusTests
     }
 
     [Fact]
+    public void Of_a_voter_that_was_left_out_it_says_when_it_may_be_switched_on()
+    {
+        var dead = _well with { Nodes = [_well.Nodes[0], Node("pve2", "offline") with { IsMember = false, Fence = "proven off by bmc-pve2" }] };
+        const string When = "only once this cluster can be reached from there";
+
+        Assert.Contains(When, Text(dead with { Problems = [.. Core.Membership.VoteProblems.Unaware([new("pve2"), new("pve3")])] }), StringComparison.Ordinal);
+        Assert.DoesNotContain(When, Text(dead with { Problems = [.. Core.Membership.VoteProblems.Unaware([new("pve20")])] }), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Of_a_node_that_is_replaced_it_says_that_the_new_machine_is_waited_for()
     {
         var text = Text(_well with { Nodes = [_well.Nodes[0], Node("pve2", "offline") with { IsMember = false, Fence = "proven off by bmc-pve2" + NodeStatus.AwaitsMachine }] });

@@ -38,6 +38,7 @@ internal static class OperatorTexts
         ScheduleDrill c => $"a drill shall be done with {c.Schedule.Node} at '{c.Schedule.Cron}' (UTC): {DrillWords.Name(c.Schedule.Kind)}",
         UnscheduleDrill c => $"the drill of {c.Node} shall be done no more: {DrillWords.Name(c.Kind)}",
         StopDrill c => $"the drill shall end: {c.Why}",
+        SetConfiguration c => $"the voters shall be {string.Join(", ", c.Voters.Keys)}",
         _ => command.Describe(),
     };
 

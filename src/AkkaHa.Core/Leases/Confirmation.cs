@@ -37,7 +37,7 @@ public sealed record Confirmation(BoundCase Case, string By, Configuration Confi
     /// <summary>Why the word cannot be about this node, by the committed state; null where it can, or where the node is proven off already.</summary>
     public static string? Refusal(ClusterState committed, NodeName name, BootId boot) =>
         !committed.Nodes.TryGetValue(name, out var node) || node.Admitted is not { } admitted
-            ? $"{name}: it is no node of this cluster, or was never admitted; expected one of {string.Join(", ", committed.Nodes.Keys)}."
+            ? committed.NoSuchHost(name)
         : node.Condition == NodeCondition.Online
             ? $"{name}: it is online. Only a node that is lost can be confirmed as off; a moment after it lost its power it is."
         : admitted.Id != boot

@@ -6,6 +6,8 @@ namespace AkkaHa.Core.Membership;
 /// <summary>What operators must know of the votes, and what to type next.</summary>
 public static class VoteProblems
 {
+    private const string NotKnown = " not know yet that ";
+
     /// <summary>What is wrong in a quorate cluster: no vote to spare, or a node that could vote and does not.</summary>
     /// <param name="voters">Who has a vote.</param>
     /// <param name="configured">The nodes that the settings give a vote.</param>
@@ -24,11 +26,15 @@ public static class VoteProblems
             yield return next;
     }
 
+    /// <summary>Whether a problem of the status is that of <see cref="Unaware"/>, and names the node.</summary>
+    public static bool IsToStayOff(string problem, NodeName node) =>
+        problem.IndexOf(NotKnown, StringComparison.Ordinal) is > 0 and var end && problem[..end].Split(' ').Contains(node.Value);
+
     /// <summary>What must not happen to voters that were left out before they have heard of it; nothing where none is.</summary>
     /// <param name="leftOut">The voters.</param>
     public static IEnumerable<string> Unaware(ImmutableSortedSet<NodeName> leftOut) => leftOut.IsEmpty
         ? []
-        : [$"{string.Join(" and ", leftOut)} {(leftOut.Count == 1 ? "does" : "do")} not know yet that {(leftOut.Count == 1 ? "its vote is" : "their votes are")} gone: keep {(leftOut.Count == 1 ? "it" : "them")} off, or unplugged, until "
+        : [$"{string.Join(" and ", leftOut)} {(leftOut.Count == 1 ? "does" : "do")}{NotKnown}{(leftOut.Count == 1 ? "its vote is" : "their votes are")} gone: keep {(leftOut.Count == 1 ? "it" : "them")} off, or unplugged, until "
             + "this cluster can be reached from there. Cut off from it, nodes with a majority of the old votes would start what runs here a second time"];
 
     /// <summary>What an operator can do with a node whose state log was restored, where nobody has a vote to give it back.</summary>

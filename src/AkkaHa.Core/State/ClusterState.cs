@@ -58,6 +58,10 @@ public sealed record ClusterState : IStateSnapshot
     /// </summary>
     public ImmutableSortedSet<NodeName> LeftOut { get; init; } = [];
 
+    /// <summary>The refusal of a command that names a node which <see cref="Nodes"/> lacks.</summary>
+    internal string NoSuchHost(NodeName name) =>
+        $"{name}: {(Configuration?.Voters.ContainsKey(name) == true ? "it only votes: it is an arbiter, or was never admitted" : "it is no node of this cluster, or was never admitted")}; expected one of {string.Join(", ", Nodes.Keys)}.";
+
     /// <summary>Whether HA acts.</summary>
     public bool IsArmed => DisarmedSince is null;
 

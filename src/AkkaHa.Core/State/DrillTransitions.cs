@@ -9,7 +9,7 @@ internal static class DrillTransitions
     public static Applied Apply(ClusterState state, LogEntry entry, BeginDrill command)
     {
         if (!state.Nodes.TryGetValue(command.Node, out var node))
-            return new Applied(state, $"{command.Node}: it is no node of this cluster, or was never admitted; expected one of {string.Join(", ", state.Nodes.Keys)}.");
+            return new Applied(state, state.NoSuchHost(command.Node));
         if (state.OpenDrill is { } open)
             return new Applied(state, $"{command.Node}: a drill of {open.Node} is open ({open.Phase.ToString().ToLowerInvariant()}), and there are never two at once; 'akkaha drill show' tells how far it is, 'akkaha drill stop' ends it.");
         if (!state.IsArmed)
@@ -43,7 +43,7 @@ internal static class DrillTransitions
     {
         var schedule = command.Schedule;
         if (!state.Nodes.ContainsKey(schedule.Node))
-            return new Applied(state, $"{schedule.Node}: it is no node of this cluster, or was never admitted; expected one of {string.Join(", ", state.Nodes.Keys)}.");
+            return new Applied(state, state.NoSuchHost(schedule.Node));
         return state with { DrillSchedules = [.. state.DrillSchedules.Where(s => s != Find(state, schedule.Kind, schedule.Node)), schedule] };
     }
 

@@ -79,5 +79,5 @@ internal static class MaintenanceTransitions
     private static string? Find(ClusterState state, NodeName name, out NodeRecord node) =>
         state.Nodes.TryGetValue(name, out node!)
             ? null
-            : $"{name}: it is no node of this cluster, or was never admitted; expected one of {string.Join(", ", state.Nodes.Keys)}.";
+            : state.NoSuchHost(name);
 }

@@ -149,7 +149,7 @@ internal static class NodeTransitions
     public static Applied Apply(ClusterState state, ApproveFencing command)
     {
         if (!state.Nodes.TryGetValue(command.Node, out var node))
-            return new Applied(state, $"{command.Node}: it is no node of this cluster, or was never admitted; expected one of {string.Join(", ", state.Nodes.Keys)}.");
+            return new Applied(state, state.NoSuchHost(command.Node));
         return node.Condition == NodeCondition.Lost
             ? state.With(node with { IsFencingApproved = true })
             : new Applied(state, $"{command.Node}: it is {node.Condition.Word()}; only the fencing of a lost node can be approved.");
@@ -158,7 +158,7 @@ internal static class NodeTransitions
     public static Applied Apply(ClusterState state, JudgeDevice command)
     {
         if (!state.Nodes.TryGetValue(command.Node, out var node))
-            return new Applied(state, $"{command.Node}: it is no node of this cluster, or was never admitted; expected one of {string.Join(", ", state.Nodes.Keys)}.");
+            return new Applied(state, state.NoSuchHost(command.Node));
         if (node.DoubtedDevices.Contains(command.Device) != command.IsBelieved)
             return new Applied(state, $"{command.Node}: its fence device '{command.Device}' is {(command.IsBelieved ? "" : "not ")}believed already.");
         return state.With(node with

@@ -9,7 +9,7 @@ internal static class PowerTransitions
     public static Applied Apply(ClusterState state, LogEntry entry, SwitchPower command)
     {
         if (!state.Nodes.TryGetValue(command.Node, out var node))
-            return new Applied(state, $"{command.Node}: it is no node of this cluster, or was never admitted; expected one of {string.Join(", ", state.Nodes.Keys)}.");
+            return new Applied(state, state.NoSuchHost(command.Node));
         if (!state.IsArmed)
             return new Applied(state, $"{command.Node}: the cluster is disarmed and switches no node; arm it first (akkaha arm).");
         // Devices may carry out late what was withdrawn: the two would overtake each other.

@@ -42,10 +42,10 @@ internal static class NextStep
             ActualState.Stopping when answered && guest!.State == GuestState.Running => new OrderStop(resource.Id) { IsAgain = true },
             ActualState.Stopping or ActualState.Relocating when answered && guest!.State == GuestState.StopFailed && StopFailures.IsPursued(resource, owner!) => null,
             ActualState.Stopping or ActualState.Relocating when answered && guest!.State == GuestState.StopFailed =>
-                new ParkResource(resource.Id, $"{resource.Id} could not be stopped on {owner!.Name}: {guest.Reason ?? "no reason given"}. "
+                new ParkResource(resource.Id, $"{resource.Id} could not be stopped on {owner!.Name}: {guest.Reason?.TrimEnd('.') ?? "no reason given"}. "
                     + "Stop it there by hand, then clear the error."),
             ActualState.Starting or ActualState.Started when answered && guest!.State == GuestState.StopFailed =>
-                new ParkResource(resource.Id, $"what was started of {resource.Id} on {owner!.Name} neither runs nor ends: {guest.Reason ?? "no reason given"}. "
+                new ParkResource(resource.Id, $"what was started of {resource.Id} on {owner!.Name} neither runs nor ends: {guest.Reason?.TrimEnd('.') ?? "no reason given"}. "
                     + "End it there by hand, then clear the error."),
             ActualState.Starting or ActualState.Started or ActualState.Stopping or ActualState.Relocating => null,
             ActualState.Recovery when resource is { IsWanted: true, WaitsSince: null } && MustWait(resource.Definition) => new BeginWait(resource.Id, seen.Clock),

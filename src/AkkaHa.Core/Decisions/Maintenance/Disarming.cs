@@ -53,9 +53,11 @@ public static class Disarming
         if (!state.IsArmed)
         {
             var free = online.Where(n => seen?.ReportOf(n)?.LeaseFreeSince == state.DisarmedSince).ToList();
-            var bound = online.Except(free).ToList();
+            var unheard = online.Except(free).Where(n => seen?.ReportOf(n) is null).ToList();
+            var bound = online.Except(free).Except(unheard).ToList();
             yield return $"{Disarmed}: HA does nothing, and guests on {Names(free)} live without leases"
-                + (bound.Count == 0 ? "" : $"; not yet told: {Names(bound)}, whose guests still end with their leases");
+                + (bound.Count == 0 ? "" : $"; not yet told: {Names(bound)}, whose guests still end with their leases")
+                + (unheard.Count == 0 ? "" : $"; not heard: {Names(unheard)}, whose guests may live on, or end with their leases");
         }
 
         foreach (var node in state.Nodes.Values.Where(n => state.IsArmed && n is { LeaseFreeSince: not null, OutlivesProof: false, Condition: not NodeCondition.Offline }))
