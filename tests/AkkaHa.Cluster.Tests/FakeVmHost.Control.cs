@@ -4,7 +4,7 @@ using AkkaHa.Devices.Hypervisors;
 namespace AkkaHa.Cluster.Tests;
 
 /// <summary>Resets without processes.</summary>
-internal sealed partial class FakeVmHost : IGuestHost, IGuestControl
+internal partial class FakeVmHost : IGuestHost, IGuestControl
 {
     public bool ResetFails { get; set; }
 

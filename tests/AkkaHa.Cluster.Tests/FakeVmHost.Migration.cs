@@ -4,7 +4,7 @@ using AkkaHa.Devices.Hypervisors;
 namespace AkkaHa.Cluster.Tests;
 
 /// <summary>Migrations without processes: the test says what the hypervisor answers.</summary>
-internal sealed partial class FakeVmHost : IMigrationHost, ILiveMigration
+internal partial class FakeVmHost : IMigrationHost, ILiveMigration
 {
     public const string Address = "tcp:127.0.0.1:49152";
 

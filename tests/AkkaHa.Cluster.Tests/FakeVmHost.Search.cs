@@ -5,7 +5,7 @@ using AkkaHa.Devices.Hypervisors;
 namespace AkkaHa.Cluster.Tests;
 
 /// <summary>Guests that no look at what runs shows before they are asked for.</summary>
-internal sealed partial class FakeVmHost : IGuestSearch
+internal partial class FakeVmHost : IGuestSearch
 {
     private readonly ConcurrentDictionary<ResourceId, RunningGuest> _hidden = new();
 

@@ -13,6 +13,7 @@ public sealed partial class LrmActor
 {
     private ImmutableArray<ResourceDefinition>? _definitions;
     private long _digest;
+    private bool _knowsUnlogged;
     private Action? _look;
 
     /// <summary>Asks this node's replica what resources there are: a copy of one is recognized by its UUID and its disks, whatever it is called.</summary>
@@ -35,25 +36,28 @@ public sealed partial class LrmActor
         ImmutableArray<ResourceDefinition> logged = [.. LocalManager.GuestsOf(replica.Committed).Select(r => r.Recognized)];
         var (isLogTaken, isCrmAsked) = LocalManager.ListOfGuests(
             _node.Self, replica.Configuration, isLearner: replica.Learns is not null, isLogged: !logged.IsEmpty, isTold: _node.VmHost is not ICopyFinder { KnowsGuests: false });
-        if (isLogTaken)
-            Know(logged);
-        if (isCrmAsked)
-            _crm.Tell(new KnownGuestsRequest(_digest));
+        if (isLogTaken && !IsKnown(logged))
+        {
+            _definitions = logged;
+            _knowsUnlogged = (_node.VmHost as ICopyFinder)?.KnowAlso(TraitsOf(logged)) == true;
+        }
+
+        // The log may be behind, and the watchdog must not forget a guest for that: only the CRM tells that one was removed.
+        if (isCrmAsked || _knowsUnlogged)
+            _crm.Tell(new KnownGuestsRequest(_knowsUnlogged ? 0 : _digest));
         GoOnLooking();
     }
 
     private void OnKnownGuests(KnownGuests known)
     {
-        _digest = known.Digest;
-        Know(known.Guests);
+        (_digest, _definitions, _knowsUnlogged) = (known.Digest, known.Guests, false);
+        (_node.VmHost as ICopyFinder)?.Know(TraitsOf(known.Guests));
     }
 
-    private void Know(ImmutableArray<ResourceDefinition> definitions)
-    {
-        if (_definitions is not { } known || !definitions.SequenceEqual(known, (one, other) => ReferenceEquals(one, other)))
-            (_node.VmHost as ICopyFinder)?.Know(definitions.Select(d => new GuestTraits(d.Id, d.Uuid, [.. d.AllDisks.Select(disk => disk.Path), .. DiskUse.WrittenNames(d.Hardware.ExtraArguments)])));
-        _definitions = definitions;
-    }
+    private bool IsKnown(ImmutableArray<ResourceDefinition> definitions) => _definitions is { } known && definitions.SequenceEqual(known, (one, other) => ReferenceEquals(one, other));
+
+    private static List<GuestTraits> TraitsOf(ImmutableArray<ResourceDefinition> definitions) =>
+        [.. definitions.Select(d => new GuestTraits(d.Id, d.Uuid, [.. d.AllDisks.Select(disk => disk.Path), .. DiskUse.WrittenNames(d.Hardware.ExtraArguments)]))];
 
     private void GoOnLooking()
     {

@@ -58,6 +58,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
         Receive<StoragesSeen>(m => _storages = m.Sights);
         Receive<Step>(step => step.Run());
         Receive<ReplicaStatus>(OnReplica);
+        Receive<KnownGuests>(OnKnownGuests);
         Receive<LeaveRequest>(OnLeave);
         Receive<GuestExit>(_ => Stash.Stash());
         // Orders are given again as long as they stand, and a question is answered by the first report anyhow.

@@ -97,7 +97,7 @@ public sealed partial class VmHost
         lock (_knowing)
         {
             if (!IsKnown(definition))
-                Know([.. _traits.Where(known => known.Id != definition.Id), TraitsOf(definition)]);
+                KnowAlso([TraitsOf(definition)]);
         }
     }
 
@@ -188,9 +188,8 @@ public sealed partial class VmHost
     {
         try
         {
-            if (known?.WrittenAt is null)
+            if (known?.Recall() is not { } traits)
                 return;
-            var traits = known.Read();
             _aliases.Recall(traits);
             Shares.Recall(traits);
             Strays.Recall(traits);
@@ -211,6 +210,18 @@ public sealed partial class VmHost
             (hypervisor as ICopyFinder)?.Know(_traits);
             volumes?.Know(_traits);
             TellTraits();
+        }
+    }
+
+    /// <inheritdoc />
+    public bool KnowAlso(IReadOnlyList<GuestTraits> guests)
+    {
+        var listed = guests.Select(guest => guest.Id).ToHashSet();
+        lock (_knowing)
+        {
+            var others = _traits.FindAll(guest => !listed.Contains(guest.Id));
+            Know([.. others, .. guests]);
+            return others.Count > 0;
         }
     }
 

@@ -329,6 +329,25 @@ public sealed class CopiesByHandTests : IDisposable
     private static Task WritesAsync(ChildProcess process, string disk) => Real.EventuallyAsync(
         () => TraitBook.WrittenBy(process.Process.Id).Contains(disk), isWritten => isWritten, "the disk that it writes");
 
+    [Fact]
+    public async Task The_next_daemon_and_its_watchdog_know_one_though_the_run_directory_was_emptied_and_the_log_is_behind()
+    {
+        Directory.CreateDirectory(_folder["boot"]);
+        Start("-name", "web01", "-uuid", Uuid.ToString());
+        new TraitFile(_folder["run"], (_folder["boot"], Real.Time)).Write([new GuestTraits(Id, Uuid, [_folder["d.raw"]])]);
+        await Real.EventuallyAsync(() => File.Exists(_folder["boot/known-guests.json"]), isThere => isThere, "the copy");
+        Directory.Delete(_folder["run"], recursive: true);
+
+        await using var next = new VmHost(new NoHypervisor(new NodeName("pve1")), Real.Time, known: new TraitFile(_folder["run"], (_folder["boot"], Real.Time)));
+        next.Recall();
+        Assert.True(next.KnowAlso([]));
+
+        var feeder = new KnownCopies(new TraitFile(_folder["run"]));
+        feeder.Learn();
+        await Real.EventuallyAsync(() => next.ListAsync(), guests => guests.Count == 1, "the guest");
+        Assert.True(feeder.AnyLives());
+    }
+
     private VmHost Host(string? disk = null)
     {
         CanaryDisk.Create(_folder["d.raw"]);

@@ -34,6 +34,10 @@ public interface ICopyFinder
     /// <summary>Tells what all resources are recognized by; replaces what was told before.</summary>
     void Know(IEnumerable<GuestTraits> guests);
 
+    /// <summary>Tells of resources from a list that may be old, so none is forgotten for it.</summary>
+    /// <returns>Whether others are known that it lacks.</returns>
+    bool KnowAlso(IReadOnlyList<GuestTraits> guests) => false;
+
     /// <summary>Whether it was told of any.</summary>
     bool KnowsGuests => false;
 

@@ -7,33 +7,64 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 
 /// <summary>What guests are recognized by, kept for whoever looks when no daemon does: the watchdog's feeder.</summary>
 /// <param name="runDirectory">The run directory of the node's guests.</param>
-public sealed partial class TraitFile(string runDirectory)
+/// <param name="copy">A folder of this boot that service managers do not empty, and the clock; null where no copy is kept.</param>
+public sealed partial class TraitFile(string runDirectory, (string Folder, TimeProvider Time)? copy = null)
 {
-    private string File => Path.Combine(runDirectory, "known-guests.json");
+    private const string Name = "known-guests.json";
+
+    private volatile string _text = "";
+
+    private string File => Path.Combine(runDirectory, Name);
+
+    private CopyRounds<bool> Copies => LazyInitializer.EnsureInitialized(ref field, () => new("the copy of " + Name, Copy, copy!.Value.Time));
 
     /// <summary>When it was written last; null where there is none.</summary>
     public DateTime? WrittenAt => System.IO.File.Exists(File) ? System.IO.File.GetLastWriteTimeUtc(File) : null;
 
-    /// <summary>Replaces it as a whole.</summary>
+    /// <summary>Replaces it as a whole. The copy follows when its disk answers.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
     public void Write(IEnumerable<GuestTraits> guests)
     {
+        _text = JsonSerializer.Serialize([.. guests.Select(guest => new Entry(guest.Id.ToString(), guest.Uuid, guest.Disks, guest.Aliases, guest.Processes, guest.WrittenOnShares))], Json.Default.EntryArray);
+        if (copy is not null)
+            _ = Copies.UpdateAsync();
         Directory.CreateDirectory(runDirectory);
-        WholeFile.Write(File, JsonSerializer.Serialize([.. guests.Select(guest => new Entry(guest.Id.ToString(), guest.Uuid, guest.Disks, guest.Aliases, guest.Processes, guest.WrittenOnShares))], Json.Default.EntryArray));
+        WholeFile.Write(File, _text);
     }
 
     /// <summary>Reads it.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
-    public IReadOnlyList<GuestTraits> Read()
+    public IReadOnlyList<GuestTraits> Read() => Read(File);
+
+    /// <summary>What the daemon before has left, also where the run directory was emptied; null where it has left nothing.</summary>
+    /// <exception cref="IOException">It cannot be read.</exception>
+    public IReadOnlyList<GuestTraits>? Recall() =>
+        ((string?[])[runDirectory, copy?.Folder]).OfType<string>().Select(folder => Path.Combine(folder, Name)).FirstOrDefault(System.IO.File.Exists) is { } file ? Read(file) : null;
+
+    private static IReadOnlyList<GuestTraits> Read(string file)
     {
         try
         {
-            return [.. JsonSerializer.Deserialize(System.IO.File.ReadAllText(File), Json.Default.EntryArray)!
+            return [.. JsonSerializer.Deserialize(System.IO.File.ReadAllText(file), Json.Default.EntryArray)!
                 .Select(entry => new GuestTraits(ResourceId.Parse(entry.Id), entry.Uuid, entry.Disks) { Aliases = entry.Aliases ?? [], Processes = entry.Processes ?? [], WrittenOnShares = entry.WrittenOnShares ?? [] })];
         }
         catch (Exception e) when (e is JsonException or FormatException)
         {
-            throw new IOException($"{File} cannot be read: {e.Message}", e);
+            throw new IOException($"{file} cannot be read: {e.Message}", e);
+        }
+    }
+
+    private bool Copy()
+    {
+        try
+        {
+            WholeFile.Write(Path.Combine(copy!.Value.Folder, Name), _text);
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The next change tries it again.
+            return false;
         }
     }
 

@@ -20,7 +20,7 @@ internal sealed class GuestRecords
 
     private readonly string _folder;
     private readonly string? _second;
-    private readonly RecordCopies _copies;
+    private readonly CopyRounds<List<ResourceId>> _copies;
     private readonly TimeProvider _time;
     private readonly Lock _turn = new();
     private readonly Dictionary<ResourceId, GuestRecord> _known = [];
@@ -41,7 +41,7 @@ internal sealed class GuestRecords
     public GuestRecords(string folder, string? second, TimeProvider time)
     {
         (_folder, _second, _time) = (folder, second, time);
-        _copies = new RecordCopies(Copy, time);
+        _copies = new("the copies of the guests' records", Copy, time);
         _foldersToRead = second is null ? [folder] : [folder, second];
         try
         {

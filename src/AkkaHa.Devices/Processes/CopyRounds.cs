@@ -1,26 +1,25 @@
-using AkkaHa.Core.Model;
-using AkkaHa.Devices.Processes;
-
-namespace AkkaHa.Devices.Hypervisors.Commands;
+namespace AkkaHa.Devices.Processes;
 
 /// <summary>
-/// Keeps the copies of the records up to date on a disk that may hang. That is done in rounds on a thread of their own, one after the other, so that no
+/// Keeps copies of files up to date on a disk that may hang. That is done in rounds on a thread of their own, one after the other, so that no
 /// older copy comes after a newer. What piles up behind a round that hangs is one more round.
 /// </summary>
-/// <param name="round">Makes the copies like the records as they are then, and tells for which guests it could not.</param>
+/// <typeparam name="T">What a round tells.</typeparam>
+/// <param name="name">What is copied.</param>
+/// <param name="round">Makes the copies like the files as they are then.</param>
 /// <param name="time">The clock.</param>
-internal sealed class RecordCopies(Func<IReadOnlyList<ResourceId>> round, TimeProvider time)
+internal sealed class CopyRounds<T>(string name, Func<T> round, TimeProvider time)
 {
     private readonly Lock _turn = new();
-    private readonly DeviceThread _thread = new("the copies of the guests' records", abandonedLimit: int.MaxValue);
-    private Task<IReadOnlyList<ResourceId>> _last = Task.FromResult<IReadOnlyList<ResourceId>>([]);
+    private readonly DeviceThread _thread = new(name, abandonedLimit: int.MaxValue);
+    private Task<T> _last = Task.FromResult(default(T)!);
     private bool _isWaiting;
 
     /// <summary>Ends with the rounds that were asked for so far.</summary>
     public Task Done => Volatile.Read(ref _last);
 
     /// <summary>Ends with a round that begins after this call.</summary>
-    public Task<IReadOnlyList<ResourceId>> UpdateAsync()
+    public Task<T> UpdateAsync()
     {
         lock (_turn)
         {
@@ -31,7 +30,7 @@ internal sealed class RecordCopies(Func<IReadOnlyList<ResourceId>> round, TimePr
         }
     }
 
-    private async Task<IReadOnlyList<ResourceId>> AfterAsync(Task before)
+    private async Task<T> AfterAsync(Task before)
     {
         await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_turn)
