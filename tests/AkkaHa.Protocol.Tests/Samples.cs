@@ -234,6 +234,7 @@ internal static class Samples
             IsSplit = true,
             IsElsewhere = true,
             IsAskedTwice = true,
+            MayHaveMoved = true,
             UnseenSince = _time,
             EarlyEnds = 2,
         }),

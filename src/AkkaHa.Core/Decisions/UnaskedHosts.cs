@@ -49,12 +49,12 @@ public sealed record UnaskedHosts
 
     private static bool MayRunOn(NodeName host, ClusterState state, ResourceRecord resource, Observations seen) =>
         resource.Owner is null && (HasJoined(state, host)
-            ? FormerHost(state, resource) is not null
+            ? FormerHost(state, resource) is { } former && former.Name != host
             : FormerHost(state, resource) is { TakesMovedGuests: true } || HandStarts.IsLate(resource, seen.Clock));
 
-    // The node that it ran on, if that is still there. The guests of a lost node wait for nothing but its proof.
+    // The node that it ran on, unless it went with that node: the guests of a lost node wait for nothing but its proof.
     private static NodeRecord? FormerHost(ClusterState state, ResourceRecord resource) =>
-        resource.LastNode is { } last && state.Nodes.GetValueOrDefault(last) is { IsOnline: true } node ? node : null;
+        resource.LastNode is { } last && state.Nodes.GetValueOrDefault(last) is { } node && (node.IsOnline || resource.MayHaveMoved) ? node : null;
 
     private static bool HasJoined(ClusterState state, NodeName host) => state.Nodes.ContainsKey(host);
 

@@ -22,6 +22,7 @@ internal static class MayRunTransitions
         WaitsSince = null,
         LostStorage = null,
         IsElsewhere = false,
+        MayHaveMoved = false,
         IsAskedTwice = false,
         // Where a copy of an earlier order may be alive, that one is asked to go on.
         StartedAs = resource.MayRun.IsEmpty ? null : resource.StartedAs,
@@ -41,6 +42,7 @@ internal static class MayRunTransitions
         WaitsSince = null,
         LostStorage = null,
         IsElsewhere = false,
+        MayHaveMoved = false,
         IsAskedTwice = false,
     };
 
@@ -199,7 +201,7 @@ internal static class MayRunTransitions
     /// <param name="boot">Its owner.</param>
     /// <param name="isAskedTwice">False for an entry of an earlier version, after which the nodes were asked once.</param>
     public static ResourceRecord MovedAway(ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot, bool isAskedTwice) =>
-        Settle(state, Unwatched(state, ReleaseTo(resource, boot), entry.Index)) with { IsElsewhere = true, IsAskedTwice = isAskedTwice };
+        Settle(state, Unwatched(state, ReleaseTo(resource, boot), entry.Index)) with { IsElsewhere = true, MayHaveMoved = true, IsAskedTwice = isAskedTwice };
 
     /// <summary>
     /// Its process ended on its owner, and nobody there knows why: it may have crashed, or live on where somebody has moved it. The nodes that
@@ -212,7 +214,7 @@ internal static class MayRunTransitions
     public static ResourceRecord AskAgain(ClusterState state, LogEntry entry, ResourceRecord resource, ImmutableArray<Boot> lostLately = default)
     {
         var taking = LiveBoots.TakingIn(state.Nodes);
-        return Settle(state, Ask(resource with { IsAskedTwice = false }, lostLately.IsDefaultOrEmpty ? taking : taking.Union(lostLately.Where(b => IsLost(state, b) && state.Nodes[b.Node].TakesMovedGuests)), entry.Index));
+        return Settle(state, Ask(resource with { IsAskedTwice = false, MayHaveMoved = resource.Owner is null }, lostLately.IsDefaultOrEmpty ? taking : taking.Union(lostLately.Where(b => IsLost(state, b) && state.Nodes[b.Node].TakesMovedGuests)), entry.Index));
     }
 
     /// <summary>A boot was taken out of may-run. Where that was the last one, all nodes are asked once more if one round is not enough.</summary>

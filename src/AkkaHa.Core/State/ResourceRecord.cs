@@ -41,6 +41,9 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     /// </summary>
     public bool IsElsewhere { get; init; }
 
+    /// <summary>Whether its node has told of its end, so that it may have been moved, and it has not run since. It only decides who is asked before a start, so no entry is refused for it.</summary>
+    public bool MayHaveMoved { get; init; }
+
     /// <summary>
     /// Whether all nodes are asked once more after each has said that it is not there. Somebody who moves it on and on can have it pass by a single round: one node answers
     /// before it comes, and another one, which stood still, after it has left.

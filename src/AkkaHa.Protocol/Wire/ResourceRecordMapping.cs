@@ -32,6 +32,7 @@ internal static class ResourceRecordMapping
             Retries = resource.Retries,
             Elsewhere = resource.IsElsewhere,
             AskedTwice = resource.IsAskedTwice,
+            MayHaveMoved = resource.MayHaveMoved,
         };
         wire.MayRun.AddRange(resource.MayRun.Select(b => b.ToWire()));
         wire.Unheard.AddRange(resource.Unheard.Select(b => b.ToWire()));
@@ -102,6 +103,7 @@ internal static class ResourceRecordMapping
         Removed = wire.Removed,
         IsElsewhere = wire.Elsewhere,
         IsAskedTwice = wire.AskedTwice,
+        MayHaveMoved = wire.MayHaveMoved,
         LostStorage = wire.HasLostStorage ? wire.LostStorage : null,
     };
 }

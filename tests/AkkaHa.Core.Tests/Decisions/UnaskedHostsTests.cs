@@ -2,6 +2,7 @@ using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions;
@@ -24,6 +25,23 @@ public sealed class UnaskedHostsTests
         Assert.Empty(Plan.Starts(state, Probed(answers: true), cluster.Settings));
         Assert.StartsWith("may have been moved to pve3", WaitingGuests.HeldUpBy(state, state.Resources[Cluster.Vm(1)], Probed(answers: true)), StringComparison.Ordinal);
         Assert.Single(Plan.Starts(state, Probed(answers: false), cluster.Settings));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_guest_that_ended_waits_on_when_the_node_that_it_left_is_gone_and_one_that_went_with_its_node_does_not(bool hasEndedBefore)
+    {
+        var cluster = new Cluster(4).Add(1, on: 1).Run();
+        cluster.Kill(4);
+        cluster.Run();
+        if (hasEndedBefore)
+            cluster.Give(new ReleaseGuest(Cluster.Vm(1), cluster[1].Owner!.Value, cluster[1].Token, ReleaseCause.Died, null) { MayLiveOn = true });
+        cluster.Kill(1);
+        var state = cluster.State.With(cluster[1] with { MayRun = [], Unheard = [], Actual = ActualState.Recovery });
+        var seen = (cluster.Seen() with { UnaskedHosts = new UnaskedHosts { Probed = [Cluster.Node(4)] } }).WithProbed(Cluster.Node(4), state.AppliedIndex, answers: true, cluster.Seen().Now);
+
+        Assert.Equal(hasEndedBefore, seen.UnaskedHosts.WaitOf(state, state.Resources[Cluster.Vm(1)], seen) is not null);
     }
 
     [Fact]
