@@ -8,6 +8,9 @@ internal static class Standstills
     /// </summary>
     public static bool MayHaveLeft(Standstill standstill) => standstill is not (Standstill.Panicked or Standstill.SwitchedOff or Standstill.Broken);
 
+    /// <summary>Whether a guest stands still for no migration, and goes on where it is when it is resumed.</summary>
+    public static bool GoesOn(Standstill standstill) => standstill is Standstill.Paused or Standstill.Asleep or Standstill.DiskError or Standstill.Watchdog;
+
     /// <summary>Of one that can go on: what has stopped it, and what lets it go on.</summary>
     public static string Text(Standstill standstill, NodeName node) => standstill switch
     {

@@ -24,7 +24,7 @@ public static class Copies
                 continue;
             foreach (var (_, guest) in report.Guests)
             {
-                if (IsAlive(guest) && state.Resources.ContainsKey(guest.Id) && !(once ??= []).Add(guest.Id))
+                if (state.Resources.TryGetValue(guest.Id, out var resource) && IsAlive(guest, resource, node) && !(once ??= []).Add(guest.Id))
                     twice = twice.Add(guest.Id);
             }
         }
@@ -168,10 +168,12 @@ public static class Copies
         [.. from node in state.Nodes.Values
             where node.IsOnline
             let guest = seen.ReportOf(node)?.Of(id)
-            where guest is not null && IsAlive(guest)
+            where guest is not null && state.Resources.TryGetValue(id, out var resource) && IsAlive(guest, resource, node)
             select node.Session!.Value];
 
     // What stands still writes nothing: while somebody migrates a guest by hand, both nodes have a process of it, and one of them runs.
-    private static bool IsAlive(GuestReport guest) =>
-        !guest.IsStill && guest.State is GuestState.Running or GuestState.Stopping or GuestState.StopFailed or GuestState.Sending or GuestState.AtSwitchOver;
+    // But the owner's copy that is only paused would go on, over what the other one has written.
+    private static bool IsAlive(GuestReport guest, ResourceRecord resource, NodeRecord node) =>
+        (!guest.IsStill || (Standstills.GoesOn(guest.Standstill) && resource.Owner == node.Session))
+        && guest.State is GuestState.Running or GuestState.Stopping or GuestState.StopFailed or GuestState.Sending or GuestState.AtSwitchOver;
 }

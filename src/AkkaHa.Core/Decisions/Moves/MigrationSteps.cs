@@ -54,6 +54,11 @@ internal sealed class MigrationSteps
             return Abort($"it ended on {_source.Session.Node}: {ended.Reason ?? "no reason given"}");
         if (_source.Answer is { State: GuestState.Running or GuestState.StopFailed } stays)
             return Abort(stays.Reason ?? $"{_source.Session.Node} does not send it", stays.Token);
+        // The destination would let it run beside that copy, also where it is paused now. The auditor looks at it once the migration is over.
+        if (ThirdCopy() is { } third)
+            return Abort($"it also runs on {third}");
+        if (_target.Answer is { State: GuestState.Running } && CopyOnTarget() is { } incident)
+            return incident;
         if (_target.Answer is { State: not (GuestState.Incoming or GuestState.Starting) } closed)
             return Abort(closed.Reason ?? $"{_target.Session.Node} does not receive it");
         return _source.Answer?.State == GuestState.AtSwitchOver && _target.Answer?.State == GuestState.Incoming ? new HandOver(_resource.Id) : null;
@@ -72,6 +77,19 @@ internal sealed class MigrationSteps
             + "End it there by hand, then clear the error."),
         _ => null,
     };
+
+    private NodeName? ThirdCopy() => (
+        from node in _state.Nodes.Values
+        where node.IsOnline && node.Name != _source.Session.Node && node.Name != _target.Session.Node
+            && _seen.ReportOf(node)?.Of(_resource.Id) is { State: GuestState.Running, IsStill: false }
+        select (NodeName?)node.Name).FirstOrDefault();
+
+    // Giving the migration up ends that copy, so the auditor would never see it. Null once it is told.
+    private RecordIncident? CopyOnTarget()
+    {
+        var text = $"split-brain: {_resource.Id} was to move from {_source.Session.Node} to {_target.Session.Node}, and ran there already. That copy is stopped, and may have written its disks: stop {_resource.Id}, and check them.";
+        return _state.Incidents.Any(told => told.Text == text) ? null : new RecordIncident(_resource.Id.ToString(), text);
+    }
 
     private AbortMigration Abort(string reason, Token token = default) => new(_resource.Id, token, reason);
 
