@@ -48,7 +48,7 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
         Receive<LocalEffect.Found>(m => Take(_guest.Find(m)));
         Receive<LocalEffect.StandsStill>(m => Take(_guest.StandStill(m.Guest)));
         Receive<LocalEffect.LeftOver>(_ => Take(_guest.EndLeftOver()));
-        Receive<Answer>(m => Take(_guest.Answer(m.What, Context.System.Scheduler.MonotonicClock)));
+        Receive<Answer>(m => Take((_guest with { IsDisarmed = node.LeaseGuard.LeaseFreeSince is not null }).Answer(m.What, Context.System.Scheduler.MonotonicClock)));
         Receive<MigrationProgress>(m => Take(_guest.Progress(m)));
         Receive<SetHealthCheck>(m => Take(_guest.Guard(m.Check)));
         Receive<GuestReady>(m => Take(_guest.Ready(m.Process)));

@@ -24,6 +24,9 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     /// <summary>How long a CRM may have effects after its last majority round.</summary>
     public required TimeSpan AuthorityTtl { get; init; }
 
+    /// <summary>Whether this node was told that the cluster is disarmed.</summary>
+    public bool IsDisarmed { get; init; }
+
     private Order? Waiting { get; init; }
 
     private Token Token { get; init; }
@@ -44,6 +47,9 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     private TimeSpan Now { get; init; }
 
     private bool IsBusy => Next is not null;
+
+    // Whether the work under way is a start that has not been answered.
+    private bool IsSpawning { get; init; }
 
     /// <summary>An order that passed the local resource manager's checks.</summary>
     public GuestStep Take(Order order) =>
@@ -89,8 +95,9 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
             Order.Receive receive => this with { Uuid = receive.Definition.Uuid },
             _ => this,
         };
+        // A start that is called back has left no copy yet. 'Stopping' would pass for one, and a copy elsewhere for a split brain.
         if (IsBusy)
-            return next.Tell(UnderWay(order)).Then(g => g.Do(new GuestEffect.BreakOff()));
+            return next.Tell(order is Order.Stop && IsSpawning ? GuestState.Starting : UnderWay(order)).Then(g => g.Do(new GuestEffect.BreakOff()));
         var isAnsweredAtOnce = order is Order.Attest || (order is Order.Start or Order.Continue && Stand == GuestState.Running);
         return (isAnsweredAtOnce ? next.Do() : next.Tell(UnderWay(order))).Then(g => (g with { Waiting = null }).Begin(order));
     }
@@ -119,14 +126,17 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
 
     /// <param name="order">The order.</param>
     /// <param name="since">Since when its hypervisor does not answer. After a power cut daemons are up before it, and nothing is wrong with a guest that waits for that.</param>
-    private GuestStep Spawn(Order.Start order, TimeSpan? since = null) => Ask<StartOutcome>(
+    private GuestStep Spawn(Order.Start order, TimeSpan? since = null) => (this with { IsSpawning = true }).Ask<StartOutcome>(
         new GuestEffect.Start(order.Definition, order.Token),
         (g, outcome) =>
             outcome.HeldBy is { } holder ? g.AskAbout(holder, order, outcome)
             : outcome.Verdict == StartVerdict.Unreachable && g.Now - (since ?? g.Now) < HypervisorPatience
-                ? g.Tell(GuestState.Starting, outcome.Detail).Then(g => g.Again(g => g.Spawn(order, since ?? g.Now), HypervisorPause))
+                ? g.Tell(GuestState.Starting, outcome.Detail).Then(g => g.Again(g => g.SpawnAgain(order, outcome, since ?? g.Now), HypervisorPause))
             : g.Started(outcome),
         (g, why) => g.CleanUp(why));
+
+    // Nobody calls the start back in a disarmed cluster, and that is when people start guests by hand.
+    private GuestStep SpawnAgain(Order.Start order, StartOutcome last, TimeSpan since) => IsDisarmed ? Started(last) : Spawn(order, since);
 
     /// <summary>
     /// The record beside a disk says that another guest was started with it. Only the log knows whether that one may still run: the CRM is asked, and without its word
@@ -142,7 +152,7 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
 
     private GuestStep Started(StartOutcome outcome)
     {
-        var next = this with { Cause = CauseOf(outcome.Verdict) };
+        var next = this with { Cause = CauseOf(outcome.Verdict), IsSpawning = false };
         return outcome is { Runs: false, Guest: { State: RunState.Unknown } left }
             ? next.EndRest(left.ProcessId, outcome.Detail, Now)
             : next.Done(outcome.Guest?.ProcessId, outcome.Runs ? GuestState.Running : outcome.Guest is null ? GuestState.Failed : GuestState.StopFailed, outcome.Runs ? null : outcome.Detail);
@@ -198,7 +208,7 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
             cause = exit.Reason == GuestExitReason.Killed ? FailureCause.SelfFence : cause;
         }
 
-        var step = (this with { Next = null, EndedMeanwhile = EndedMeanwhile.Clear(), Process = process, Stand = stand, Cause = cause }).LookAfter();
+        var step = (this with { Next = null, IsSpawning = false, EndedMeanwhile = EndedMeanwhile.Clear(), Process = process, Stand = stand, Cause = cause }).LookAfter();
         if (stand is GuestState.Failed or GuestState.StopFailed && reason is not null)
             step = step.Then(g => g.Do(new GuestEffect.Warn($"the order for {Id} failed: {reason}")));
         return step.Then(g => g.Waiting is null ? g.Tell(stand, reason) : g.Proceed());

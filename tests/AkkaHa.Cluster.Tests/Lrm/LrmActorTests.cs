@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.TestKit;
 using AkkaHa.Cluster.Leases;
 using AkkaHa.Cluster.Lrm;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Hypervisors;
@@ -148,7 +150,7 @@ public sealed class LrmActorTests : ActorTests
         lrm.Tell(new Order.Start(TestNode.Session, _vm, TestNode.Token(5)));
         AwaitGuest(GuestState.Starting);
         lrm.Tell(new Order.Stop(TestNode.Session, _vm.Id, TestNode.Token(6)));
-        Assert.Equal(TestNode.Token(6), AwaitGuest(GuestState.Stopping).Token);
+        AwaitReport(r => r.Of(_vm.Id) is { State: GuestState.Starting } guest && guest.Token == TestNode.Token(6));
 
         _host.StartGate.SetResult();
 
@@ -168,6 +170,19 @@ public sealed class LrmActorTests : ActorTests
         AwaitReport(r => r.Of(_vm.Id) is { State: GuestState.Starting, Reason: "libvirt does not answer" });
         AwaitGuest(GuestState.Running);
         Assert.Equal(3, _host.Calls.Count(call => call == "start vm:100"));
+    }
+
+    [Fact]
+    public async Task A_start_waits_for_its_hypervisor_no_more_once_the_cluster_is_disarmed()
+    {
+        _host.Refuse = _ => new StartOutcome(StartVerdict.Unreachable, "libvirt does not answer");
+        var lrm = LrmAtWork();
+        lrm.Tell(new Order.Start(TestNode.Session, _vm, TestNode.Token(5)));
+        AwaitReport(r => r.Of(_vm.Id) is { State: GuestState.Starting, Reason: not null });
+
+        await _guard.GoLeaseFreeAsync(6);
+
+        Assert.Equal(FailureCause.Dependency, AwaitGuest(GuestState.Failed).Cause);
     }
 
     [Fact]
@@ -325,6 +340,23 @@ public sealed class LrmActorTests : ActorTests
 
         Assert.Equal(_vm.Id, Assert.Single(known.Guests).Id);
         Assert.Null(KnownGuests.Answer(committed, _crm.FishForMessage<KnownGuestsRequest>(_ => true, Patience)));
+    }
+
+    [Fact]
+    public void It_forgets_a_guest_that_its_own_log_lacks_only_when_the_CRM_says_so()
+    {
+        var host = new RecallingVmHost(_vm.Id);
+        var node = TestNode.Context(host) with { LeaseGuard = _guard, DiskOwnership = _ownership };
+        var voters = new Configuration(1, 1, ImmutableSortedDictionary<NodeName, Voter>.Empty.Add(node.Self, new Voter(node.Self, Guid.NewGuid(), 1)));
+        var lease = Lease();
+        var lrm = Sys.ActorOf(Props.Create(() => new LrmActor(node, _crm.Ref, lease)));
+
+        lrm.Tell(new ReplicaStatus(Epoch.None, voters, null, ClusterState.Empty));
+        var request = _crm.FishForMessage<KnownGuestsRequest>(_ => true, Patience);
+        Assert.Equal([_vm.Id], host.Known);
+
+        _crm.Reply(KnownGuests.Answer(ClusterState.Empty, request)!);
+        AwaitCondition(() => host.Known.IsEmpty, Patience);
     }
 
     private IActorRef Lease() => Sys.ActorOf(Props.Create(() => new FakeLease(r => _round(r))));

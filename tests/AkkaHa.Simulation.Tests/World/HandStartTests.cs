@@ -88,8 +88,61 @@ public sealed class HandStartTests
         Assert.Single(world.RunningOn(_vm));
     }
 
+    [SimulatedTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_start_that_waits_for_its_hypervisor_is_called_back_when_somebody_starts_the_guest_elsewhere(bool isHidden) => ForEachSeed((world, client, other) =>
+    {
+        world.RunFor(TimeSpan.FromSeconds(18));
+        foreach (var machine in world.Machines.Values)
+            machine.IsHypervisorSilent = false;
+        Assert.True(world.RunUntil(() => client.Status(_nodes[0])?.Resources is [{ Actual: "started" }], TimeSpan.FromSeconds(60)), world.Oracles.Violation?.ToString() + string.Join('\n', world.Trace.Tail));
+        Assert.Equal(other, Runner(world));
+    }, isHidden, before: (world, client, home) =>
+    {
+        Assert.True(world.RunUntil(() => client.Status(_nodes[0])?.Resources is [{ Actual: "stopped" }], TimeSpan.FromSeconds(30)));
+        world.RunFor(TimeSpan.FromSeconds(5));
+        home.IsHypervisorSilent = true;
+        Want(client);
+        Assert.True(world.RunUntil(() => client.Status(_nodes[0])?.Resources is [{ Actual: "starting" } start] && start.Node == home.Name, TimeSpan.FromSeconds(60)));
+    });
+
+    [SimulatedFact]
+    public void A_guest_that_was_moved_to_a_host_without_daemon_is_waited_for_also_when_the_node_that_it_left_is_shut_down()
+    {
+        var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes, new("n4"), new("n5")] });
+        var (client, asked, dark) = (new OperatorClient(world), _nodes[2], world.Machine(new NodeName("n5")));
+        bool Status(Func<ClusterStatus, bool> isSo) => world.RunUntil(() => client.Status(asked) is { IsStale: false } status && isSo(status), TimeSpan.FromSeconds(90));
+        world.PowerOn();
+        Assert.True(Status(s => s.Nodes.Count(n => n.Condition == "online") == 5));
+        client.Submit(asked, new AddResource(OperatorClient.Definition(_vm, 512), RequestedState.Started));
+        Assert.True(Status(s => s.Resources is [{ Actual: "started" }]));
+        dark.PowerOff("somebody has pressed its button");
+        Assert.True(Status(s => s.Nodes[4].Condition == "offline"));
+        dark.DaemonHeld = true;
+        dark.PowerOn();
+        world.RunFor(TimeSpan.FromSeconds(20));
+
+        var home = Runner(world)!;
+        var guest = home.Guests[_vm];
+        home.EndGuest(guest, GuestExitReason.MigratedAway, "it was moved by hand");
+        dark.Continue(dark.Spawn(guest.Definition, Token.None));
+        world.RunFor(TimeSpan.FromSeconds(3));
+        client.Submit(asked, new BeginLeave(home.Name, LeaveKind.Shutdown));
+        world.RunFor(TimeSpan.FromSeconds(1));
+        home.Shutdown(isReboot: false);
+        world.RunFor(TimeSpan.FromSeconds(60));
+
+        Assert.Null(world.Oracles.Violation);
+        dark.DaemonHeld = false;
+        dark.StartDaemon();
+        world.RunFor(TimeSpan.FromSeconds(30));
+        Assert.Null(world.Oracles.Violation);
+        Assert.Single(world.RunningOn(_vm));
+    }
+
     /// <summary>Begins with a guest that HA has stopped, and that somebody has started on another node since.</summary>
-    private static void ForEachSeed(Action<SimulatedWorld, OperatorClient, Machine> then, bool isHidden = false)
+    private static void ForEachSeed(Action<SimulatedWorld, OperatorClient, Machine> then, bool isHidden = false, Action<SimulatedWorld, OperatorClient, Machine>? before = null)
     {
         for (var seed = 1; seed <= 10; seed++)
         {
@@ -104,6 +157,7 @@ public sealed class HandStartTests
             var definition = home.Guests[_vm].Definition;
             client.Submit(_nodes[0], new SetRequested(_vm, RequestedState.Stopped));
             Assert.True(world.RunUntil(() => Runner(world) is null, TimeSpan.FromSeconds(30)));
+            before?.Invoke(world, client, home);
             var other = world.Machine(_nodes.Last(n => n != home.Name));
             var guest = other.Spawn(definition, Token.None);
             guest.IsForgotten = isHidden;

@@ -47,6 +47,8 @@ internal static class NextStep
             ActualState.Starting or ActualState.Started when answered && guest!.State == GuestState.StopFailed =>
                 new ParkResource(resource.Id, $"what was started of {resource.Id} on {owner!.Name} neither runs nor ends: {guest.Reason?.TrimEnd('.') ?? "no reason given"}. "
                     + "End it there by hand, then clear the error."),
+            // A start may wait long for its hypervisor, and a person who waits for it starts the guest elsewhere.
+            ActualState.Starting when owner is not null && RunsByHand(resource, nodes) => new OrderStop(resource.Id),
             ActualState.Starting or ActualState.Started or ActualState.Stopping or ActualState.Relocating => null,
             ActualState.Recovery when resource is { IsWanted: true, WaitsSince: null } && MustWait(resource.Definition) => new BeginWait(resource.Id, seen.Clock),
             ActualState.Error when resource.RetryAt is { } due && IsDue(due, seen.Clock) => new RetryError(resource.Id, due),
@@ -66,6 +68,9 @@ internal static class NextStep
             MayLiveOn = cause is not ReleaseCause.StartFailed,
             LostLately = cause is ReleaseCause.StartFailed ? [] : seen.LostLately(state),
         };
+
+    private static bool RunsByHand(ResourceRecord resource, NodeSights nodes) => nodes.Alive(resource.Id).Any(sight =>
+        sight.Node is { IsOnline: true, Admitted: { } boot } && !resource.MayRun.Contains(boot) && sight.Report!.Of(resource.Id) is { State: GuestState.Running });
 
     private static bool MustWait(ResourceDefinition definition) => !definition.After.IsEmpty || definition.StartDelay > TimeSpan.Zero;
 
