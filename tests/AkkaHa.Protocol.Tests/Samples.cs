@@ -366,6 +366,8 @@ internal static class Samples
         new DiskHolderAnswer(new DiskHolderQuestion(_vm, _boot, "/vm/100.raw"), true),
         new ReopenSession(_session),
         new GuestSearch(_session, [_definition], [_definition], 41) { Round = 17 },
+        new DiskLookRequest([new DiskDefinition("san", "/dev/disk/by-id/wwn-1") { Format = DiskFormat.Vmdk }]),
+        new DiskSights(ImmutableDictionary<string, ImmutableArray<DiskIdentity>>.Empty.Add("/dev/disk/by-id/wwn-1", [new DiskIdentity("nbd vm-100", ["san1"]) { IsBelow = true, Path = "/vm/100.raw" }])),
         new KnownGuestsRequest(4711),
         new KnownGuests(4712, [_definition]),
         new LeaseRule(_session, IsArmed: true, 39),

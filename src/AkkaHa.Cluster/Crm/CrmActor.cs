@@ -171,9 +171,17 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
     private void LookAtDisks(Submit submit)
     {
         if (!HasAuthority || _node.DiskSight is not { } sight || Submissions.DisksToLookAt(_leadership!.Projected, submit.Command) is not { Count: > 0 } disks)
+        {
             OnSubmit(submit, DiskSights.None);
-        else
-            sight.LookAsync(disks).PipeTo(Self, Sender, seen => new DisksSeen(submit, seen), _ => new DisksSeen(submit, DiskSights.None));
+            return;
+        }
+
+        var looker = Submissions.WhoLooksAtDisks(_leadership.Projected, submit.Command, Seen(), _node.Self);
+        var look = looker == _node.Self
+            ? sight.LookAsync(disks)
+            : Context.ActorSelection(_node.PathOn(looker, ActorNames.Lrm))
+                .Ask<DiskSights>(new DiskLookRequest([.. disks.Select(use => use.Disk).Distinct()]), _node.StorageProbing.Deadline + TimeSpan.FromSeconds(1));
+        look.PipeTo(Self, Sender, seen => new DisksSeen(submit, seen), _ => new DisksSeen(submit, DiskSights.None));
     }
 
     private void OnSubmit(Submit submit, DiskSights disks)

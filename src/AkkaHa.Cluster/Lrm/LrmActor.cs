@@ -123,6 +123,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
         Receive<GuestSearch>(search => Take(_manager.Search(search)));
         Receive<ReplicaStatus>(OnReplica);
         Receive<KnownGuests>(OnKnownGuests);
+        Receive<DiskLookRequest>(m => (_node.DiskSight?.LookAsync([.. m.Disks.SelectMany(DiskUse.Of)]) ?? Task.FromResult(DiskSights.None)).PipeTo(Sender, failure: _ => DiskSights.None));
         Receive<GuestsRequest>(_ => Sender.Tell(new GuestsReply(_manager.Guests)));
         Receive<OwnGuestsRequest>(_ => OnFindGuests(Sender));
         Receive<HandOverRequest>(m => OnHandOver(m, Sender));

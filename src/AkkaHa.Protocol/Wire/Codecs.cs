@@ -51,6 +51,8 @@ internal static class Codecs
         Codec.Of<DiskHolderQuestion, DiskHolderQuestionPb>("lrm.disk?", m => m.ToWire(), DiskHolderQuestionPb.Parser, w => w.FromWire()),
         Codec.Of<DiskHolderAnswer, DiskHolderAnswerPb>(
             "lrm.disk", m => new DiskHolderAnswerPb { Question = m.Question.ToWire(), MayRun = m.MayRun }, DiskHolderAnswerPb.Parser, w => new DiskHolderAnswer(w.Question.FromWire(), w.MayRun)),
+        Codec.Of<DiskLookRequest, DiskLookRequestPb>("lrm.disk-look?", m => m.ToWire(), DiskLookRequestPb.Parser, w => w.FromWire()),
+        Codec.Of<DiskSights, DiskSightsPb>("lrm.disk-look", m => m.ToWire(), DiskSightsPb.Parser, w => w.FromWire()),
         Codec.Of<Order.Start, OrderPb>("lrm.start", m => m.ToWire(), OrderPb.Parser, w => w.FromWire() as Order.Start ?? throw ModelMapping.Missing("resource definition")),
         Codec.Of<Order.Stop, OrderPb>("lrm.stop", m => m.ToWire(), OrderPb.Parser, w => w.FromWire() as Order.Stop ?? throw ModelMapping.Missing("kind")),
         .. MoveMapping.Orders,

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Moves;
@@ -26,6 +27,10 @@ public static class Submissions
         SetResource c => DiskRefusals.ToLookAt(projected, c.Definition),
         _ => [],
     };
+
+    /// <summary>The node that looks at those disks.</summary>
+    public static NodeName WhoLooksAtDisks(ClusterState projected, LogCommand command, Observations seen, NodeName self) =>
+        ((command as AddResource)?.Definition ?? (command as SetResource)?.Definition) is { } definition ? DiskRefusals.WhoLooks(projected, definition, seen, self) : self;
 
     /// <summary>Why a command is refused before it is proposed; null where it can be.</summary>
     public static string? Refusal(ClusterState projected, LogCommand command, Observations seen, ManagerSettings settings) => command switch
@@ -108,7 +113,21 @@ public static class Submissions
             AddResource add => Pinned(projected, add with { AsksTwice = true }, seen),
             _ => given,
         };
-        return Refusal(projected, command, seen, settings) is { } refusal ? ([], refusal) : (Whole(projected, command), null);
+        return Refusal(projected, command, seen, settings) is { } refusal ? ([], refusal) : ([.. Adoption(projected, command, seen), .. Whole(projected, command)], null);
+    }
+
+    /// <summary>
+    /// The log does not follow a guest that HA leaves alone. Before such a guest gives up its disks, it is adopted where it runs: then it keeps them while it lives.
+    /// </summary>
+    private static IEnumerable<LogCommand> Adoption(ClusterState projected, LogCommand command, Observations seen)
+    {
+        var resource = command switch
+        {
+            RemoveResource c => projected.Resources.GetValueOrDefault(c.Id),
+            SetResource c when !DiskRefusals.IsKnown(projected, c.Definition) => projected.Resources.GetValueOrDefault(c.Definition.Id),
+            _ => null,
+        };
+        return resource is { Removed: false, IsAdoptable: true } && Copies.ByHand(resource, new NodeSights(projected, seen)) is [var adoption] ? [adoption] : [];
     }
 
     private static ImmutableSortedSet<ResourceId> Unwatched(ClusterState projected, Observations seen) =>

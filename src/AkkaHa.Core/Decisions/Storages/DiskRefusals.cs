@@ -18,6 +18,19 @@ internal static class DiskRefusals
         return [.. DiskUse.Of(definition).Concat(held).Where(use => use.Identity.Path is not null)];
     }
 
+    /// <summary>The node that reaches most storages of the definition: another one sees nothing behind their names. Of several it is the CRM's own.</summary>
+    public static NodeName WhoLooks(ClusterState state, ResourceDefinition definition, Observations seen, NodeName self)
+    {
+        var storages = DiskUse.Of(definition).Select(use => use.Disk.Storage).Distinct().ToList();
+        int Reached(NodeReport report) => storages.Count(storage => report.Storages.GetValueOrDefault(storage) is { IsUp: true });
+        return (from node in state.Nodes.Values
+                where node.IsOnline
+                let report = seen.ReportOf(node)
+                where report is not null && Reached(report) > 0
+                orderby Reached(report) descending, node.Name == self descending
+                select node.Name).DefaultIfEmpty(self).First();
+    }
+
     /// <summary>The reason and the way out; null where every disk is the resource's alone.</summary>
     public static string? Of(ClusterState state, ResourceDefinition definition, DiskSights seen)
     {
@@ -63,7 +76,8 @@ internal static class DiskRefusals
     public static bool MayHold(ClusterState state, Observations seen, ResourceId guest, Boot boot, string disk) =>
         state.Resources.ContainsKey(guest) ? MayHold(state, guest, boot, disk) : seen.Reports.Values.Any(report => report.Of(guest) is { IsReleased: false });
 
-    private static bool IsKnown(ClusterState state, ResourceDefinition definition) =>
+    /// <summary>Whether the resource has these disks and this hardware already.</summary>
+    public static bool IsKnown(ClusterState state, ResourceDefinition definition) =>
         state.Resources.TryGetValue(definition.Id, out var known) && !known.Removed
         && known.Definition.Disks.SequenceEqual(definition.Disks) && known.Definition.Hardware == definition.Hardware;
 

@@ -34,6 +34,35 @@ public sealed class DiskRefusalTests
         Assert.False(MayHold());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_ignored_guest_that_was_started_by_hand_keeps_the_disk_that_it_runs_with(bool isRemoved)
+    {
+        _cluster.Add(1, requested: RequestedState.Ignored).Run();
+        _cluster.RunByHand(1, node: 2);
+        Core.Log.LogCommand given = isRemoved ? new RemoveResource(Cluster.Vm(1)) : new SetResource(Cluster.Definition(1) with { Disks = [new DiskDefinition("nfs", "/new")] });
+
+        foreach (var command in Submissions.Decide(_cluster.State, given, _cluster.Seen(), _cluster.Manager).Commands)
+            _cluster.Give(command);
+
+        Assert.Contains("may still run", Refusal(2, "/1"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Disks_are_looked_at_by_the_node_of_the_CRM_unless_only_another_one_reaches_their_storage()
+    {
+        NodeName Looker() => Submissions.WhoLooksAtDisks(_cluster.State, new AddResource(Cluster.Definition(1), RequestedState.Started), _cluster.Seen(), Cluster.Node(2));
+
+        _cluster.Storages(1, ("nfs", true));
+        _cluster.Storages(2, ("nfs", true));
+        Assert.Equal(Cluster.Node(2), Looker());
+        _cluster.Storages(2, ("nfs", false));
+        Assert.Equal(Cluster.Node(1), Looker());
+        _cluster.Storages(1, ("nfs", false));
+        Assert.Equal(Cluster.Node(2), Looker());
+    }
+
     [Fact]
     public void A_disk_that_nobody_can_tell_is_refused()
     {

@@ -1,0 +1,32 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+using AkkaHa.Protocol.Lrm;
+
+namespace AkkaHa.Protocol.Wire;
+
+/// <summary>The question what is behind the names of disks, and its answer, between the core and the wire.</summary>
+internal static class DiskLookMapping
+{
+    // With the format as it is: whoever knows this question knows all formats, and reads the images by them.
+    public static DiskLookRequestPb ToWire(this DiskLookRequest request) =>
+        new() { Disks = { request.Disks.Select(disk => new DiskPb(disk.ToWire()) { Format = (int)disk.Format }) } };
+
+    public static DiskLookRequest FromWire(this DiskLookRequestPb wire) => new([.. wire.Disks.Select(disk => disk.FromWire())]);
+
+    public static DiskSightsPb ToWire(this DiskSights sights) =>
+        new() { Disks = { sights.Real.Select(disk => new DiskSightPb { Path = disk.Key, Real = { disk.Value.Select(ToWire) } }) } };
+
+    public static DiskSights FromWire(this DiskSightsPb wire) =>
+        new(wire.Disks.DistinctBy(disk => disk.Path).ToImmutableDictionary(disk => disk.Path, disk => disk.Real.Select(FromWire).ToImmutableArray()));
+
+    private static DiskIdentityPb ToWire(DiskIdentity identity)
+    {
+        var wire = new DiskIdentityPb { Key = identity.Key, Servers = { identity.Servers }, Below = identity.IsBelow, Unknown = !identity.IsKnown };
+        if (identity.Path is { } path)
+            wire.Path = path;
+        return wire;
+    }
+
+    private static DiskIdentity FromWire(DiskIdentityPb wire) =>
+        new(wire.Key, [.. wire.Servers]) { IsBelow = wire.Below, IsKnown = !wire.Unknown, Path = wire.HasPath ? wire.Path : null };
+}
