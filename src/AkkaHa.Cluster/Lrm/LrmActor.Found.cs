@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -25,6 +26,16 @@ public sealed partial class LrmActor
             _node.VmHost is IGuestFinder finder ? finder.FindAsync(resources.Select(r => r.Definition.Uuid).ToHashSet(), _stopped.Token) : Task.FromResult<IReadOnlyList<FoundGuest>>([]),
             found => asker.Tell(new OwnGuests(_node.Self, [.. removed, .. found.Select(guest => FoundGuests.Judge(guest, [.. _node.Storages.Select(p => p.Storage)]))])),
             why => _log.Warning("{0}: guests that HA does not care for could not be looked for: {1}", _node.Self, why));
+    }
+
+    private void TellOfKilledCopies()
+    {
+        foreach (var name in _node.LeaseGuard.TakeKilledBeforeFirstLease())
+        {
+            var id = name.Replace('-', ':');
+            Context.ActorSelection($"/user/{ActorNames.Events}").Tell(new RecordEvent(EventKinds.GuestKilled, id,
+                $"{_node.Self} had to kill {id}: it ran there before the node had joined, and HA had not started it. If it ran elsewhere too, both copies have written its disks: check them. Switch off what starts it at boot, such as libvirt's autostart."));
+        }
     }
 
     private void OnHandOver(HandOverRequest request, IActorRef asker)

@@ -167,6 +167,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
     {
         Take(_manager.Look(isUnasked: true));
         Take(_manager.Seek());
+        TellOfKilledCopies();
         // One that was restarted knows its watchers no more.
         WatchStorages();
     }

@@ -21,6 +21,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     private readonly Action<string> _tell;
     private readonly ITimer _timer;
     private readonly TimeSpan _ttl;
+    private readonly SortedSet<string> _killedBeforeFirstLease = new(StringComparer.Ordinal);
     private LeaseTerms _terms;
     private TimeSpan _until;
     private readonly TimeProvider _time;
@@ -182,6 +183,17 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     }
 
     /// <inheritdoc />
+    public IReadOnlyList<string> TakeKilledBeforeFirstLease()
+    {
+        lock (_state)
+        {
+            List<string> killed = [.. _killedBeforeFirstLease];
+            _killedBeforeFirstLease.Clear();
+            return killed;
+        }
+    }
+
+    /// <inheritdoc />
     public async Task DisarmAsync()
     {
         if (_feeder is not null && await _feeder.DisarmAsync().ConfigureAwait(false) is { } problem)
@@ -255,11 +267,14 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     // Until everything is dead: what the lease's return cannot undo is not left half done.
     private async Task EndAllAsync(Task<GateClosed> closing)
     {
+        var isBeforeFirstLease = Until == TimeSpan.Zero;
         while (true)
         {
             var closed = await closing.ConfigureAwait(false);
             if (closed.Killed.Count > 0 || !closed.AllDead)
-                _tell($"{Boot.Node}: {closed.Detail}");
+                _tell($"{Boot.Node}: {closed.Detail}{(closed.Killed.Count > 0 ? $" ({string.Join(", ", closed.Killed)})" : "")}");
+            lock (_state)
+                _killedBeforeFirstLease.UnionWith(isBeforeFirstLease ? closed.Killed : []);
             if (closed.AllDead)
                 return;
             closing = CloseAsync("the lease of this node has ended");

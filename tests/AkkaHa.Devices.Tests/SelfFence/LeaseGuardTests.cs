@@ -61,6 +61,19 @@ public sealed class LeaseGuardTests : IDisposable
     }
 
     [Fact]
+    public async Task What_is_killed_before_the_first_lease_of_a_boot_is_told_once_and_what_ends_with_a_lease_is_not()
+    {
+        _host.Kills = ["vm-100"];
+        using var guard = Guard();
+        LetTimePassUntil(1000.1);
+        Assert.Equal(["vm-100"], guard.TakeKilledBeforeFirstLease());
+
+        await guard.HoldAsync(At(1010));
+        LetTimePassUntil(1010);
+        Assert.Empty(guard.TakeKilledBeforeFirstLease());
+    }
+
+    [Fact]
     public async Task A_later_daemon_finds_the_lease_though_the_run_directory_was_emptied()
     {
         var file = new LeaseFile(_folder["run"], new LeaseCopy(_folder["boot"], Real.Time));
@@ -308,6 +321,8 @@ public sealed class LeaseGuardTests : IDisposable
         /// <summary>How many closings find something that does not die.</summary>
         public int LivesThrough { get; set; }
 
+        public string[] Kills { get; set; } = [];
+
         public TimeSpan? OpenUntil { get; private set; }
 
         public IReadOnlyList<RunningGuest> Guests { get; set; } = [];
@@ -327,7 +342,7 @@ public sealed class LeaseGuardTests : IDisposable
             OpenUntil = null;
             _leftAlive = LivesThrough-- > 0;
             Closings++;
-            return Task.FromResult(new GateClosed(!_leftAlive, [], reason));
+            return Task.FromResult(new GateClosed(!_leftAlive, [.. Kills], reason));
         }
 
         public Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default) => Task.FromResult(Guests);
