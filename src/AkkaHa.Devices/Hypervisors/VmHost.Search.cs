@@ -22,6 +22,7 @@ public sealed partial class VmHost
     private Task<Sight>? _nextLook;
     private List<GuestTraits> _traits = [];
     private List<GuestTraits>? _aliased;
+    private volatile bool _isUntold;
 
     private StrayGuests Strays => LazyInitializer.EnsureInitialized(ref field, () => new StrayGuests(time, TellTraits));
 
@@ -61,6 +62,8 @@ public sealed partial class VmHost
     public async Task<IReadOnlyList<RunningGuest>> FindStrangersAsync(CancellationToken cancellationToken = default)
     {
         await LearnAliasesAsync().ConfigureAwait(false);
+        if (_isUntold)
+            TellTraits();
         if (Shares.IsAnyWritten)
             await Shares.SettleAsync(() => ListAsync(cancellationToken)).ConfigureAwait(false);
         if (hypervisor is not IGuestSearch { HidesStrangers: true } search)
@@ -235,10 +238,12 @@ public sealed partial class VmHost
             try
             {
                 known?.Write(traits);
+                _isUntold = false;
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                // This daemon finds copies all the same; the next change tries it again for those who look when it is dead.
+                // This daemon finds copies all the same. The watchdog's feeder takes one for alive until a later look has told it.
+                _isUntold = true;
             }
         }
     }

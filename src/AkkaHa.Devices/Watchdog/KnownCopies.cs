@@ -11,6 +11,7 @@ internal sealed class KnownCopies(TraitFile file)
 {
     private TraitBook _book = TraitBook.Empty;
     private DateTime? _learnedAt;
+    private bool _isBehind;
 
     /// <summary>The guests of HA, wherever they run.</summary>
     public IReadOnlyList<GuestTraits> Guests { get; private set; } = [];
@@ -24,14 +25,15 @@ internal sealed class KnownCopies(TraitFile file)
                 return;
             Guests = file.Read();
             _book = new TraitBook(Guests);
-            _learnedAt = writtenAt;
+            (_learnedAt, _isBehind) = (writtenAt, false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // What was known before still holds.
+            // The daemon may have adopted a guest since.
+            _isBehind = true;
         }
     }
 
-    /// <summary>Whether any lives on this node.</summary>
-    public bool AnyLives() => !_book.IsEmpty && ProcessStat.ReadAll().Any(process => !process.IsDead && _book.Of(process.Id, process.Arguments()) is not null);
+    /// <summary>Whether any lives on this node, or may.</summary>
+    public bool AnyLives() => _isBehind || (!_book.IsEmpty && ProcessStat.ReadAll().Any(process => !process.IsDead && _book.Of(process.Id, process.Arguments()) is not null));
 }

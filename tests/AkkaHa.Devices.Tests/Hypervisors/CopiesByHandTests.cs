@@ -348,6 +348,32 @@ public sealed class CopiesByHandTests : IDisposable
         Assert.True(feeder.AnyLives());
     }
 
+    [Network.NamespacesFact]
+    public async Task The_watchdog_takes_one_for_alive_while_the_run_directory_has_no_room_for_the_list()
+    {
+        Directory.CreateDirectory(_folder["run"]);
+        await Real.RunAsync("mount", "-t", "tmpfs", "-o", "size=8k", "run", _folder["run"]);
+        try
+        {
+            await using var host = new VmHost(new NoHypervisor(new NodeName("pve1")), Real.Time, known: new TraitFile(_folder["run"]));
+            var feeder = new KnownCopies(new TraitFile(_folder["run"]));
+            await File.WriteAllBytesAsync(_folder["run/fill"], new byte[8192]);
+
+            host.Know([new GuestTraits(Id, Uuid, [_folder["d.raw"]])]);
+            feeder.Learn();
+            Assert.True(feeder.AnyLives());
+
+            File.Delete(_folder["run/fill"]);
+            await host.FindStrangersAsync();
+            feeder.Learn();
+            Assert.False(feeder.AnyLives());
+        }
+        finally
+        {
+            await Real.RunAsync("umount", "--lazy", _folder["run"]);
+        }
+    }
+
     private VmHost Host(string? disk = null)
     {
         CanaryDisk.Create(_folder["d.raw"]);

@@ -22,14 +22,23 @@ public sealed partial class TraitFile(string runDirectory, (string Folder, TimeP
     public DateTime? WrittenAt => System.IO.File.Exists(File) ? System.IO.File.GetLastWriteTimeUtc(File) : null;
 
     /// <summary>Replaces it as a whole. The copy follows when its disk answers.</summary>
-    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <exception cref="IOException">It cannot be written; it is left empty, which nobody can read.</exception>
     public void Write(IEnumerable<GuestTraits> guests)
     {
         _text = JsonSerializer.Serialize([.. guests.Select(guest => new Entry(guest.Id.ToString(), guest.Uuid, guest.Disks, guest.Aliases, guest.Processes, guest.WrittenOnShares))], Json.Default.EntryArray);
         if (copy is not null)
             _ = Copies.UpdateAsync();
         Directory.CreateDirectory(runDirectory);
-        WholeFile.Write(File, _text);
+        try
+        {
+            WholeFile.Write(File, _text);
+        }
+        catch (IOException)
+        {
+            // That takes no room. The list of before would pass for complete.
+            System.IO.File.WriteAllBytes(File, []);
+            throw;
+        }
     }
 
     /// <summary>Reads it.</summary>
@@ -39,7 +48,7 @@ public sealed partial class TraitFile(string runDirectory, (string Folder, TimeP
     /// <summary>What the daemon before has left, also where the run directory was emptied; null where it has left nothing.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
     public IReadOnlyList<GuestTraits>? Recall() =>
-        ((string?[])[runDirectory, copy?.Folder]).OfType<string>().Select(folder => Path.Combine(folder, Name)).FirstOrDefault(System.IO.File.Exists) is { } file ? Read(file) : null;
+        ((string?[])[runDirectory, copy?.Folder]).OfType<string>().Select(folder => Path.Combine(folder, Name)).FirstOrDefault(file => new FileInfo(file) is { Exists: true, Length: > 0 }) is { } found ? Read(found) : null;
 
     private static IReadOnlyList<GuestTraits> Read(string file)
     {
