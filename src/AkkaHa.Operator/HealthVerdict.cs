@@ -13,12 +13,16 @@ internal sealed record HealthVerdict(int ExitCode, string Line)
     public static HealthVerdict Of(ClusterStatus status)
     {
         var down = status.Resources.Where(r => r.Requested == "started" && r.Actual is not ("started" or "migrating" or "unknown")).ToList();
+        // As after a split brain: its node may run it on.
+        var held = down.FindAll(r => r is { Actual: "error", Node: not null });
+        down.RemoveAll(held.Contains);
         var unseen = status.Resources.Where(r => r is { Requested: "started", Actual: "unknown" }).ToList();
         var lost = status.Nodes.Where(n => n.Condition is "lost" or "offline" || !n.IsReachable).ToList();
         string[] critical =
         [
             .. status.IsQuorate ? [] : (string[])["no quorum"],
             .. down.Count == 0 ? [] : (string[])[$"not running: {string.Join(' ', down.Select(r => r.Id))}"],
+            .. held.Count == 0 ? [] : (string[])[$"in error: {string.Join(' ', held.Select(r => r.Id))}"],
             .. unseen.Count == 0 ? [] : (string[])[$"not known to run: {string.Join(' ', unseen.Select(r => r.Id))}"],
         ];
         string[] warnings =

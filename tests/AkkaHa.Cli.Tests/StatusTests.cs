@@ -66,6 +66,15 @@ public sealed class StatusTests
     }
 
     [Fact]
+    public void The_check_does_not_say_of_a_guest_in_error_that_it_is_off_while_a_node_holds_it()
+    {
+        var split = _well.Resources[0] with { Actual = "error" };
+
+        Assert.Equal(new HealthVerdict(2, $"CRITICAL: in error: {split.Id}"), HealthVerdict.Of(_well with { Resources = [split] }));
+        Assert.Equal(new HealthVerdict(2, $"CRITICAL: not running: {split.Id}"), HealthVerdict.Of(_well with { Resources = [split with { Node = null }] }));
+    }
+
+    [Fact]
     public void Of_a_voter_that_was_left_out_it_says_when_it_may_be_switched_on()
     {
         var dead = _well with { Nodes = [_well.Nodes[0], Node("pve2", "offline") with { IsMember = false, Fence = "proven off by bmc-pve2" }] };
