@@ -24,12 +24,6 @@ public static class FreshAnswers
     /// <summary>Names a question by the CRM that asks and by its time; the answers repeat it. It is never negative: a report leaves such a name out.</summary>
     public static long Round(Observations seen) => ((seen.Epoch.Number << TimeBits) & long.MaxValue) | (long)seen.Now.TotalMilliseconds;
 
-    /// <summary>The guests of nodes that were lost a moment ago. They are asked for while those are fenced, so that no recovery waits for the answers.</summary>
-    public static IEnumerable<ResourceRecord> AskedEarly(ClusterState state, Observations seen) => seen.Absences.IsEmpty
-        ? []
-        : state.Resources.Values.Where(r => r is { IsWanted: true, Actual: ActualState.Fence, LastNode: { } last }
-            && seen.Absences.TryGetValue(last, out var absence) && seen.Now - absence.Since < Patience);
-
     /// <summary>The guests that were started though a node had not answered in time. It is asked until it does: a second copy may live there.</summary>
     public static IEnumerable<ResourceRecord> AskedOn(ClusterState state, Observations seen) =>
         seen.SoughtSince.Where(sought => seen.Now - sought.Value >= Patience).Select(sought => state.Resources.GetValueOrDefault(sought.Key)).OfType<ResourceRecord>()
@@ -37,18 +31,28 @@ public static class FreshAnswers
 
     /// <summary>
     /// Whether a node has to be asked for a guest. An answer from before its newest order, or before an operator wanted it, was for an earlier start: it may have been
-    /// stopped and started by hand since.
+    /// stopped and started by hand since. And until a lost node is proven off, somebody can move the guest away from there.
     /// </summary>
-    internal static bool IsMissing(NodeReport report, ResourceRecord resource, Observations seen) =>
+    /// <param name="report">What the node has said.</param>
+    /// <param name="resource">The guest.</param>
+    /// <param name="seen">What is seen.</param>
+    /// <param name="provenAt">The <see cref="NewestProof"/>.</param>
+    internal static bool IsMissing(NodeReport report, ResourceRecord resource, Observations seen, long provenAt) =>
         report.HidesStrangers && (report.Of(resource.Id) is not { } guest
-            || (guest.IsReleased && !(guest.SearchedAsOf >= Math.Max(resource.ChangedIndex, resource.Token.Index) && IsFresh(guest.SearchRound, seen))));
+            || (guest.IsReleased && !(guest.SearchedAsOf >= Math.Max(provenAt, Math.Max(resource.ChangedIndex, resource.Token.Index)) && IsFresh(guest.SearchRound, seen))));
+
+    /// <summary>The entry that has last proven a node off.</summary>
+    internal static long NewestProof(ClusterState state) => state.Nodes.Values.Select(node => node.ProvenIndex).DefaultIfEmpty().Max();
 
     /// <summary>
     /// Those of the guests for which an answer is out: their <see cref="Patience"/> runs. It does not while a guest waits for something else, or it would be used up when a
     /// daemon starts anew and has not answered yet.
     /// </summary>
-    public static IEnumerable<ResourceRecord> Unanswered(ClusterState state, Observations seen, IEnumerable<ResourceRecord> sought) =>
-        sought.Where(resource => state.Nodes.Values.Any(node => node.IsOnline && (seen.ReportOf(node) is not { } report || IsMissing(report, resource, seen))));
+    public static IEnumerable<ResourceRecord> Unanswered(ClusterState state, Observations seen, IEnumerable<ResourceRecord> sought)
+    {
+        var provenAt = NewestProof(state);
+        return sought.Where(resource => state.Nodes.Values.Any(node => node.IsOnline && (seen.ReportOf(node) is not { } report || IsMissing(report, resource, seen, provenAt))));
+    }
 
     /// <summary>Tells whether a guest may be started as far as the answers go.</summary>
     internal static Func<ResourceId, bool> Allow(ClusterState state, Observations seen)
@@ -57,8 +61,9 @@ public static class FreshAnswers
         ImmutableArray<NodeRecord> online = [.. state.Nodes.Values.Where(n => n.IsOnline)];
         ImmutableArray<NodeReport?> reports = [.. online.Select(seen.ReportOf)];
         var isOneAway = online.Any(n => !seen.Members.Contains(n.Name));
+        var provenAt = NewestProof(state);
         return id => !isOneAway && !reports.Any(report => report?.Of(id)?.DiskWriter is not null)
-            && ((seen.SoughtSince.TryGetValue(id, out var since) && seen.Now - since >= Patience) || !reports.Any(report => report is null || IsMissing(report, state.Resources[id], seen)));
+            && ((seen.SoughtSince.TryGetValue(id, out var since) && seen.Now - since >= Patience) || !reports.Any(report => report is null || IsMissing(report, state.Resources[id], seen, provenAt)));
     }
 
     /// <summary>Why a guest waits whose disk another guest writes; null where it does not.</summary>

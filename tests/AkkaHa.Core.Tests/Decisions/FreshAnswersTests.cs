@@ -153,10 +153,13 @@ public sealed class FreshAnswersTests
     }
 
     [Fact]
-    public void While_a_node_is_fenced_the_others_are_asked_already_for_what_it_ran()
+    public void An_answer_from_before_its_node_was_proven_off_is_none_since_the_guest_could_still_be_moved_away()
     {
-        _cluster.Lose(1);
-        Assert.Equal(2, Searches(Seen(TimeSpan.Zero)).Count);
+        _cluster.Kill(1);
+        var (round, provenAt) = (Searches(Seen(TimeSpan.Zero))[0].Round, _cluster.State.Nodes[Cluster.Node(1)].ProvenIndex);
+
+        Assert.Empty(Starts(Seen(TimeSpan.Zero, answered: round, asOf: provenAt - 1)));
+        Assert.Single(Starts(Seen(TimeSpan.Zero, answered: round, asOf: provenAt)));
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Protocol.Operator;
+using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Processes;
 using AkkaHa.Simulation.World;
@@ -139,6 +140,35 @@ public sealed class HandStartTests
         world.RunFor(TimeSpan.FromSeconds(30));
         Assert.Null(world.Oracles.Violation);
         Assert.Single(world.RunningOn(_vm));
+    }
+
+    [SimulatedFact]
+    public void A_guest_that_is_moved_by_hand_while_its_node_is_fenced_is_adopted()
+    {
+        for (var seed = 1; seed <= 5; seed++)
+        {
+            var world = new SimulatedWorld(new WorldSettings { Seed = seed, Nodes = [.. _nodes] });
+            var client = new OperatorClient(world);
+            world.PowerOn();
+            Assert.True(world.RunUntil(() => client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == 3, TimeSpan.FromSeconds(60)));
+            client.Submit(_nodes[0], new AddResource(OperatorClient.Definition(_vm, 512), RequestedState.Started));
+            world.RunFor(TimeSpan.FromSeconds(10));
+            var (home, other) = (Runner(world)!, world.Machine(_nodes[2]));
+            home.Bmc!.Health = ControlHealth.Slow;
+            home.DaemonHeld = true;
+            home.Daemon!.Kill();
+            Assert.True(world.RunUntil(() => world.Oracles.Log.CommittedEntries.Any(e => e.Command is LoseNode), TimeSpan.FromSeconds(60)));
+            world.RunFor(TimeSpan.FromSeconds(1));
+
+            var guest = home.Guests[_vm];
+            home.EndGuest(guest, GuestExitReason.MigratedAway, "it was moved by hand");
+            other.Continue(other.Spawn(guest.Definition, Token.None));
+            home.Bmc.Health = ControlHealth.Sound;
+            world.RunFor(TimeSpan.FromSeconds(30));
+
+            Assert.True(world.Oracles.Violation is null, $"seed {seed}: {world.Oracles.Violation}");
+            Assert.Equal(other, Runner(world));
+        }
     }
 
     /// <summary>Begins with a guest that HA has stopped, and that somebody has started on another node since.</summary>

@@ -40,7 +40,7 @@ public static class Plan
             .Where(command => command is not PlaceStart start || (mayStart(start.Id) && areOff(start.Id)));
     }
 
-    /// <summary>The resources whose turn it is, or soon will be, and that nodes or fence devices must be asked for first; and those that were started without all answers.</summary>
+    /// <summary>The resources whose turn it is, and that nodes or fence devices must be asked for first; and those that were started without all answers.</summary>
     public static ImmutableList<ResourceRecord> Sought(ClusterState state, Observations seen, PlacementSettings settings)
     {
         if (!state.IsArmed)
@@ -50,7 +50,7 @@ public static class Plan
         return
         [
             .. Turns(state, seen, settings).OfType<PlaceStart>().Where(start => !mayStart(start.Id) || !areOff(start.Id)).Select(start => state.Resources[start.Id]),
-            .. FreshAnswers.AskedEarly(state, seen).Concat(FreshAnswers.AskedOn(state, seen)).Where(r => !mayStart(r.Id)),
+            .. FreshAnswers.AskedOn(state, seen).Where(r => !mayStart(r.Id)),
         ];
     }
 
