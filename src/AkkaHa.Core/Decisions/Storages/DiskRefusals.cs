@@ -18,7 +18,7 @@ internal static class DiskRefusals
         return [.. DiskUse.Of(definition).Concat(held).Where(use => use.Identity.Path is not null)];
     }
 
-    /// <summary>The node that reaches most storages of the definition: another one sees nothing behind their names. Of several it is the CRM's own.</summary>
+    /// <summary>The node that reaches most of the definition's storages, and so can see behind the names of its disks. The CRM's own node wins a tie.</summary>
     public static NodeName WhoLooks(ClusterState state, ResourceDefinition definition, Observations seen, NodeName self)
     {
         var storages = DiskUse.Of(definition).Select(use => use.Disk.Storage).Distinct().ToList();

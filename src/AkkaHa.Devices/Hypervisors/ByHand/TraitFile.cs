@@ -35,7 +35,7 @@ public sealed partial class TraitFile(string runDirectory, (string Folder, TimeP
         }
         catch (IOException)
         {
-            // That takes no room. The list of before would pass for complete.
+            // The old list would pass for complete. An empty file needs no room, and tells the feeder that it is behind.
             System.IO.File.WriteAllBytes(File, []);
             throw;
         }

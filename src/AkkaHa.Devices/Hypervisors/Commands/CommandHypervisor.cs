@@ -208,7 +208,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         {
             GuestStatus.Running => await AdoptAsync(record, turn, status).ConfigureAwait(false),
             GuestStatus.Unknown => throw new IOException($"whether {record.Definition.Id} was started by hand cannot be told. {problem}"),
-            // A guest that has failed may live and write. To report it could make a split brain of what an earlier one has left.
+            // A failed guest may still write, so it is stopped. It is not reported as running: a stale pidfile would then pass for a split brain.
             GuestStatus.Failed when await EndFailedAsync(record).ConfigureAwait(false) is { } doubt => throw new IOException(doubt),
             _ => null,
         };
