@@ -5,9 +5,9 @@ namespace AkkaHa.Devices.Host;
 /// <summary>The exclusive lock of a node's daemon on its data directory: two daemons of one node never run at once. Ends with the process.</summary>
 public sealed class DaemonLock : IDisposable
 {
-    private readonly FileStream _file;
+    private readonly LockFile _file;
 
-    private DaemonLock(FileStream file) => _file = file;
+    private DaemonLock(LockFile file) => _file = file;
 
     /// <summary>Takes the lock.</summary>
     /// <param name="dataDirectory">The node's data directory; made if it is missing.</param>
@@ -18,10 +18,8 @@ public sealed class DaemonLock : IDisposable
         try
         {
             Directory.CreateDirectory(dataDirectory);
-            var file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
-            if (FileLock.TryTake(file.SafeFileHandle))
+            if (LockFile.TryTake(path) is { } file)
                 return new DaemonLock(file);
-            file.Dispose();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -14,9 +14,9 @@ public sealed class LocalSocket : IDisposable
     private const UnixFileMode OwnFolder = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
     private const UnixFileMode GroupFolder = OwnFolder | UnixFileMode.GroupRead | UnixFileMode.GroupExecute;
 
-    private readonly FileStream _lock;
+    private readonly LockFile _lock;
 
-    private LocalSocket(Socket socket, FileStream heldLock) => (Socket, _lock) = (socket, heldLock);
+    private LocalSocket(Socket socket, LockFile heldLock) => (Socket, _lock) = (socket, heldLock);
 
     /// <summary>The socket, bound and not listening yet.</summary>
     public Socket Socket { get; }
@@ -42,7 +42,7 @@ public sealed class LocalSocket : IDisposable
                 Give(folder, groupId);
             }
 
-            var held = Lock(path);
+            var held = LockFile.TryTake(path + ".lock") ?? throw new IOException("another daemon on this host has it");
             try
             {
                 return new LocalSocket(Bound(path, groupId), held);
@@ -106,15 +106,6 @@ public sealed class LocalSocket : IDisposable
     {
         Socket.Dispose();
         _lock.Dispose();
-    }
-
-    private static FileStream Lock(string path)
-    {
-        var file = new FileStream(path + ".lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
-        if (FileLock.TryTake(file.SafeFileHandle))
-            return file;
-        file.Dispose();
-        throw new IOException("another daemon on this host has it");
     }
 
     private static Socket Bound(string path, uint? group)

@@ -36,6 +36,14 @@ internal static unsafe class FileLock
         return errno is LibC.EAgain or LibC.EAcces ? false : throw new Win32Exception(errno, $"The file cannot be locked: {LibC.Describe(errno)}");
     }
 
+    /// <summary>Gives the lock up, for every descriptor of the open.</summary>
+    public static void Release(SafeFileHandle file)
+    {
+        var none = new Flock { Type = Unlocked };
+        // Where this fails, the lock ends with the last descriptor.
+        _ = LibC.Fcntl((int)file.DangerousGetHandle(), OfdSetLock, &none);
+    }
+
     /// <summary>Whether somebody else holds a lock; takes none.</summary>
     public static bool IsTaken(SafeFileHandle file)
     {

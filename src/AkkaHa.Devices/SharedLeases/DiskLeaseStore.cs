@@ -63,16 +63,16 @@ internal sealed class DiskLeaseStore(string directory, string leaseName, TimePro
                 missing);
         }
 
-        using var guard = File.OpenHandle(_file + ".lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
         var begun = time.GetTimestamp();
-        while (!FileLock.TryTake(guard))
+        while (true)
         {
+            using var guard = LockFile.TryTake(_file + ".lock");
+            if (guard is not null)
+                return change();
             if (time.GetElapsedTime(begun) > operationTimeout)
                 throw new TimeoutException($"The file {_file}.lock was locked by others for {operationTimeout}.");
             CancellationToken.None.WaitHandle.WaitOne(_pause);
         }
-
-        return change();
     }
 
     private void NoteSeen(LeaseRecord? record)

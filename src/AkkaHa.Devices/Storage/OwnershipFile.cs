@@ -87,8 +87,8 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
             throw new IOException($"{storage.Path} is not there; is the storage mounted?");
         Directory.CreateDirectory(Folder);
         var path = pathOf();
-        using var guard = File.OpenHandle(path + ".lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
-        if (!FileLock.TryTake(guard))
+        using var guard = LockFile.TryTake(path + ".lock");
+        if (guard is null)
             return null;
         var found = Read(path);
         if (found is not null && refuse(path, found) is { } refusal)

@@ -12,9 +12,9 @@ internal sealed class EmulatedWatchdog : IWatchdog
 {
     private readonly string _file;
     private readonly string _boot;
-    private readonly FileStream _held;
+    private readonly LockFile _held;
 
-    private EmulatedWatchdog(string file, TimeSpan timeout, string boot, FileStream held)
+    private EmulatedWatchdog(string file, TimeSpan timeout, string boot, LockFile held)
     {
         _held = held;
         _file = file;
@@ -32,13 +32,7 @@ internal sealed class EmulatedWatchdog : IWatchdog
     {
         var folder = Path.GetDirectoryName(file)!;
         // As the kernel's devices, it can be held once.
-        var held = new FileStream(file + ".lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
-        if (!FileLock.TryTake(held.SafeFileHandle))
-        {
-            held.Dispose();
-            throw new IOException($"The watchdog {file} is held by another process.");
-        }
-
+        var held = LockFile.TryTake(file + ".lock") ?? throw new IOException($"The watchdog {file} is held by another process.");
         var watchdog = new EmulatedWatchdog(file, timeout, HostFacts.ReadBootId(Path.Combine(folder, "boot-id")).Value, held);
         watchdog.Feed();
         return watchdog;

@@ -27,7 +27,7 @@ public sealed class WatchdogFeeder : IDisposable
     private TimeSpan _leaseLimit;
     private long _deadlineNanos;
     private FeedDecision _last;
-    private FileStream? _lock;
+    private LockFile? _lock;
     private CancellationTokenSource? _listening;
 
     private WatchdogFeeder(FeederSettings settings, IWatchdog watchdog)
@@ -72,14 +72,7 @@ public sealed class WatchdogFeeder : IDisposable
         _ending.Dispose();
     }
 
-    private static FileStream Lock(FeederSettings settings)
-    {
-        var file = new FileStream(settings.LockFile, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
-        if (FileLock.TryTake(file.SafeFileHandle))
-            return file;
-        file.Dispose();
-        throw new IOException($"Another feeder holds {settings.LockFile}.");
-    }
+    private static LockFile Lock(FeederSettings settings) => LockFile.TryTake(settings.LockFile) ?? throw new IOException($"Another feeder holds {settings.LockFile}.");
 
     private static void ProtectFromMemoryShortage()
     {
