@@ -56,6 +56,9 @@ public sealed class ReplicaActor : ReceivePersistentActor
             DeleteMessages(saved.Metadata.SequenceNr);
             DeleteSnapshots(new SnapshotSelectionCriteria(saved.Metadata.SequenceNr - 1));
             TellWho();
+            // One that fell due meanwhile.
+            if (_sinceImage >= _node.Log.SnapshotEvery)
+                SaveImage();
         });
         Command<SaveSnapshotFailure>(failed =>
         {

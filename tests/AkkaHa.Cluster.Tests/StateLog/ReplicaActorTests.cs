@@ -77,7 +77,8 @@ public sealed class ReplicaActorTests() : ActorTests("""
         {
             Sys.ActorOf(Props.Create(() => new ReplicaReader(TestNode.Pve1, node.Log, TestActor, nothing)));
             var read = ExpectMsg<ReadReplica>().Replica!;
-            Assert.InRange(read.Log.FirstIndex, 60, 99);
+            // A slow disk puts snapshots off, so the last one may stand for the last entry, too.
+            Assert.InRange(read.Log.FirstIndex, 60, 100);
             Assert.Equal((promise.Header.Replica, 99L, _first), (read.Id, read.Log.LastIndex, read.PromisedEpoch));
         });
         Watch(replica);
