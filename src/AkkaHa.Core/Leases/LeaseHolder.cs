@@ -37,13 +37,16 @@ public sealed record LeaseHolder(Boot Boot, TimeSpan NodeTtl)
 
     private ImmutableList<Round> Rounds { get; init; } = [];
 
+    // The voters that answers have named since the newest grant. Without their answers there may never be a grant that tells of them.
+    private ImmutableSortedSet<NodeName> Named { get; init; } = [];
+
     private long LastNumber { get; init; }
 
     /// <summary>Whether a lease is held.</summary>
     public bool IsHeld(TimeSpan now) => now < Until;
 
-    /// <summary>Whom to ask: those that the settings name, and those that the log has told.</summary>
-    public ImmutableSortedSet<NodeName> Voters(ImmutableSortedSet<NodeName> configured) => Configuration is { } known ? configured.Union(known.Voters.Keys) : configured;
+    /// <summary>Whom to ask: those that the settings name, and those that the log has told. Before the first grant the own replica may know of others.</summary>
+    public ImmutableSortedSet<NodeName> Voters(ImmutableSortedSet<NodeName> configured) => configured.Union(Named).Union(Configuration?.Voters.Keys ?? [Boot.Node]);
 
     /// <summary>Whether a round gave the lease for the restart. The voters grant it once they know of its terms.</summary>
     public bool IsForRestart(LeaseGranted granted) => granted.Until - granted.SentAt == Restart?.NodeTtl;
@@ -69,7 +72,7 @@ public sealed record LeaseHolder(Boot Boot, TimeSpan NodeTtl)
         var next = this with { Rounds = Rounds.SetItem(at, round), LastAnswers = LastAnswers.SetItem(answer.From.Node, answer.Refusal) };
         var grants = Counted([.. round.Answers.Values]);
         if (grants.IsEmpty)
-            return (next, null);
+            return (next with { Named = Named.Union(answer.Earlier.Append(answer.Configuration).SelectMany(c => c?.Voters.Keys ?? [])) }, null);
         var promised = Promised(round, grants);
         var ttl = grants.Min(TtlBy);
         var granted = new LeaseGranted(round.Number, round.SentAt, round.SentAt + ttl, promised);
@@ -77,6 +80,7 @@ public sealed record LeaseHolder(Boot Boot, TimeSpan NodeTtl)
         {
             // Earlier rounds could only give a lease that ends earlier.
             Rounds = next.Rounds.RemoveRange(0, at + 1),
+            Named = [],
             Until = Until > granted.Until ? Until : granted.Until,
             Configuration = grants.Select(a => a.Configuration!).MaxBy(c => c.Version),
         }, granted);

@@ -25,6 +25,18 @@ public class LeaseHolderTests
     }
 
     [Fact]
+    public void Voters_that_the_settings_do_not_name_are_asked_once_an_answer_tells_of_them()
+    {
+        ImmutableSortedSet<NodeName> configured = [new("pve1")];
+        var (holder, request) = _holder.Begin(At(100));
+        Assert.Equal(["pve1", "pve3"], holder.Voters(configured).Select(node => node.Value));
+
+        (holder, _) = holder.Hear(Grant(request, "pve1"));
+
+        Assert.Equal(["pve1", "pve2", "pve3"], holder.Voters(configured).Select(node => node.Value));
+    }
+
+    [Fact]
     public void Grants_of_two_rounds_make_no_majority_and_one_voter_counts_once()
     {
         var (holder, one) = _holder.Begin(At(100));
