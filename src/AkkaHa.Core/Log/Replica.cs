@@ -101,7 +101,7 @@ public sealed partial record Replica
     /// <summary>An operator begins a generation with this replica, forgetful or not: all others are lost.</summary>
     public ReplicaStep Pardon(long generation) => Done(Forgot is null ? [] : [new ReplicaPardoned(generation)], []);
 
-    /// <summary>Others have committed these voters. Those that are no news, or of another cluster, change nothing.</summary>
+    /// <summary>Others have committed these voters. Those that are no news change nothing, and those of another cluster are not kept.</summary>
     public ReplicaStep Hear(Configuration committed)
     {
         // Released nodes tell who votes, and not with which replicas.
@@ -110,6 +110,9 @@ public sealed partial record Replica
         if (committed.ClusterId == Guid.Empty && Configuration is not null)
             committed = committed with { ClusterId = Configuration.ClusterId };
         var isOurs = Configuration is not { } known || known.ClusterId == committed.ClusterId;
+        // Its node joins the newer generation. Cut off again, it would form the cluster of this journal beside that one.
+        if (!isOurs && committed.Generation > KnownConfiguration.Generation && Learns != LearnerReason.RolledBack)
+            return Done([new ReplicaDemoted(new Acknowledgement(Id, AcceptedEpoch, Log.LastIndex))], []);
         return isOurs && !Log.Knows(committed) && !(Heard?.Version >= committed.Version)
             ? Done([new ConfigurationHeard(committed)], [])
             : Done([], []);

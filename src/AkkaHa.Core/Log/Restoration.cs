@@ -40,9 +40,9 @@ public static class Restoration
             return events.ToImmutable();
         // Whoever has the only vote has acknowledged nothing to others. But a log that lacks the newest voters can be led only in a new generation.
         var hadOnlyVote = voters.Voters.Count == 1 && voters.VoterOn(backup.Node) is not null && backup.Log.Knows(voters);
-        // Only the journal that is replaced tells that nobody has got a vote since the backup.
+        // Only the journal that is replaced tells that nobody has got a vote since the backup, and not one that has forgotten something itself.
         var replaced = before?.Configuration?.ClusterId == voters.ClusterId ? before : null;
-        if (hadOnlyVote && (replaced is not null || !mayOthersVote))
+        if (hadOnlyVote && (replaced is { Learns: null } || !mayOthersVote))
             events.AddRange(Marked(backup, replaced?.PromisedEpoch ?? Epoch.None));
         else
             events.Add(new ReplicaDemoted(new Acknowledgement(backup.Id, backup.AcceptedEpoch, backup.Log.LastIndex)));

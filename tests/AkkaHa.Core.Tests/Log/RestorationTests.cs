@@ -82,6 +82,25 @@ public sealed class RestorationTests
         var restored = Restoration.Of(backup, before: null, mayOthersVote).Aggregate(backup, (replica, e) => replica.Apply(e));
 
         Assert.Equal(learns, restored.Learns);
+        // The journal of the first restore knows no more than the one that was lost.
+        Assert.Equal(learns, Restoration.Of(backup, restored, mayOthersVote).Aggregate(backup, (replica, e) => replica.Apply(e)).Learns);
+    }
+
+    [Theory]
+    [InlineData(0, null)]
+    [InlineData(1, LearnerReason.RolledBack)]
+    public void A_voter_of_another_cluster_loses_its_vote_for_good_when_it_hears_of_a_newer_generation(int newer, LearnerReason? learns)
+    {
+        var world = new LogWorld(LogSettings.Default, ["pve1"]);
+        var pve1 = world.Nodes[new NodeName("pve1")];
+        world.StartReplica(pve1);
+        Lead(world, pve1, epoch: 1);
+        var replica = Replica.Recover(pve1.Name, LogSettings.Default, pve1.Durable);
+        var other = replica.Configuration! with { ClusterId = new Guid(7, 0, 0, new byte[8]), Generation = replica.Configuration.Generation + newer };
+
+        var heard = replica.Hear(other);
+
+        Assert.Equal(learns, Replica.Recover(pve1.Name, LogSettings.Default, [.. pve1.Durable, .. heard.Persist]).Learns);
     }
 
     private static void Lead(LogWorld world, LogNode node, long epoch, ForcedGeneration? forced = null)
