@@ -97,7 +97,7 @@ internal static class Samples
         new[]
         {
             new GuestReport(_vm, _uuid, GuestState.Incoming, _token) { Address = "tcp:10.0.0.2:49152" },
-            new GuestReport(new ResourceId(ResourceKind.Vm, 8), _uuid, GuestState.Sending, _token) { SearchedAsOf = 12, SearchRound = 13, DiskWriter = "vm:9", SentPercent = 40 },
+            new GuestReport(new ResourceId(ResourceKind.Vm, 8), _uuid, GuestState.Sending, _token) { SearchedAsOf = 12, SearchRound = 13, DiskWriter = "vm:9", SentPercent = 40, IsMovedByHand = true },
             new GuestReport(new ResourceId(ResourceKind.Ct, 7), _uuid, GuestState.Failed, Token.None, "no disk") { Cause = FailureCause.Storage, IsStartingUp = true, Standstill = Standstill.DiskError },
         }.ToImmutableSortedDictionary(g => g.Id, g => g))
     {
@@ -105,6 +105,7 @@ internal static class Samples
         Terms = _terms,
         LeaseFreeSince = 39,
         ArmedAt = 38,
+        KilledUnjoined = [_vm],
         SecondCopies = [new SecondCopy(_vm, 4711)],
         IsLeaving = true,
         Cpus = 16,
@@ -172,6 +173,7 @@ internal static class Samples
         ShutdownPolicy = ShutdownPolicy.Freeze,
         DisarmedSince = 39,
         LeftOut = [_pve1],
+        WasRestored = true,
         Nodes = ImmutableSortedDictionary<NodeName, NodeRecord>.Empty.Add(_pve1, new NodeRecord(_pve1, "machine-1", NodeCondition.Lost)
         {
             Admitted = _boot,
@@ -235,6 +237,8 @@ internal static class Samples
             IsElsewhere = true,
             IsAskedTwice = true,
             MayHaveMoved = true,
+            IsMovedByHand = true,
+            IsStartInDoubt = true,
             UnseenSince = _time,
             EarlyEnds = 2,
         }),
@@ -254,7 +258,7 @@ internal static class Samples
         new NoOp(),
         new MarkRestore(),
         new Genesis(_uuid, _voters),
-        new SetConfiguration(2, _voters),
+        new SetConfiguration(2, _voters) { Dead = [_pve1] },
         new AdmitBoot(_report),
         new OpenSession(_report),
         new LoseNode(_boot, "it was downed") { At = _time, Since = _time, Quarantines = true, Fences = true, HoldsStrangers = true },
@@ -293,7 +297,7 @@ internal static class Samples
         new RemoveAffinity(_rule.Name),
         new ReleaseGuest(_vm, _session, _token, ReleaseCause.StartFailed, "no storage") { Failure = FailureCause.Storage, At = _time },
         new OrderStop(_vm) { IsAgain = true },
-        new ReleaseGuest(_vm, _session, _token, ReleaseCause.Died, "it crashed") { MayLiveOn = true, IsEarly = true, LostLately = [_session.Boot] },
+        new ReleaseGuest(_vm, _session, _token, ReleaseCause.Died, "it crashed") { MayLiveOn = true, IsEarly = true, IsMovedByHand = true, LostLately = [_session.Boot] },
         new ReleaseGuest(_vm, _session, _token, ReleaseCause.Stopped, null),
         new ParkResource(_vm, "it would not stop"),
         new ClearError(_vm),

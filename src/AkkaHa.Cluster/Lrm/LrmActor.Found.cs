@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using AkkaHa.Cluster.Events;
@@ -12,6 +13,8 @@ namespace AkkaHa.Cluster.Lrm;
 /// <content>Guests that run here and that HA does not care for: found when somebody asks, and handed over when HA gets them.</content>
 public sealed partial class LrmActor
 {
+    private ImmutableList<ResourceId> _killedUnjoined = [];
+
     private void OnFindGuests(IActorRef asker) => Then(
         Context.ActorSelection(_node.PathOn(_node.Self, ActorNames.Replica)).Ask<ReplicaStatus>(ReplicaStatusRequest.Instance, _manager.ListPatience),
         replica => FindGuests(asker, replica.Committed),
@@ -33,6 +36,8 @@ public sealed partial class LrmActor
         foreach (var name in _node.LeaseGuard.TakeKilledBeforeFirstLease())
         {
             var id = name.Replace('-', ':');
+            if (ResourceId.TryParse(id, out var killed) && !_killedUnjoined.Contains(killed))
+                _killedUnjoined = _killedUnjoined.Add(killed);
             Context.ActorSelection($"/user/{ActorNames.Events}").Tell(new RecordEvent(EventKinds.GuestKilled, id,
                 $"{_node.Self} had to kill {id}: it ran there before the node had joined, and HA had not started it. If it ran elsewhere too, both copies have written its disks: check them. Switch off what starts it at boot, such as libvirt's autostart."));
         }

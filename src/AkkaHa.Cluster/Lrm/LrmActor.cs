@@ -196,6 +196,9 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
             case LocalEffect.AskForLease { Order: var order }:
                 _lease.Tell(new FreshLeaseRequest(order.Id, order.Token));
                 break;
+            case LocalEffect.Claim claim:
+                _ = _node.DiskOwnership?.TakeAsync(ResourceActor.Definition(claim.Definition), claim.Token, arrives: true, _stopped.Token);
+                break;
             case LocalEffect.ForGuest message:
                 Resource(message.Id).Tell(message);
                 break;
@@ -254,6 +257,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
 
     private void Report()
     {
+        TellOfKilledCopies();
         var (machine, cpu) = _node.GuestDefaults();
         var report = new NodeReport(_session, _node.Identity, ++_sequence, _node.MemoryMib, _manager.Guests)
         {
@@ -276,6 +280,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
             IsLeaving = _manager.IsLeaving,
             Concerns = _node.Concerns?.Now ?? [],
             SecondCopies = _manager.SecondCopies,
+            KilledUnjoined = _killedUnjoined,
         };
         _crm.Tell(report);
         // The same again, which the CRM takes once: where it is has to be found out for the first way, and that may fail.

@@ -24,6 +24,7 @@ internal sealed class NodeSights
 {
     private readonly ImmutableSortedDictionary<NodeName, NodeRecord> _records;
     private readonly Dictionary<NodeName, NodeSight> _nodes;
+    private readonly Token _fresh;
     private Dictionary<ResourceId, ImmutableArray<NodeSight>>? _alive;
     private ImmutableSortedSet<Boot>? _asked;
     private BootAnswers? _answers;
@@ -33,10 +34,15 @@ internal sealed class NodeSights
     public NodeSights(ClusterState state, Observations seen)
     {
         _records = state.Nodes;
+        _fresh = new Token(seen.Epoch, state.AppliedIndex);
         _nodes = new Dictionary<NodeName, NodeSight>(state.Nodes.Count);
         foreach (var (name, node) in state.Nodes)
             _nodes[name] = new NodeSight(node, seen.ReportOf(node));
     }
+
+    /// <summary>The adoption of a copy. One that no order was ever given for gets a token, so that it is confirmed on its node, which then writes its owner records.</summary>
+    public AdoptGuest Adoption(ResourceRecord resource, Session session, GuestReport guest) =>
+        new(resource.Id, session, guest.Token == Token.None && resource.Token == Token.None ? _fresh : guest.Token);
 
     /// <summary>The node of that name; null where none was ever admitted.</summary>
     public NodeSight? Of(NodeName name) => _nodes.GetValueOrDefault(name);

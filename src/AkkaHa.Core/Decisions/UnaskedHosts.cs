@@ -50,7 +50,7 @@ public sealed record UnaskedHosts
     private static bool MayRunOn(NodeName host, ClusterState state, ResourceRecord resource, Observations seen) =>
         resource.Owner is null && (HasJoined(state, host)
             ? FormerHost(state, resource) is { } former && former.Name != host
-            : FormerHost(state, resource) is { TakesMovedGuests: true } || HandStarts.IsLate(resource, seen.Clock));
+            : FormerHost(state, resource) is { TakesMovedGuests: true } || resource.IsStartInDoubt || HandStarts.IsLate(resource, seen.Clock));
 
     // The node that it ran on, unless it went with that node: the guests of a lost node wait for nothing but its proof.
     private static NodeRecord? FormerHost(ClusterState state, ResourceRecord resource) =>

@@ -41,9 +41,12 @@ public sealed record CandidateOptions(
 /// <param name="Voters">Who votes from then on; all of them must answer.</param>
 public sealed record ForcedGeneration(long Generation, ImmutableSortedSet<NodeName> Voters)
 {
+    /// <summary>The nodes that are named as dead.</summary>
+    public ImmutableSortedSet<NodeName> Dead { get; init; } = [];
+
     /// <summary>The one that follows a configuration without the voters that are dead.</summary>
     public static ForcedGeneration Of(Configuration current, ImmutableSortedSet<NodeName> dead, DateTimeOffset clock) =>
-        new(NewGeneration.Number(current.Generation, clock), [.. current.Voters.Keys.Except(dead)]);
+        new(NewGeneration.Number(current.Generation, clock), [.. current.Voters.Keys.Except(dead)]) { Dead = dead };
 
     /// <summary>Whether a replica votes in it that has forgotten what it acknowledged. Where others are left, it is they who know what that was.</summary>
     public bool Pardons(NodeName node, LearnerReason? reason) => reason == LearnerReason.RolledBack && Voters.SetEquals([node]);

@@ -18,6 +18,12 @@ public sealed record Genesis(Guid ClusterId, ImmutableSortedDictionary<NodeName,
 /// <param name="Voters">All voters from now on.</param>
 public sealed record SetConfiguration(long Generation, ImmutableSortedDictionary<NodeName, Voter> Voters) : LogCommand
 {
+    /// <summary>
+    /// In a new generation, the nodes that the operator has named as dead. A restored log may count others as voters that have lost their vote since, and nobody says that those
+    /// are off. Empty in entries of earlier versions, which stand for all that lose their vote.
+    /// </summary>
+    public ImmutableSortedSet<NodeName> Dead { get; init; } = [];
+
     /// <inheritdoc />
     public override string Describe() => FormattableString.Invariant($"SetConfiguration g{Generation} {{{string.Join(' ', Voters.Keys)}}}");
 }

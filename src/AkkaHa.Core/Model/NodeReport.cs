@@ -78,6 +78,9 @@ public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Tok
     /// <summary>Whether it stands still: suspended, or all of it is with another node already.</summary>
     public bool IsStill => Standstill != Standstill.None;
 
+    /// <summary>Whether it has <see cref="GuestState.Departed"/> by a migration that HA did not order.</summary>
+    public bool IsMovedByHand { get; init; }
+
     /// <summary>Where the source of a migration is to send the guest, while it is <see cref="GuestState.Incoming"/>; null if that is not known.</summary>
     public string? Address { get; init; }
 
@@ -172,7 +175,8 @@ public sealed record NodeReport(
 
     /// <summary>Whether the other report of the node says the same, whatever number it has.</summary>
     public bool SaysTheSameAs(NodeReport other) =>
-        this with { Sequence = other.Sequence, Storages = other.Storages, Guests = other.Guests, Concerns = other.Concerns, SecondCopies = other.SecondCopies } == other
+        this with { Sequence = other.Sequence, Storages = other.Storages, Guests = other.Guests, Concerns = other.Concerns, SecondCopies = other.SecondCopies, KilledUnjoined = other.KilledUnjoined } == other
+        && KilledUnjoined.SequenceEqual(other.KilledUnjoined)
         && SecondCopies.SequenceEqual(other.SecondCopies) && Concerns.SequenceEqual(other.Concerns) && Storages.SequenceEqual(other.Storages) && Guests.Values.SequenceEqual(other.Guests.Values);
 
     /// <summary>What the node says of its self-fence.</summary>
@@ -191,6 +195,9 @@ public sealed record NodeReport(
 
     /// <summary>What the node needs a person for, a sentence each.</summary>
     public ImmutableList<string> Concerns { get; init; } = [];
+
+    /// <summary>The guests that the node has killed since they ran there before its boot had a lease.</summary>
+    public ImmutableList<ResourceId> KilledUnjoined { get; init; } = [];
 
     /// <summary>The last second copies that this session has found.</summary>
     public ImmutableList<SecondCopy> SecondCopies { get; init; } = [];

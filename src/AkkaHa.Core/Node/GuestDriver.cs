@@ -51,6 +51,9 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     // Whether the work under way is a start that has not been answered.
     private bool IsSpawning { get; init; }
 
+    // Whether HA may have sent the guest away: from the order on, until it runs here again.
+    private bool MayBeSent { get; init; }
+
     /// <summary>An order that passed the local resource manager's checks.</summary>
     public GuestStep Take(Order order) =>
         order.IsAbove(Token) ? (this with { Token = order.Token, Cause = FailureCause.Guest, Waiting = order }).Proceed() : Do();
@@ -62,7 +65,7 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
 
     /// <summary>The guest stands so, and nobody has ordered it.</summary>
     public GuestStep Find(LocalEffect.Found found) =>
-        IsBusy ? Do() : (this with { Uuid = found.Uuid, Process = found.Process, Stand = found.Stand }).LookAfter();
+        IsBusy ? Do() : (this with { Uuid = found.Uuid, Process = found.Process, Stand = found.Stand, MayBeSent = found.Stand != GuestState.Running }).LookAfter();
 
     /// <summary>A process of the guest has ended. That and the end of an order come on different ways and in any order: which process it was tells what it means.</summary>
     public GuestStep End(GuestExit exit)
@@ -208,7 +211,7 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
             cause = exit.Reason == GuestExitReason.Killed ? FailureCause.SelfFence : cause;
         }
 
-        var step = (this with { Next = null, IsSpawning = false, EndedMeanwhile = EndedMeanwhile.Clear(), Process = process, Stand = stand, Cause = cause }).LookAfter();
+        var step = (this with { Next = null, IsSpawning = false, EndedMeanwhile = EndedMeanwhile.Clear(), Process = process, Stand = stand, Cause = cause, MayBeSent = MayBeSent && stand != GuestState.Running }).LookAfter();
         if (stand is GuestState.Failed or GuestState.StopFailed && reason is not null)
             step = step.Then(g => g.Do(new GuestEffect.Warn($"the order for {Id} failed: {reason}")));
         return step.Then(g => g.Waiting is null ? g.Tell(stand, reason) : g.Proceed());
@@ -255,6 +258,7 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     {
         Address = state == GuestState.Incoming ? Address : null,
         SentPercent = state == GuestState.Sending ? SentPercent : null,
+        IsMovedByHand = state == GuestState.Departed && !MayBeSent,
         IsStartingUp = state == GuestState.Running && IsStartingUp,
         Cause = state is GuestState.Failed or GuestState.Stopped ? Cause : FailureCause.Guest,
     }));

@@ -79,9 +79,11 @@ public sealed partial record LocalManager(Session Session)
         if (problem is null)
         {
             // A void order is no failure: the CRM of the higher epoch gives it again, if it still stands.
-            return next.Do(promised <= order.Epoch
-                ? new LocalEffect.CarryOut(order)
-                : new LocalEffect.Say($"the order of epoch {order.Epoch} for {id} is void, since epoch {promised} was promised"));
+            if (promised > order.Epoch)
+                return next.Do(new LocalEffect.Say($"the order of epoch {order.Epoch} for {id} is void, since epoch {promised} was promised"));
+            return order is Order.Start { IsConfirmation: true } adopted && Guests.GetValueOrDefault(id) is { State: GuestState.Running } guest && guest.Token == Token.None
+                ? next.Do(new LocalEffect.CarryOut(order), new LocalEffect.Claim(adopted.Definition, token))
+                : next.Do(new LocalEffect.CarryOut(order));
         }
 
         var uuid = order switch

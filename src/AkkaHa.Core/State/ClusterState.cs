@@ -34,6 +34,9 @@ public sealed record ClusterState : IStateSnapshot
     /// <summary>The log index of the newest entry in this state; -1 before genesis.</summary>
     public long AppliedIndex { get; init; } = -1;
 
+    /// <summary>Whether the only voter was ever restored from a backup, so that the log may lack entries though it is of one generation.</summary>
+    public bool WasRestored { get; init; }
+
     /// <summary>The nodes that were ever admitted.</summary>
     public ImmutableSortedDictionary<NodeName, NodeRecord> Nodes { get; init; } = ImmutableSortedDictionary<NodeName, NodeRecord>.Empty;
 

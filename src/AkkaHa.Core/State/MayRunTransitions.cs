@@ -22,10 +22,12 @@ internal static class MayRunTransitions
         WaitsSince = null,
         LostStorage = null,
         IsElsewhere = false,
+        IsMovedByHand = false,
         MayHaveMoved = false,
         IsAskedTwice = false,
         // Where a copy of an earlier order may be alive, that one is asked to go on.
         StartedAs = resource.MayRun.IsEmpty ? null : resource.StartedAs,
+        IsStartInDoubt = resource.IsStartInDoubt && !resource.MayRun.IsEmpty,
     };
 
     /// <summary>A node runs the guest already, and no other copy can be alive: it belongs there from now on.</summary>
@@ -42,6 +44,7 @@ internal static class MayRunTransitions
         WaitsSince = null,
         LostStorage = null,
         IsElsewhere = false,
+        IsMovedByHand = false,
         MayHaveMoved = false,
         IsAskedTwice = false,
     };
@@ -166,8 +169,8 @@ internal static class MayRunTransitions
         var left = state with { Nodes = state.Nodes.RemoveRange(off) };
         foreach (var (_, resource) in state.Resources)
         {
-            if (resource is { Removed: false, Requested: RequestedState.Started or RequestedState.Stopped })
-                state = state.With(Settle(state, Unwatched(left, resource, index)));
+            var doubted = resource with { IsStartInDoubt = true };
+            state = state.With(resource is { Removed: false, Requested: RequestedState.Started or RequestedState.Stopped } ? Settle(state, Unwatched(left, doubted, index)) : doubted);
         }
 
         return state;
@@ -301,6 +304,13 @@ internal static class MayRunTransitions
         var session = report.Session;
         // Nobody knows when a guest ended while its daemon was away: it may have been moved to any node that is lost by now.
         ImmutableArray<Boot> lost = [.. from node in state.Nodes.Values where node is { Condition: NodeCondition.Lost, Admitted: not null } select node.Admitted!.Value];
+        // That is where they were moved to.
+        foreach (var id in report.KilledUnjoined.Concat(report.Guests.Values.Where(guest => !guest.IsReleased).Select(guest => guest.Id)))
+        {
+            if (state.Resources.GetValueOrDefault(id) is { IsMovedByHand: true } moved)
+                state = state.With(moved with { IsMovedByHand = false });
+        }
+
         foreach (var (_, resource) in state.Resources)
         {
             var guest = report.Of(resource.Id);
@@ -309,7 +319,7 @@ internal static class MayRunTransitions
                 // A look that is older than the question is no answer to it.
                 var isOld = report.AsOf < resource.UnheardSince && resource.Unheard.Contains(session.Boot);
                 if (guest?.State == GuestState.Departed && resource.Migration is null && resource.Owner?.Boot == session.Boot)
-                    state = state.With(MovedAway(state, entry, resource, session.Boot, report.FindsCopies));
+                    state = state.With(MovedAway(state, entry, resource with { IsMovedByHand = guest.IsMovedByHand }, session.Boot, report.FindsCopies));
                 else if (report.FindsCopies && resource is { Actual: ActualState.Started, Migration: null } && resource.Owner?.Boot == session.Boot)
                     state = state.With(Ended(state, entry, resource.LongUnseen(), session.Boot, lost));
                 else if (report.FindsCopies && !isOld && IsLastUnheard(state, resource, session.Boot))

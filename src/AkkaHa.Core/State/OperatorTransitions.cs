@@ -95,8 +95,8 @@ internal static class OperatorTransitions
         if (Find(state, command.Id, out var resource) is { } refusal)
             return new Applied(state, refusal);
         // The operator has looked where nodes cannot: their word is enough from here on.
-        return resource.Actual == ActualState.Error ? state.With(Recall(state, Fresh(resource), entry) with { IsElsewhere = false })
-            : resource.IsElsewhere || resource.LastAway is not null ? state.With(resource with { IsElsewhere = false, LastAway = null })
+        return resource.Actual == ActualState.Error ? state.With(Recall(state, Fresh(resource), entry) with { IsElsewhere = false, IsMovedByHand = false })
+            : resource.IsElsewhere || resource.LastAway is not null ? state.With(resource with { IsElsewhere = false, IsMovedByHand = false, LastAway = null })
             : state;
     }
 

@@ -41,6 +41,15 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     /// </summary>
     public bool IsElsewhere { get; init; }
 
+    /// <summary>
+    /// Whether its hypervisor has said that somebody migrated it, and no node has run it since. It may live on a host that is no node, so HA starts it only on an operator's
+    /// word. No entry is refused for it.
+    /// </summary>
+    public bool IsMovedByHand { get; init; }
+
+    /// <summary>Whether the copy that may be alive may have been started by entries that this log lacks: with disks, or on a node, that it does not know. No entry is refused for it.</summary>
+    public bool IsStartInDoubt { get; init; }
+
     /// <summary>Whether its node has told of its end, so that it may have been moved, and it has not run since. It only decides who is asked before a start, so no entry is refused for it.</summary>
     public bool MayHaveMoved { get; init; }
 

@@ -14,6 +14,7 @@ internal static class ClusterStateMapping
             ClusterId = state.ClusterId.ToWire(),
             Configuration = state.Configuration?.ToWire(),
             AppliedIndex = state.AppliedIndex,
+            Restored = state.WasRestored,
         };
         wire.Nodes.AddRange(state.Nodes.Values.Select(ToWire));
         wire.Resources.AddRange(state.Resources.Values.Select(r => r.ToWire()));
@@ -36,6 +37,7 @@ internal static class ClusterStateMapping
             ClusterId = ModelMapping.Uuid(wire.ClusterId),
             Configuration = wire.Configuration?.FromWire(),
             AppliedIndex = wire.AppliedIndex,
+            WasRestored = wire.Restored,
             Nodes = wire.Nodes.Select(FromWire).ToImmutableSortedDictionary(n => n.Name, n => n),
             Resources = wire.Resources.Select(r => r.FromWire()).ToImmutableSortedDictionary(r => r.Id, r => r),
             Groups = wire.Groups.Select(g => g.FromWire()).ToImmutableSortedDictionary(g => g.Name, g => g),

@@ -19,7 +19,7 @@ internal static class CommandMapping
         Genesis c => new LogCommandPb { Genesis = new GenesisPb { ClusterId = c.ClusterId.ToWire(), Voters = { c.Voters.Values.Select(ModelMapping.ToWire) } } },
         SetConfiguration c => new LogCommandPb
         {
-            SetConfiguration = new SetConfigurationPb { Generation = c.Generation, Voters = { c.Voters.Values.Select(ModelMapping.ToWire) } },
+            SetConfiguration = new SetConfigurationPb { Generation = c.Generation, Voters = { c.Voters.Values.Select(ModelMapping.ToWire) }, Dead = { c.Dead.Select(node => node.Value) } },
         },
         AdmitBoot c => new LogCommandPb { AdmitBoot = new AdmitBootPb { Report = c.Report.ToWire() } },
         OpenSession c => new LogCommandPb { OpenSession = new OpenSessionPb { Report = c.Report.ToWire() } },
@@ -90,7 +90,10 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.NoOp => new NoOp(),
         LogCommandPb.CommandOneofCase.MarkRestore => new MarkRestore(),
         LogCommandPb.CommandOneofCase.Genesis => new Genesis(ModelMapping.Uuid(wire.Genesis.ClusterId), wire.Genesis.Voters.FromWire()),
-        LogCommandPb.CommandOneofCase.SetConfiguration => new SetConfiguration(wire.SetConfiguration.Generation, wire.SetConfiguration.Voters.FromWire()),
+        LogCommandPb.CommandOneofCase.SetConfiguration => new SetConfiguration(wire.SetConfiguration.Generation, wire.SetConfiguration.Voters.FromWire())
+        {
+            Dead = [.. wire.SetConfiguration.Dead.Select(ModelMapping.Node)],
+        },
         LogCommandPb.CommandOneofCase.AdmitBoot => new AdmitBoot(wire.AdmitBoot.Report.FromWire()),
         LogCommandPb.CommandOneofCase.OpenSession => new OpenSession(wire.OpenSession.Report.FromWire()),
         LogCommandPb.CommandOneofCase.LoseNode => new LoseNode(wire.LoseNode.Boot.FromWire(), wire.LoseNode.Reason)

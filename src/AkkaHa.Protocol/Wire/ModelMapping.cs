@@ -132,6 +132,7 @@ internal static class ModelMapping
         if (report.SystemUuid is { } machineUuid)
             wire.SystemUuid = machineUuid.ToString();
         wire.Concerns.AddRange(report.Concerns);
+        wire.KilledUnjoined.AddRange(report.KilledUnjoined.Select(id => id.ToString()));
         wire.SecondCopies.AddRange(report.SecondCopies.Select(copy => new SecondCopyPb { Id = copy.Id.ToString(), ProcessId = copy.ProcessId }));
         if (report.Machine is { } machine)
             wire.Machine = machine;
@@ -149,6 +150,7 @@ internal static class ModelMapping
                 Cause = (int)guest.Cause,
                 StartingUp = guest.IsStartingUp,
                 Still = guest.IsStill,
+                MovedByHand = guest.IsMovedByHand,
                 Standstill = (int)guest.Standstill,
             };
             if (guest.Reason is not null)
@@ -189,6 +191,7 @@ internal static class ModelMapping
                 FindsCopies = wire.FindsCopies,
                 TakesMovedGuests = wire.TakesMovedGuests,
                 Concerns = [.. wire.Concerns],
+                KilledUnjoined = [.. wire.KilledUnjoined.Select(ResourceId.Parse)],
                 SecondCopies = [.. wire.SecondCopies.Select(copy => new SecondCopy(ResourceId.Parse(copy.Id), copy.ProcessId))],
                 Machine = wire.HasMachine ? wire.Machine : null,
                 Cpu = wire.HasCpu ? wire.Cpu : null,
@@ -219,6 +222,7 @@ internal static class ModelMapping
     {
         Cause = Enum<FailureCause>(wire.Cause),
         IsStartingUp = wire.StartingUp,
+        IsMovedByHand = wire.MovedByHand,
         // Earlier versions say no more than that it does, and later ones may know more reasons.
         Standstill = !wire.Still ? Standstill.None : wire.Standstill > 0 && System.Enum.IsDefined((Standstill)wire.Standstill) ? (Standstill)wire.Standstill : Standstill.Unsaid,
         Address = wire.HasAddress ? wire.Address : null,

@@ -76,6 +76,7 @@ internal static class ResourceCommandMapping
             Failure = (int)command.Failure,
             MayLiveOn = command.MayLiveOn,
             Early = command.IsEarly,
+            MovedByHand = command.IsMovedByHand,
         };
         wire.LostLately.AddRange(command.LostLately.Select(b => b.ToWire()));
         if (command.Reason is not null)
@@ -93,6 +94,7 @@ internal static class ResourceCommandMapping
             At = TimeMapping.Time(wire.HasAtTicks, wire.AtTicks),
             MayLiveOn = wire.MayLiveOn,
             IsEarly = wire.Early,
+            IsMovedByHand = wire.MovedByHand,
             LostLately = [.. wire.LostLately.Select(b => b.FromWire())],
         };
 

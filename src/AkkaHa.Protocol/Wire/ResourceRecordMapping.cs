@@ -33,6 +33,8 @@ internal static class ResourceRecordMapping
             Elsewhere = resource.IsElsewhere,
             AskedTwice = resource.IsAskedTwice,
             MayHaveMoved = resource.MayHaveMoved,
+            MovedByHand = resource.IsMovedByHand,
+            StartInDoubt = resource.IsStartInDoubt,
         };
         wire.MayRun.AddRange(resource.MayRun.Select(b => b.ToWire()));
         wire.Unheard.AddRange(resource.Unheard.Select(b => b.ToWire()));
@@ -104,6 +106,8 @@ internal static class ResourceRecordMapping
         IsElsewhere = wire.Elsewhere,
         IsAskedTwice = wire.AskedTwice,
         MayHaveMoved = wire.MayHaveMoved,
+        IsMovedByHand = wire.MovedByHand,
+        IsStartInDoubt = wire.StartInDoubt,
         LostStorage = wire.HasLostStorage ? wire.LostStorage : null,
     };
 }

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Simulation.World;
 
@@ -17,6 +18,7 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
     private readonly SimulatedVmHost _vmHost;
     private readonly Coroutines _process;
     private readonly TimeSpan _ttl;
+    private readonly List<string> _killedBeforeFirstLease = [];
     private bool _enforcing;
     private TimeSpan _looksAt = TimeSpan.MaxValue;
     private bool _retired;
@@ -104,6 +106,13 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
         return (await _vmHost.CloseGateAsync("the daemon is being stopped", KillTimeout)).AllDead;
     });
 
+    public IReadOnlyList<string> TakeKilledBeforeFirstLease()
+    {
+        List<string> killed = [.. _killedBeforeFirstLease];
+        _killedBeforeFirstLease.Clear();
+        return killed;
+    }
+
     public Task DisarmAsync()
     {
         _machine.Watchdog.Disarm();
@@ -161,8 +170,13 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
         _enforcing = true;
         _ = _process.Run(async () =>
         {
-            while (!(await _vmHost.CloseGateAsync("the lease of this node has ended", KillTimeout)).AllDead)
-                continue;
+            GateClosed closed;
+            do
+            {
+                closed = await _vmHost.CloseGateAsync("the lease of this node has ended", KillTimeout);
+                _killedBeforeFirstLease.AddRange(_machine.LeaseUntil == TimeSpan.Zero ? closed.Killed : []);
+            }
+            while (!closed.AllDead);
             _enforcing = false;
             LookLater();
             EndStrangers();

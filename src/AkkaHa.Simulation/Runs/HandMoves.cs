@@ -8,7 +8,7 @@ namespace AkkaHa.Simulation.Runs;
 
 /// <summary>
 /// An administrator who moves and starts guests with the hypervisor's own tools, past HA. The destination of a move goes on before the source's process ends,
-/// and nothing tells the source's node that this end was no crash.
+/// and only some hypervisors tell the source's node that this end was no crash.
 /// </summary>
 internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, FaultInjector faults)
 {
@@ -18,6 +18,7 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Chance _chance = new(world.Settings.Seed, "hand moves");
+    private readonly Chance _telling = new(world.Settings.Seed, "ends of hand moves");
 
     /// <summary>Moves a guest at once, as people do who forget that HA watches it.</summary>
     public void Move(ResourceId id, NodeName to) => Begin(id, to, () => { });
@@ -203,7 +204,7 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
         world.Loop.After(_chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(400)), () =>
         {
             if (IsThere(source, guest))
-                source.EndGuest(guest, GuestExitReason.Crashed, "its process ended");
+                source.EndGuest(guest, !world.Settings.StartsByCommand && _telling.Is(0.5) ? GuestExitReason.MigratedAway : GuestExitReason.Crashed, "its process ended");
         });
         if (_chance.Is(ShareMovedOn) && world.Machines.Values.FirstOrDefault(m => m != source && Takes(m, copy)) is { } next)
             MoveOn(copy.Id, target, next);

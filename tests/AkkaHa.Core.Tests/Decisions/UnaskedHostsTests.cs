@@ -1,6 +1,7 @@
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;
@@ -56,5 +57,20 @@ public sealed class UnaskedHostsTests
         Assert.Empty(Plan.Starts(state, unasked, cluster.Settings));
         Assert.Empty(Plan.Starts(state, Probed(answers: true), cluster.Settings));
         Assert.Single(Plan.Starts(state, Probed(answers: false), cluster.Settings));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_guest_of_a_dead_node_waits_for_a_host_that_has_never_joined_only_after_a_restore(bool isRestored)
+    {
+        var cluster = new Cluster(3).Add(1, on: 1).Run();
+        if (isRestored)
+            cluster.Give(new MarkRestore());
+        cluster.Kill(1);
+        var state = cluster.State.With(cluster[1] with { MayRun = [], Unheard = [], Actual = ActualState.Recovery });
+        var seen = (cluster.Seen() with { UnaskedHosts = new UnaskedHosts { Probed = [Cluster.Node(4)] } }).WithProbed(Cluster.Node(4), state.AppliedIndex, answers: true, cluster.Seen().Now);
+
+        Assert.Equal(isRestored, seen.UnaskedHosts.WaitOf(state, state.Resources[Cluster.Vm(1)], seen) is not null);
     }
 }

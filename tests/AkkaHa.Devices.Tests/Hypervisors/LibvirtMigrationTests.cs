@@ -126,6 +126,28 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         Assert.True((await _source.SpawnPausedAsync(_guest, Real.Token(9))).Runs);
     }
 
+    [Fact]
+    public async Task One_that_somebody_migrates_by_hand_is_told_as_migrated()
+    {
+        await RunsAsync();
+        var exit = new TaskCompletionSource<GuestExit>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var watch = _source.Watch(told => exit.TrySetResult(told));
+
+        var moved = await Real.Tools.RunAsync(new ToolCommand(
+            "virsh", ["-c", _daemons.UriOf("pve1"), "migrate", "--live", "--migrateuri", "tcp://127.0.0.1", "--listen-address", "127.0.0.1", "vm-103", _daemons.UriOf("pve2")], Real.Patience));
+
+        Assert.True(moved.Succeeded, moved.Error);
+        Assert.Equal(GuestExitReason.MigratedAway, (await exit.Task.WaitAsync(Real.Patience)).Reason);
+        Assert.Single(await _target.ListAsync());
+    }
+
+    [Theory]
+    [InlineData("2026-01-01 10:00:00.000+0000: shutting down, reason=migrated\n2026-01-01T10:00:00.1Z qemu: terminating on signal 15\n", true)]
+    [InlineData("2026-01-01 10:00:00.000+0000: shutting down, reason=migrated\n2026-01-01 11:00:00.000+0000: starting up libvirt version: 9.0.0\n", false)]
+    [InlineData("2026-01-01 10:00:00.000+0000: initiating migration\n2026-01-01 10:00:01.000+0000: shutting down, reason=crashed\n", false)]
+    [InlineData("", false)]
+    public void Only_the_newest_run_in_the_log_of_a_domain_tells_how_it_ended(string log, bool isMigrated) => Assert.Equal(isMigrated, DomainLog.EndsWithMigration(log));
+
     private async Task<LibvirtHypervisor> AtAsync(string node)
     {
         await _daemons.ReadyAsync(node);

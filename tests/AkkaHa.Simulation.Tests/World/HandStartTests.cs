@@ -1,3 +1,4 @@
+using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Hypervisors;
@@ -107,6 +108,28 @@ public sealed class HandStartTests
         Want(client);
         Assert.True(world.RunUntil(() => client.Status(_nodes[0])?.Resources is [{ Actual: "starting" } start] && start.Node == home.Name, TimeSpan.FromSeconds(60)));
     });
+
+    [SimulatedFact]
+    public void A_guest_that_was_migrated_to_a_host_that_is_no_node_is_started_only_on_an_operators_word()
+    {
+        var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes] });
+        var client = new OperatorClient(world);
+        world.PowerOn();
+        Assert.True(world.RunUntil(() => client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == 3, TimeSpan.FromSeconds(60)));
+        client.Submit(_nodes[0], new AddResource(OperatorClient.Definition(_vm, 512), RequestedState.Started));
+        world.RunFor(TimeSpan.FromSeconds(10));
+        var home = Runner(world)!;
+
+        home.EndGuest(home.Guests[_vm], GuestExitReason.MigratedAway, "it was moved by hand");
+
+        Assert.False(world.RunUntil(() => Runner(world) is not null, TimeSpan.FromSeconds(60)));
+        Assert.True(world.RunUntil(() => client.Status(_nodes[0])?.Resources is [{ Actual: "error" }], TimeSpan.FromSeconds(5)));
+        Assert.True(MovedGuests.IsReason(Assert.Single(client.Status(_nodes[0])!.Resources).Reason));
+        Want(client);
+        Assert.False(world.RunUntil(() => Runner(world) is not null, TimeSpan.FromSeconds(20)));
+        client.Submit(_nodes[0], new ClearError(_vm));
+        Assert.True(world.RunUntil(() => Runner(world) is not null, TimeSpan.FromSeconds(20)));
+    }
 
     [SimulatedFact]
     public void A_guest_that_was_moved_to_a_host_without_daemon_is_waited_for_also_when_the_node_that_it_left_is_shut_down()

@@ -1,6 +1,7 @@
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Persistence;
 using AkkaHa.Simulation.Runs;
@@ -59,6 +60,52 @@ public sealed class RestoredOnlyVoterTests(ITestOutputHelper output)
         world.Machine(_n3).CutMains();
 
         Await(world, () => Guests(world).Count == 3);
+    }
+
+    [SimulatedFact]
+    public void A_guest_is_not_started_on_a_disk_that_went_to_another_after_the_backup()
+    {
+        var (world, client, backup) = Start();
+        var (giver, taker) = (ResourceId.Vm(102), ResourceId.Vm(103));
+        client.Submit(_n1, new SetRequested(giver, RequestedState.Stopped));
+        client.Submit(_n1, new SetRequested(taker, RequestedState.Stopped));
+        Await(world, () => Guests(world).Count == 1);
+        world.RunFor(TimeSpan.FromSeconds(5));
+        client.Submit(_n1, new SetResource(OperatorClient.Definition(giver, 512) with { Disks = OperatorClient.Definition(ResourceId.Vm(104), 512).Disks }));
+        world.RunFor(TimeSpan.FromSeconds(5));
+        client.Submit(_n1, new SetResource(OperatorClient.Definition(taker, 512) with { Disks = OperatorClient.Definition(giver, 512).Disks }));
+        world.RunFor(TimeSpan.FromSeconds(5));
+        client.Submit(_n1, new SetRequested(taker, RequestedState.Started));
+        Await(world, () => Guests(world).Count == 2);
+        world.RunFor(TimeSpan.FromSeconds(5));
+
+        Restore(world, backup);
+
+        world.RunFor(TimeSpan.FromSeconds(90));
+        Assert.Null(world.Oracles.Violation);
+        Assert.Equal([101, 103], Guests(world).Select(guest => guest.Id.Number).Order());
+    }
+
+    [SimulatedFact]
+    public void A_guest_that_was_adopted_after_the_backup_keeps_its_disk_and_is_named()
+    {
+        var (world, client, backup) = Start();
+        var old = Guests(world).Single(guest => guest.Id.Number == 103).Definition;
+        var adopted = OperatorClient.Definition(ResourceId.Vm(200), 512) with { Disks = OperatorClient.Definition(old.Id, 512).Disks };
+        client.Submit(_n1, new SetRequested(old.Id, RequestedState.Stopped));
+        Await(world, () => Guests(world).Count == 2);
+        world.RunFor(TimeSpan.FromSeconds(5));
+        client.Submit(_n1, new RemoveResource(old.Id));
+        world.RunFor(TimeSpan.FromSeconds(5));
+        world.Machine(_n2).Continue(world.Machine(_n2).Spawn(new VmDefinition(adopted.Id, adopted.Uuid, old.Disks), Token.None));
+        client.Submit(_n1, new AddResource(adopted, RequestedState.Started));
+        world.RunFor(TimeSpan.FromSeconds(15));
+
+        Restore(world, backup);
+
+        world.RunFor(TimeSpan.FromSeconds(90));
+        Assert.Equal([101, 102, 200], Guests(world).Select(guest => guest.Id.Number).Order());
+        Await(world, () => client.Status(_n1)!.Problems.Any(problem => problem.Contains("n2 runs vm:200, which the state log does not know", StringComparison.Ordinal)));
     }
 
     private (SimulatedWorld World, OperatorClient Client, DiskCopy Backup) Start()

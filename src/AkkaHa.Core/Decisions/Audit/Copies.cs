@@ -88,7 +88,7 @@ public static class Copies
             // An order that the node has not answered yet keeps its boot in may-run; only then a lower token is an old word.
             if (sight is { Node: { IsOnline: true, Session: { } session } } && sight.Report!.Of(resource.Id) is { State: GuestState.Running } guest
                 && (guest.Token >= resource.Token || !resource.MayRun.Contains(session.Boot)) && resource.MayStartOn(session.Boot))
-                (found ??= []).Add(new AdoptGuest(resource.Id, session, guest.Token));
+                (found ??= []).Add(nodes.Adoption(resource, session, guest));
         }
 
         return found ?? (IReadOnlyList<AdoptGuest>)[];

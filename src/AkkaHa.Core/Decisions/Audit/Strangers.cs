@@ -26,8 +26,8 @@ public static class Strangers
             }
         }
 
-        // Only a new generation can have lost a guest. Before the first, such a guest is one that was removed and is run by hand.
-        if (state.Configuration is not { Generation: > 1 })
+        // Only a new generation or a restore can have lost a guest. Before that, such a guest is one that was removed and is run by hand.
+        if (state is not ({ Configuration.Generation: > 1 } or { WasRestored: true }))
             yield break;
         foreach (var report in seen.Reports.Values)
         {

@@ -63,6 +63,7 @@ internal static class NextStep
         {
             Failure = guest.Cause,
             IsEarly = cause == ReleaseCause.Died && guest.Cause == FailureCause.Guest && StartFailures.IsEarly(resource, seen.Clock),
+            IsMovedByHand = guest.IsMovedByHand,
             At = seen.Clock,
             // Whatever ended it here, a stop that was ordered too: somebody may just have moved it away.
             MayLiveOn = cause is not ReleaseCause.StartFailed,

@@ -35,7 +35,7 @@ internal static class Unheard
 
         // One that is still arriving is waited for.
         return with?.Report!.Of(resource.Id) is { State: not GuestState.Incoming } && resource is { Removed: false, IsAdoptable: true } && resource.MayStartOn(with.Node.Admitted!.Value)
-            ? new AdoptGuest(resource.Id, with.Node.Session!.Value, with.Report!.Of(resource.Id)!.Token)
+            ? nodes.Adoption(resource, with.Node.Session!.Value, with.Report!.Of(resource.Id)!)
             : null;
     }
 

@@ -58,6 +58,8 @@ public static class Disarming
             yield return $"{Disarmed}: HA does nothing, and guests on {Names(free)} live without leases"
                 + (bound.Count == 0 ? "" : $"; not yet told: {Names(bound)}, whose guests still end with their leases")
                 + (unheard.Count == 0 ? "" : $"; not heard: {Names(unheard)}, whose guests may live on, or end with their leases");
+            foreach (var node in bound.Where(n => seen!.ReportOf(n)!.ArmedAt > state.DisarmedSince))
+                yield return $"{node.Name} does not follow the disarming: it was armed by a later entry than this log has, as after a restore. Restart its daemon, which keeps its guests: systemctl restart akkaha";
         }
 
         foreach (var node in state.Nodes.Values.Where(n => state.IsArmed && n is { LeaseFreeSince: not null, OutlivesProof: false, Condition: not NodeCondition.Offline }))

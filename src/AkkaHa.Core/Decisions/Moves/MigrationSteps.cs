@@ -98,7 +98,7 @@ internal sealed class MigrationSteps
         if (side.Answer is not { IsReleased: true } guest || !_resource.MayRun.Contains(side.Session.Boot))
             return null;
         // Nobody told the source to end it: somebody may have moved it past HA in that very moment.
-        var mayLiveOn = side == _source && guest.State != GuestState.Departed;
+        var mayLiveOn = side == _source && (guest.State != GuestState.Departed || guest.IsMovedByHand);
         return new ReleaseGuest(_resource.Id, side.Session, guest.Token, guest.State == GuestState.Departed ? ReleaseCause.Departed : ReleaseCause.Stopped, guest.Reason)
         {
             MayLiveOn = mayLiveOn,

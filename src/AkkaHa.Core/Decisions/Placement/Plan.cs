@@ -37,7 +37,8 @@ public static class Plan
         var (mayStart, areOff) = (FreshAnswers.Allow(state, seen), AreHostsOff(state, seen));
         return Turns(state, seen, settings)
             .Select(command => command is PlaceStart start && HandStarts.MustSeek(state, start.Id, seen.Clock) ? new SeekGuest(start.Id) : command)
-            .Where(command => command is not PlaceStart start || (mayStart(start.Id) && areOff(start.Id)));
+            .Where(command => command is not PlaceStart start || (mayStart(start.Id) && areOff(start.Id)))
+            .Select(command => command is PlaceStart start && MovedGuests.Park(state.Resources[start.Id]) is { } park ? park : command);
     }
 
     /// <summary>The resources whose turn it is, and that nodes or fence devices must be asked for first; and those that were started without all answers.</summary>

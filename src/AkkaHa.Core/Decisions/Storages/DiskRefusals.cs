@@ -72,9 +72,14 @@ internal static class DiskRefusals
     public static bool MayHold(ClusterState state, ResourceId guest, Boot boot, string disk) =>
         state.Resources.TryGetValue(guest, out var resource) && resource.MayRun.Contains(boot) && DiskUse.Of(resource.Running).Any(use => use.Disk.Path == disk);
 
-    /// <summary>The same, also for a guest that a restored log lacks: while a node says that it lives, it has the disks whose records name it.</summary>
-    public static bool MayHold(ClusterState state, Observations seen, ResourceId guest, Boot boot, string disk) =>
-        state.Resources.ContainsKey(guest) ? MayHold(state, guest, boot, disk) : seen.Reports.Values.Any(report => report.Of(guest) is { IsReleased: false });
+    /// <summary>The same, also for a guest whose start a restored log may lack: while it may live, it has the disks whose records name it.</summary>
+    public static bool MayHold(ClusterState state, Observations seen, ResourceId guest, Boot boot, string disk)
+    {
+        var resource = state.Resources.GetValueOrDefault(guest);
+        return resource is { IsStartInDoubt: false }
+            ? MayHold(state, guest, boot, disk)
+            : resource is { MayRun.IsEmpty: false } || seen.Reports.Values.Any(report => report.Of(guest) is { IsReleased: false });
+    }
 
     /// <summary>Whether the resource has these disks and this hardware already.</summary>
     public static bool IsKnown(ClusterState state, ResourceDefinition definition) =>

@@ -326,11 +326,12 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
         _departed.TryRemove(found.Name, out _);
         var guest = new LibvirtGuest(found.Name, found.Domain, found.Uuid, process);
         if (_guests.TryAdd(found.Name, guest))
-            _ = ReportExitAsync(guest);
+            _ = ReportExitAsync(guest, found);
     }
 
-    private async Task ReportExitAsync(LibvirtGuest guest)
+    private async Task ReportExitAsync(LibvirtGuest guest, LibvirtProcess found)
     {
+        using var log = DomainLog.Of(found, _settings.Uri);
         var exit = await guest.Process.Exited.ConfigureAwait(false);
         _guests.TryRemove(KeyValuePair.Create(guest.Name, guest));
         // Libvirt ends the process before it says that the guest has left.
@@ -340,6 +341,8 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
             _ when hasLeft => (GuestExitReason.MigratedAway, "the guest lives on another node now"),
             // A kill that nobody has ordered would be taken for the end of the node's lease.
             { IsLeftOver: true } => (GuestExitReason.Crashed, "a start had left it paused while libvirt was silent, and it never ran"),
+            // What became of a migration of HA's own whose answer was lost, the nodes are asked.
+            _ when !File.Exists(SendingOf(guest.Name)) && log.TellsOfMigration() => (GuestExitReason.MigratedAway, "somebody has migrated it"),
             { KillSent: true } => (GuestExitReason.Killed, "this node killed it"),
             { StopAsked: true } => (GuestExitReason.Stopped, "it was asked to shut down"),
             _ => (GuestExitReason.Crashed, "it crashed, was ended by hand or switched itself off; libvirt's log of the domain tells which"),

@@ -19,4 +19,17 @@ public sealed class StrangersTests
         cluster.Add(1).Run();
         Assert.Empty(Strangers.Problems(cluster.State, cluster.Seen()));
     }
+
+    [Fact]
+    public void A_former_voter_that_nobody_has_named_as_dead_must_answer_in_a_new_generation()
+    {
+        var cluster = new Cluster(3).Add(1, on: 1).Run();
+        var (named, former) = (Cluster.Node(2), Cluster.Node(3));
+
+        cluster.Give(new SetConfiguration(2, cluster.State.Configuration!.Voters.RemoveRange([named, former])) { Dead = [named] });
+
+        Assert.Equal([named], cluster.State.LeftOut);
+        Assert.NotNull(cluster.State.Nodes[former].LeaseFreeSince);
+        Assert.Contains(cluster.State.Nodes[former].Admitted!.Value, cluster.State.Resources[Cluster.Vm(1)].Unheard);
+    }
 }
