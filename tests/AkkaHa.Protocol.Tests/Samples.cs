@@ -387,7 +387,7 @@ internal static class Samples
         new Order.Stop(_session, _vm, _token) { Epoch = _epoch },
         new Order.Stop(_session, _vm, _token) { Within = TimeSpan.FromSeconds(7) },
         new Order.Receive(_session, _definition, _token) { Epoch = _epoch },
-        new Order.Send(_session, _vm, _token, "tcp:10.0.0.2:49152") { Epoch = _epoch },
+        new Order.Send(_session, _vm, _token, "tcp:10.0.0.2:49152") { Epoch = _epoch, ReceivedAs = _definition },
         new Order.Complete(_session, _vm, _token) { Epoch = _epoch },
         new Order.Continue(_session, _definition, _token) { Epoch = _epoch },
         new Order.Resume(_session, _vm, _token) { Epoch = _epoch },

@@ -133,7 +133,8 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
                 var self = Self;
                 _sending?.Dispose();
                 _sending = CancellationTokenSource.CreateLinkedTokenSource(_stopped);
-                Await(Host!.Migration!.CopyToSwitchOverAsync(_id, send.Address, _node.Migration, progress => self.Tell(progress), _sending.Token));
+                var limits = _node.Migration with { Disks = send.ReceivedAs?.Disks };
+                Await(Host!.Migration!.CopyToSwitchOverAsync(_id, send.Address, limits, progress => self.Tell(progress), _sending.Token));
                 break;
             case GuestEffect.Complete:
                 Await(Host!.Migration!.CompleteAsync(_id, _stopped));

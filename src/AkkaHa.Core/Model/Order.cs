@@ -31,7 +31,11 @@ public abstract record Order(Session Session, ResourceId Id, Token Token)
     public sealed record Receive(Session Session, ResourceDefinition Definition, Token Token) : Order(Session, Definition.Id, Token);
 
     /// <summary>Copy the guest to that address until it stands still at the switch-over.</summary>
-    public sealed record Send(Session Session, ResourceId Id, Token Token, string Address) : Order(Session, Id, Token);
+    public sealed record Send(Session Session, ResourceId Id, Token Token, string Address) : Order(Session, Id, Token)
+    {
+        /// <summary>What the destination has made its copy from, where the log may not know what the guest was started with; null where it knows.</summary>
+        public ResourceDefinition? ReceivedAs { get; init; }
+    }
 
     /// <summary>Hand the guest over; answer whether it departed or runs on here.</summary>
     public sealed record Complete(Session Session, ResourceId Id, Token Token) : Order(Session, Id, Token);

@@ -61,7 +61,7 @@ public sealed partial record GuestDriver
     private GuestStep Send(Order.Send order) => Stand != GuestState.Running || !Migrates
         ? Stay(Migrates ? null : $"the hypervisor of {Node} does not migrate")
         : (this with { Sent = 0, MayBeSent = true }).Ask<MigrationOutcome>(
-            new GuestEffect.Send(order.Address),
+            new GuestEffect.Send(order.Address, order.ReceivedAs),
             (g, outcome) => outcome.Stage == MigrationStage.AtSwitchOver
                 ? (g with { Sent = null }).Done(g.Process, GuestState.AtSwitchOver, null)
                 : (g with { Sent = null }).RunOn(outcome.Detail),

@@ -42,7 +42,7 @@ public abstract record GuestEffect
     public sealed record Prepare(ResourceDefinition Definition, Token Token) : Work;
 
     /// <summary>Copy it to the switch-over: answered by a <see cref="MigrationOutcome"/>, like the three that follow.</summary>
-    public sealed record Send(string Address) : Work;
+    public sealed record Send(string Address, ResourceDefinition? ReceivedAs) : Work;
 
     /// <summary>Hand it over.</summary>
     public sealed record Complete : Work;

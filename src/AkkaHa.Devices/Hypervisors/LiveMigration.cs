@@ -13,6 +13,9 @@ public sealed record MigrationLimits
 
     /// <summary>For reaching the switch-over; after it the migration is cancelled and the guest runs on where it was.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(10);
+
+    /// <summary>The disks that the destination has opened: a guest that was started with others is not sent. Null where they are known to be its own.</summary>
+    public IReadOnlyList<DiskDefinition>? Disks { get; init; }
 }
 
 /// <summary>

@@ -61,6 +61,8 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, ILiveMigration
     {
         if (!machine.Guests.TryGetValue(id, out var guest) || guest.State != RunState.Running)
             return Task.FromResult(StageOf(id));
+        if (limits.Disks?.Select(disk => disk.Path).SequenceEqual(guest.Definition.Disks.Select(disk => disk.Path)) == false)
+            return Task.FromResult(new MigrationOutcome(MigrationStage.Failed, $"{id} was started with other disks, and runs on here."));
         guest.Stage = MigrationStage.Copying;
         guest.SendsTo = address;
         var length = machine.Chance.Span(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(5));

@@ -190,21 +190,21 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
         world.Loop.After(_chance.Span(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(5)), () =>
         {
             if (IsThere(source, guest) && guest is { State: RunState.Running, Stage: MigrationStage.None } && IsThere(target, copy))
-                SwitchOver(source, guest, target, copy);
+                SwitchOver(source, guest, target, copy, isTold: isLookedAt && !world.Settings.StartsByCommand && _telling.Is(0.5));
             else if (IsThere(target, copy))
                 target.EndGuest(copy, GuestExitReason.Crashed, "nobody sends it any more");
             then();
         });
     }
 
-    private void SwitchOver(Machine source, Guest guest, Machine target, Guest copy)
+    private void SwitchOver(Machine source, Guest guest, Machine target, Guest copy, bool isTold)
     {
         guest.State = RunState.Paused;
         target.Continue(copy);
         world.Loop.After(_chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(400)), () =>
         {
             if (IsThere(source, guest))
-                source.EndGuest(guest, !world.Settings.StartsByCommand && _telling.Is(0.5) ? GuestExitReason.MigratedAway : GuestExitReason.Crashed, "its process ended");
+                source.EndGuest(guest, isTold ? GuestExitReason.MigratedAway : GuestExitReason.Crashed, "its process ended");
         });
         if (_chance.Is(ShareMovedOn) && world.Machines.Values.FirstOrDefault(m => m != source && Takes(m, copy)) is { } next)
             MoveOn(copy.Id, target, next);

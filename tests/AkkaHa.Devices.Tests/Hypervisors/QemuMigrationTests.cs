@@ -299,6 +299,20 @@ public sealed class QemuMigrationTests : IAsyncLifetime
         return Node(name);
     }
 
+    [Theory]
+    [InlineData("d.raw", MigrationStage.AtSwitchOver)]
+    [InlineData("older.raw", MigrationStage.Failed)]
+    public async Task A_guest_is_sent_only_to_a_copy_with_the_disks_that_it_was_started_with(string opened, MigrationStage stage)
+    {
+        var (source, target) = (Node("pve1"), Node("pve2"));
+        await StartAsync(source);
+        var address = await PrepareAsync(target, Definition, "tcp:127.0.0.1:0");
+
+        var copied = await source.CopyToSwitchOverAsync(Id, address, Limits with { Disks = [new DiskDefinition("lab", _folder[opened])] }, _ => { });
+
+        Assert.Equal(stage, copied.Stage);
+    }
+
     [Fact]
     public async Task A_guest_without_a_monitor_is_not_sent_and_runs_on()
     {

@@ -84,6 +84,12 @@ public sealed class RestoredOnlyVoterTests(ITestOutputHelper output)
         world.RunFor(TimeSpan.FromSeconds(90));
         Assert.Null(world.Oracles.Violation);
         Assert.Equal([101, 103], Guests(world).Select(guest => guest.Id.Number).Order());
+
+        // The restored log would have it arrive on its disk of before.
+        var home = world.RunningOn(taker).Single();
+        client.Submit(_n1, new MoveResource(taker, world.Machines.Values.First(machine => !machine.Guests.ContainsKey(taker)).Name, MoveKind.Migrate, "an operator wants it"));
+        world.RunFor(TimeSpan.FromSeconds(30));
+        Assert.Equal(home, world.RunningOn(taker).Single());
     }
 
     [SimulatedFact]

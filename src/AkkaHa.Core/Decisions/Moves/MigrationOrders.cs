@@ -19,7 +19,7 @@ internal static class MigrationOrders
             case MigrationPhase.Preparing:
                 yield return new Order.Receive(migration.Target, resource.Running, token);
                 if (known is { State: GuestState.Incoming, Address: { } address } && known.Token >= token)
-                    yield return new Order.Send(migration.Source, id, token, address);
+                    yield return new Order.Send(migration.Source, id, token, address) { ReceivedAs = resource.IsStartInDoubt ? resource.Running : null };
                 break;
             case MigrationPhase.HandingOver:
                 yield return new Order.Complete(migration.Source, id, token);

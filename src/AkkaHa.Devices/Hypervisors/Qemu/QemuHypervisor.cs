@@ -40,7 +40,10 @@ public sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, Tim
     /// <inheritdoc />
     public Task<MigrationOutcome> CopyToSwitchOverAsync(
         ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress, CancellationToken cancellationToken = default) =>
-        WithAsync(id, guest => _migration.CopyAsync(guest, id, address, limits, onProgress, cancellationToken));
+        WithAsync(id, guest => limits.Disks is { } disks && OtherDisks(guest, disks) is { } own
+            ? Task.FromResult(new MigrationOutcome(MigrationStage.Failed, $"{id} was not migrated: it was started with other disks ({own}) than the state log names, as after a restore. It runs on here. "
+                + $"Give it those with 'akkaha set {id} --disk', then stop it and start it on another node: akkaha relocate {id} NODE"))
+            : _migration.CopyAsync(guest, id, address, limits, onProgress, cancellationToken));
 
     /// <inheritdoc />
     public Task<MigrationOutcome> CompleteAsync(ResourceId id, CancellationToken cancellationToken = default) =>
@@ -53,6 +56,14 @@ public sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, Tim
     /// <inheritdoc />
     public Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         WithAsync(id, guest => _migration.StageAsync(guest, id, cancellationToken));
+
+    // QEMU sends no names of disks: the guest would go on with whatever the destination has opened.
+    private static string? OtherDisks(LiveGuest guest, IReadOnlyList<DiskDefinition> opened)
+    {
+        var arguments = ProcessStat.Read(guest.Process.Id)?.Arguments() ?? [];
+        var own = DiskUse.WrittenBy(arguments).ToList();
+        return opened.SelectMany(disk => DiskUse.Of(disk with { Storage = "" })).All(use => use.Identity.IsBelow || own.Exists(use.Identity.ClashesWith)) ? null : string.Join(", ", DiskUse.WrittenNames(arguments));
+    }
 
     private Task<MigrationOutcome> WithAsync(ResourceId id, Func<LiveGuest, Task<MigrationOutcome>> work) =>
         Find(id) is { } guest
