@@ -18,6 +18,9 @@ public abstract record Order(Session Session, ResourceId Id, Token Token)
     {
         /// <summary>Whether it ran there already. One that has ended meanwhile is not started by this: it may live on where somebody has moved it.</summary>
         public bool IsConfirmation { get; init; }
+
+        /// <summary>Whether a guest that runs there already is known to have these disks, so that their owner records are to name it.</summary>
+        public bool ClaimsDisks { get; init; }
     }
 
     /// <summary>Stop the guest.</summary>
@@ -44,7 +47,11 @@ public abstract record Order(Session Session, ResourceId Id, Token Token)
     public sealed record Continue(Session Session, ResourceDefinition Definition, Token Token) : Order(Session, Definition.Id, Token);
 
     /// <summary>Give a migration away up, let the guest run on if it lives here, and answer; start nothing.</summary>
-    public sealed record Resume(Session Session, ResourceId Id, Token Token) : Order(Session, Id, Token);
+    public sealed record Resume(Session Session, ResourceId Id, Token Token) : Order(Session, Id, Token)
+    {
+        /// <summary>What the guest is known to run with, so that the owner records of its disks are to name it; null where they are left alone.</summary>
+        public ResourceDefinition? RunsAs { get; init; }
+    }
 
     /// <summary>Take over the token and answer how the guest stands; change nothing.</summary>
     public sealed record Attest(Session Session, ResourceId Id, Token Token) : Order(Session, Id, Token);

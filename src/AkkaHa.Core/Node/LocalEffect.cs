@@ -51,7 +51,7 @@ public abstract record LocalEffect
     /// <summary>Carry out an order that passed all checks.</summary>
     public sealed record CarryOut(Order Order) : ForGuest(Order.Id);
 
-    /// <summary>Write the owner records of a guest that was started by hand and is adopted. A restored log may lack the guest, and then only they keep others from its disks.</summary>
+    /// <summary>Write the owner records of a guest that runs here, perhaps without a start of HA. A restored log may lack the guest, and then only they keep others from its disks.</summary>
     public sealed record Claim(ResourceDefinition Definition, Token Token) : LocalEffect;
 
     /// <summary>The guest stands so here, and nobody was ordered to bring that about.</summary>

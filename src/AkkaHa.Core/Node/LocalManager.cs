@@ -81,8 +81,9 @@ public sealed partial record LocalManager(Session Session)
             // A void order is no failure: the CRM of the higher epoch gives it again, if it still stands.
             if (promised > order.Epoch)
                 return next.Do(new LocalEffect.Say($"the order of epoch {order.Epoch} for {id} is void, since epoch {promised} was promised"));
-            return order is Order.Start { IsConfirmation: true } adopted && Guests.GetValueOrDefault(id) is { State: GuestState.Running } guest && guest.Token == Token.None
-                ? next.Do(new LocalEffect.CarryOut(order), new LocalEffect.Claim(adopted.Definition, token))
+            var claimed = order is Order.Start { ClaimsDisks: true } confirmed ? confirmed.Definition : (order as Order.Resume)?.RunsAs;
+            return claimed is not null && Guests.GetValueOrDefault(id) is { State: GuestState.Running }
+                ? next.Do(new LocalEffect.CarryOut(order), new LocalEffect.Claim(claimed, token))
                 : next.Do(new LocalEffect.CarryOut(order));
         }
 

@@ -372,6 +372,18 @@ internal static class MayRunTransitions
         return state;
     }
 
+    /// <summary>The last report of a session: what somebody has migrated away from there is not taken for ended.</summary>
+    public static ClusterState TakeMoves(ClusterState state, LogEntry entry, NodeReport report)
+    {
+        foreach (var guest in report.Guests.Values.Where(guest => guest.IsMovedByHand))
+        {
+            if (state.Resources.GetValueOrDefault(guest.Id) is { Migration: null } resource && resource.Owner == report.Session)
+                state = Keep(state, MovedAway(state, entry, resource with { IsMovedByHand = true }, report.Session.Boot, isAskedTwice: true));
+        }
+
+        return state;
+    }
+
     /// <summary>A boot that is not admitted says what lives there: each guest that the log does not place there waits for its answer, or a proof.</summary>
     public static ClusterState LivesOn(ClusterState state, LogEntry entry, NodeReport report)
     {

@@ -116,7 +116,7 @@ internal static class NodeTransitions
             Fence = null,
             Reason = "its daemon was stopped while nothing ran there",
         });
-        var released = MayRunTransitions.ReleaseBoots(next, entry, b => b == session.Boot);
+        var released = MayRunTransitions.ReleaseBoots(MayRunTransitions.TakeMoves(next, entry, command.Report), entry, b => b == session.Boot);
         // Of one that is rebooted in order the guests were just stopped, and move on.
         return command.At is { } now && node.Leaving is null && released.Nodes[node.Name].HostMayBeOn ? MayRunTransitions.FallSilent(released, session.Boot, entry.Index, now) : released;
     }

@@ -96,12 +96,12 @@ internal static class ResourceTransitions
         var resource = state.Resources[command.Id];
         if (resource.Migration is not null)
         {
-            var released = MayRunTransitions.Leave(state, entry, resource with { Reason = resource.Reason ?? command.Reason }, command.Session.Boot, command.Cause == ReleaseCause.Departed);
+            var released = MayRunTransitions.Leave(state, entry, resource with { Reason = resource.Reason ?? command.Reason, IsMovedByHand = resource.IsMovedByHand || command.IsMovedByHand }, command.Session.Boot, command.Cause == ReleaseCause.Departed);
             return MayRunTransitions.Keep(state, command.MayLiveOn ? MayRunTransitions.AskAgain(state, entry, released with { StartedAs = resource.StartedAs }, command.LostLately) : released);
         }
 
         var wasOwner = resource.Owner?.Boot == command.Session.Boot;
-        if (wasOwner && command.Cause == ReleaseCause.Departed)
+        if (wasOwner && (command.Cause == ReleaseCause.Departed || command.IsMovedByHand))
             return state.With(MayRunTransitions.MovedAway(state, entry, resource with { IsMovedByHand = command.IsMovedByHand }, command.Session.Boot, command.MayLiveOn));
         var next = command.MayLiveOn && (wasOwner || resource.Owner is null)
             ? MayRunTransitions.Ended(state, entry, resource, command.Session.Boot, command.LostLately)

@@ -12,7 +12,7 @@ internal static class MoveMapping
         Order<Order.Send>("lrm.send", m => m.ReceivedAs, m => m.Address, w => new Order.Send(w.Session.FromWire(), ResourceId.Parse(w.Id), w.Token.FromWire(), w.Address) { ReceivedAs = w.Definition?.FromWire() }),
         Order<Order.Complete>("lrm.complete", null, null, w => new Order.Complete(w.Session.FromWire(), ResourceId.Parse(w.Id), w.Token.FromWire())),
         Order<Order.Continue>("lrm.continue", m => m.Definition, null, w => new Order.Continue(w.Session.FromWire(), w.Definition.FromWire(), w.Token.FromWire())),
-        Order<Order.Resume>("lrm.resume", null, null, w => new Order.Resume(w.Session.FromWire(), ResourceId.Parse(w.Id), w.Token.FromWire())),
+        Order<Order.Resume>("lrm.resume", m => m.RunsAs, null, w => new Order.Resume(w.Session.FromWire(), ResourceId.Parse(w.Id), w.Token.FromWire()) { RunsAs = w.Definition?.FromWire() }),
         Order<Order.Attest>("lrm.attest", null, null, w => new Order.Attest(w.Session.FromWire(), ResourceId.Parse(w.Id), w.Token.FromWire())),
     ];
 

@@ -19,7 +19,7 @@ internal static class NodeMapping
     {
         var wire = new OrderPb { Session = order.Session.ToWire(), Token = order.Token.ToWire(), Id = order.Id.ToString(), Epoch = order.Epoch.ToWire() };
         if (order is Order.Start start)
-            (wire.Start, wire.IsConfirmation) = (start.Definition.ToWire(), start.IsConfirmation);
+            (wire.Start, wire.IsConfirmation, wire.ClaimsDisks) = (start.Definition.ToWire(), start.IsConfirmation, start.ClaimsDisks);
         if (order is Order.Stop { Within: { } within })
             wire.StopWithinTicks = within.Ticks;
         return wire;
@@ -28,7 +28,7 @@ internal static class NodeMapping
     public static Order FromWire(this OrderPb wire) => OrderOf(wire) with { Epoch = wire.Epoch.FromWire() };
 
     private static Order OrderOf(OrderPb wire) => wire.Start is { } start
-        ? new Order.Start(wire.Session.FromWire(), start.FromWire(), wire.Token.FromWire()) { IsConfirmation = wire.IsConfirmation }
+        ? new Order.Start(wire.Session.FromWire(), start.FromWire(), wire.Token.FromWire()) { IsConfirmation = wire.IsConfirmation, ClaimsDisks = wire.ClaimsDisks }
         : new Order.Stop(wire.Session.FromWire(), ResourceId.Parse(wire.Id), wire.Token.FromWire())
         {
             Within = TimeMapping.Duration(wire.HasStopWithinTicks, wire.StopWithinTicks),

@@ -239,6 +239,22 @@ public sealed class QemuMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_guest_that_somebody_migrates_and_whose_source_is_quit_at_once_is_told_as_migrated()
+    {
+        var source = Node("pve1");
+        await StartAsync(source);
+        var exit = new TaskCompletionSource<GuestExit>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var watch = source.Watch(told => exit.TrySetResult(told));
+        using var monitor = await ByHandAsync("pve1");
+
+        await TellAsync(monitor, "migrate", $$"""{"uri":"{{await PrepareAsync(Node("pve2"), Definition, "tcp:127.0.0.1:0")}}"}""");
+        await Real.EventuallyAsync(() => TellAsync(monitor, "query-status", "{}"), info => info?["status"]?.GetValue<string>() == "postmigrate", "the end of the migration");
+        WatchedProcess.Open(monitor.PeerId)!.Signal(LibC.SigTerm);
+
+        Assert.Equal(GuestExitReason.MigratedAway, (await exit.Task.WaitAsync(Real.Patience)).Reason);
+    }
+
+    [Fact]
     public async Task A_guest_that_somebody_moves_by_post_copy_does_not_go_on_at_the_source()
     {
         var (source, target) = (Node("pve1"), Node("pve2"));

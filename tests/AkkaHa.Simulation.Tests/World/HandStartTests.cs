@@ -132,6 +132,29 @@ public sealed class HandStartTests
     }
 
     [SimulatedFact]
+    public void Such_a_migration_in_a_disarmed_cluster_is_not_forgotten_when_the_daemon_that_saw_it_is_restarted()
+    {
+        var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes] });
+        var client = new OperatorClient(world);
+        world.PowerOn();
+        Assert.True(world.RunUntil(() => client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == 3, TimeSpan.FromSeconds(60)));
+        client.Submit(_nodes[0], new AddResource(OperatorClient.Definition(_vm, 512), RequestedState.Started));
+        world.RunFor(TimeSpan.FromSeconds(10));
+        client.Submit(_nodes[0], new SetArmed(false, "an upgrade"));
+        world.RunFor(TimeSpan.FromSeconds(5));
+        var home = Runner(world)!;
+
+        home.EndGuest(home.Guests[_vm], GuestExitReason.MigratedAway, "it was moved by hand");
+        world.RunFor(TimeSpan.FromSeconds(5));
+        home.Daemon!.Stop(restartAfter: TimeSpan.FromSeconds(2));
+        world.RunFor(TimeSpan.FromSeconds(30));
+        client.Submit(_nodes[0], new SetArmed(true, "it is done"));
+
+        Assert.True(world.RunUntil(() => client.Status(_nodes[0])?.Resources is [{ Actual: "error" }], TimeSpan.FromSeconds(60)), string.Join('\n', world.Trace.Tail));
+        Assert.Null(Runner(world));
+    }
+
+    [SimulatedFact]
     public void A_guest_that_was_moved_to_a_host_without_daemon_is_waited_for_also_when_the_node_that_it_left_is_shut_down()
     {
         var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes, new("n4"), new("n5")] });

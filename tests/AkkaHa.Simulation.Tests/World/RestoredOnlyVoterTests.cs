@@ -92,8 +92,10 @@ public sealed class RestoredOnlyVoterTests(ITestOutputHelper output)
         Assert.Equal(home, world.RunningOn(taker).Single());
     }
 
-    [SimulatedFact]
-    public void A_guest_that_was_adopted_after_the_backup_keeps_its_disk_and_is_named()
+    [SimulatedTheory]
+    [InlineData(RequestedState.Started)]
+    [InlineData(RequestedState.Ignored)]
+    public void A_guest_that_was_adopted_after_the_backup_keeps_its_disk_and_is_named(RequestedState requested)
     {
         var (world, client, backup) = Start();
         var old = Guests(world).Single(guest => guest.Id.Number == 103).Definition;
@@ -104,7 +106,7 @@ public sealed class RestoredOnlyVoterTests(ITestOutputHelper output)
         client.Submit(_n1, new RemoveResource(old.Id));
         world.RunFor(TimeSpan.FromSeconds(5));
         world.Machine(_n2).Continue(world.Machine(_n2).Spawn(new VmDefinition(adopted.Id, adopted.Uuid, old.Disks), Token.None));
-        client.Submit(_n1, new AddResource(adopted, RequestedState.Started));
+        client.Submit(_n1, new AddResource(adopted, requested));
         world.RunFor(TimeSpan.FromSeconds(15));
 
         Restore(world, backup);

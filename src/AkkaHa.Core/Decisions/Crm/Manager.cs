@@ -36,7 +36,8 @@ public static class Manager
         // Disarmed, it only takes note of what comes and goes by itself, and ends what is under way: a guest between two nodes would stand still.
         if (!projected.IsArmed)
         {
-            return [.. Admissions.Decide(projected, seen, settings).Concat(Copies.WhileDisarmed(projected, seen)).Concat(projected.Resources.Values.Where(r => r.Actual == ActualState.Migrating).Select(r => MigrationSteps.Decide(projected, r, seen)).OfType<LogCommand>())
+            return [.. Admissions.Decide(projected, seen, settings).Concat(Copies.WhileDisarmed(projected, seen)).Concat(NextStep.WhileDisarmed(projected, seen))
+                .Concat(projected.Resources.Values.Where(r => r.Actual == ActualState.Migrating).Select(r => MigrationSteps.Decide(projected, r, seen)).OfType<LogCommand>())
                 .Where(command => IsApplicable(projected, command))];
         }
 

@@ -66,9 +66,9 @@ public static class Orders
             ActualState.Starting when resource is { Requested: RequestedState.Started, Removed: false } =>
                 [resource.MayStartOn(session.Boot) ? new Order.Start(session, resource.Running, resource.Token) : new Order.Attest(session, resource.Id, resource.Token)],
             ActualState.Started when resource is { Requested: RequestedState.Started, Removed: false } && resource.MayStartOn(session.Boot) =>
-                [new Order.Start(session, resource.Running, resource.Token) { IsConfirmation = true }],
+                [new Order.Start(session, resource.Running, resource.Token) { IsConfirmation = true, ClaimsDisks = !resource.IsStartInDoubt }],
             // It runs there, but a migration away may have left it standing still.
-            ActualState.Started => [new Order.Resume(session, resource.Id, resource.Token)],
+            ActualState.Started => [new Order.Resume(session, resource.Id, resource.Token) { RunsAs = resource.IsStartInDoubt || !resource.MayStartOn(session.Boot) ? null : resource.Running }],
             ActualState.Stopping or ActualState.Relocating =>
                 [new Order.Stop(session, resource.Id, resource.Token) { Within = resource.LostStorage is null ? resource.StopWithin : TimeSpan.Zero }],
             _ => [],

@@ -58,6 +58,17 @@ internal static class NextStep
         };
     }
 
+    /// <summary>A disarmed cluster notes migrations by hand, too. Only the daemon of the node that the guest has left knows of one, and that may be restarted before the cluster is armed.</summary>
+    public static IEnumerable<ReleaseGuest> WhileDisarmed(ClusterState state, Observations seen)
+    {
+        var nodes = new NodeSights(state, seen);
+        return from resource in state.Resources.Values
+               where resource is { Owner: { } owner, Migration: null } && nodes.Of(owner)?.Report?.Of(resource.Id) is { IsMovedByHand: true }
+               let release = Decide(state, resource, seen, nodes) as ReleaseGuest
+               where release is { IsMovedByHand: true }
+               select release;
+    }
+
     private static ReleaseGuest Release(ClusterState state, ResourceRecord resource, NodeRecord owner, GuestReport guest, ReleaseCause cause, Observations seen) =>
         new(resource.Id, owner.Session!.Value, guest.Token, cause, guest.Reason)
         {

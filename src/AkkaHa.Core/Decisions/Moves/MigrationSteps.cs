@@ -102,6 +102,7 @@ internal sealed class MigrationSteps
         return new ReleaseGuest(_resource.Id, side.Session, guest.Token, guest.State == GuestState.Departed ? ReleaseCause.Departed : ReleaseCause.Stopped, guest.Reason)
         {
             MayLiveOn = mayLiveOn,
+            IsMovedByHand = side == _source && guest.IsMovedByHand,
             LostLately = mayLiveOn ? _seen.LostLately(_state) : [],
         };
     }

@@ -57,6 +57,10 @@ public sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, Tim
     public Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         WithAsync(id, guest => _migration.StageAsync(guest, id, cancellationToken));
 
+    // One that has arrived tells of its migrations already.
+    private protected override Task BeforeRunAsync(LiveGuest guest, CancellationToken cancellationToken) =>
+        File.Exists(guest.Files.Arrival) ? Task.CompletedTask : _migration.WatchAsync(guest, cancellationToken);
+
     // QEMU sends no names of disks: the guest would go on with whatever the destination has opened.
     private static string? OtherDisks(LiveGuest guest, IReadOnlyList<DiskDefinition> opened)
     {

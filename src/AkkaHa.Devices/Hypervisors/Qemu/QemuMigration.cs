@@ -187,6 +187,9 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
 
     private static long Number(JsonObject json, string name) => json[name]?.GetValue<long>() ?? 0;
 
+    /// <summary>Has QEMU tell of every migration, also of one that somebody orders on another monitor.</summary>
+    public Task WatchAsync(LiveGuest guest, CancellationToken cancellationToken) => SetCapabilitiesAsync(guest, ["events"], cancellationToken);
+
     private Task SetCapabilitiesAsync(LiveGuest guest, IEnumerable<string> capabilities, CancellationToken cancellationToken)
     {
         var list = new JsonArray([.. capabilities.Select(name => new JsonObject { ["capability"] = name, ["state"] = true })]);

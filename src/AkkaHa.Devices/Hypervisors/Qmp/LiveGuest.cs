@@ -15,6 +15,8 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     private QmpClient? _qmp;
     private volatile bool _guestShutDown;
     private volatile bool _guestPanicked;
+    private volatile bool _wasStopped;
+    private volatile bool _wasSent;
 
     public GuestFiles Files => files;
 
@@ -46,6 +48,7 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     public GuestExitReason ExitReason =>
         MovedAway ? GuestExitReason.MigratedAway
         : KillSent ? GuestExitReason.Killed
+        : _wasSent ? GuestExitReason.MigratedAway
         : StopAsked ? GuestExitReason.Stopped
         : _guestPanicked ? GuestExitReason.Panicked
         : _guestShutDown ? GuestExitReason.GuestShutdown
@@ -154,6 +157,11 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
         // It may go on after that, where it was told to: only a shutdown for it is an end.
         if (happening.Name == "SHUTDOWN" && happening.Data["reason"]?.GetValue<string>() == "guest-panic")
             _guestPanicked = true;
+        // A migration also completes where a guest arrives, but only its source stops for it.
+        if (happening.Name is "STOP" or "RESUME")
+            (_wasStopped, _wasSent) = (happening.Name == "STOP", false);
+        if (happening.Name == "MIGRATION" && happening.Data["status"]?.GetValue<string>() == "completed")
+            _wasSent = _wasStopped;
         Happened?.Invoke(happening);
     }
 }

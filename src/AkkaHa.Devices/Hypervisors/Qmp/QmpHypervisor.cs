@@ -89,6 +89,7 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
             return new StartOutcome(StartVerdict.Failed, $"{id} cannot be continued: it does not live on this node.");
         try
         {
+            await BeforeRunAsync(guest, cancellationToken).ConfigureAwait(false);
             // One that has arrived by a migration opens its disks only now.
             await guest.ExecuteAsync("cont", null, _timeouts.Spawn, cancellationToken).ConfigureAwait(false);
             return new StartOutcome(StartVerdict.Started, $"{id} runs (process {guest.Process.Id}).", guest.Report(guest.HasRun()));
@@ -105,6 +106,9 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
             return new StartOutcome(StartVerdict.Failed, $"{id} could not be continued: {e.Message} {killed.Detail}", LeftBehind(guest, killed));
         }
     }
+
+    /// <summary>What a guest is told before it is let run.</summary>
+    private protected virtual Task BeforeRunAsync(LiveGuest guest, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc />
     public async Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default)
