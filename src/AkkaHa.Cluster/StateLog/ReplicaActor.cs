@@ -141,7 +141,7 @@ public sealed class ReplicaActor : ReceivePersistentActor
 
     private void OnHear(HearConfiguration news)
     {
-        Take(_replica.Hear(news.Committed));
+        Take(_replica.Hear(news.Committed, wasOff: _node.LeaseGuard.Until == TimeSpan.Zero));
         var asker = Sender;
         DeferAsync(new ConfigurationKept(news.Committed.Version), asker.Tell);
     }

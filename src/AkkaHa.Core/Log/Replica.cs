@@ -102,7 +102,9 @@ public sealed partial record Replica
     public ReplicaStep Pardon(long generation) => Done(Forgot is null ? [] : [new ReplicaPardoned(generation)], []);
 
     /// <summary>Others have committed these voters. Those that are no news change nothing, and those of another cluster are not kept.</summary>
-    public ReplicaStep Hear(Configuration committed)
+    /// <param name="committed">The voters.</param>
+    /// <param name="wasOff">Whether this node has not worked in any cluster since it was off, as the voters that a new generation leaves out.</param>
+    public ReplicaStep Hear(Configuration committed, bool wasOff = false)
     {
         // Released nodes tell who votes, and not with which replicas.
         if (committed.VoterOn(Node) is { } self && self.Replica == Guid.Empty)
@@ -110,8 +112,9 @@ public sealed partial record Replica
         if (committed.ClusterId == Guid.Empty && Configuration is not null)
             committed = committed with { ClusterId = Configuration.ClusterId };
         var isOurs = Configuration is not { } known || known.ClusterId == committed.ClusterId;
-        // Its node joins the newer generation. Cut off again, it would form the cluster of this journal beside that one.
-        if (!isOurs && committed.Generation > KnownConfiguration.Generation && Learns != LearnerReason.RolledBack)
+        // Its node joins the newer generation. Cut off again, it would form the cluster of this journal beside that one. A node that was at work is not
+        // meant: one machine with a stranger's journal must not cost all others their votes.
+        if (!isOurs && wasOff && committed.Generation > KnownConfiguration.Generation && Learns != LearnerReason.RolledBack)
             return Done([new ReplicaDemoted(new Acknowledgement(Id, AcceptedEpoch, Log.LastIndex))], []);
         return isOurs && !Log.Knows(committed) && !(Heard?.Version >= committed.Version)
             ? Done([new ConfigurationHeard(committed)], [])

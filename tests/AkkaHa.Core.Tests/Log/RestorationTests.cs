@@ -87,9 +87,10 @@ public sealed class RestorationTests
     }
 
     [Theory]
-    [InlineData(0, null)]
-    [InlineData(1, LearnerReason.RolledBack)]
-    public void A_voter_of_another_cluster_loses_its_vote_for_good_when_it_hears_of_a_newer_generation(int newer, LearnerReason? learns)
+    [InlineData(0, true, null)]
+    [InlineData(1, false, null)]
+    [InlineData(1, true, LearnerReason.RolledBack)]
+    public void A_voter_of_another_cluster_loses_its_vote_for_good_when_it_was_off_and_hears_of_a_newer_generation(int newer, bool wasOff, LearnerReason? learns)
     {
         var world = new LogWorld(LogSettings.Default, ["pve1"]);
         var pve1 = world.Nodes[new NodeName("pve1")];
@@ -98,7 +99,7 @@ public sealed class RestorationTests
         var replica = Replica.Recover(pve1.Name, LogSettings.Default, pve1.Durable);
         var other = replica.Configuration! with { ClusterId = new Guid(7, 0, 0, new byte[8]), Generation = replica.Configuration.Generation + newer };
 
-        var heard = replica.Hear(other);
+        var heard = replica.Hear(other, wasOff);
 
         Assert.Equal(learns, Replica.Recover(pve1.Name, LogSettings.Default, [.. pve1.Durable, .. heard.Persist]).Learns);
     }
