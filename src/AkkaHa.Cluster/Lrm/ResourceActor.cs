@@ -133,7 +133,7 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
                 var self = Self;
                 _sending?.Dispose();
                 _sending = CancellationTokenSource.CreateLinkedTokenSource(_stopped);
-                var limits = _node.Migration with { Disks = send.ReceivedAs?.Disks };
+                var limits = _node.Migration with { Disks = send.ReceivedAs is { } received ? DiskUse.Written(received) : null };
                 Await(Host!.Migration!.CopyToSwitchOverAsync(_id, send.Address, limits, progress => self.Tell(progress), _sending.Token));
                 break;
             case GuestEffect.Complete:

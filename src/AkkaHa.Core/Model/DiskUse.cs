@@ -22,6 +22,10 @@ public sealed record DiskUse(DiskDefinition Disk, DiskIdentity Identity)
     /// <summary>The same by names that a definition could give them.</summary>
     public static IEnumerable<string> WrittenNames(IReadOnlyList<string> arguments) => BlockOptions.Written(arguments).Select(use => use.Identity.Path ?? use.Disk.Path).Distinct();
 
+    /// <summary>The disks that a guest is started with, without those of its further arguments that it only reads.</summary>
+    public static IReadOnlyList<DiskDefinition> Written(ResourceDefinition definition) =>
+        [.. definition.AllDisks, .. WrittenNames(definition.Hardware.ExtraArguments).Select(name => new DiskDefinition("", name))];
+
     /// <summary>The disks of a guest, with what a node sees behind them.</summary>
     public static IEnumerable<DiskUse> Of(ResourceDefinition definition, DiskSights seen)
     {

@@ -24,6 +24,14 @@ public sealed class DiskRefusalTests
     }
 
     [Fact]
+    public void A_guest_writes_the_disks_of_its_further_arguments_too()
+    {
+        var definition = Cluster.Definition(1) with { Hardware = GuestHardware.None with { ExtraArguments = ["-drive", "file=/extra.raw,format=raw"] } };
+
+        Assert.Equal(["/1", "/extra.raw"], DiskUse.Written(definition).Select(disk => disk.Path));
+    }
+
+    [Fact]
     public void A_guest_that_the_log_lacks_keeps_its_disk_while_a_node_says_that_it_lives()
     {
         bool MayHold() => DiskRefusals.MayHold(_cluster.State, _cluster.Seen(), Cluster.Vm(1), _cluster.State.Nodes[Cluster.Node(1)].Admitted!.Value, "/1");
