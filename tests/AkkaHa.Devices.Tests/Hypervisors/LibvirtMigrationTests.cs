@@ -141,6 +141,18 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         Assert.Single(await _target.ListAsync());
     }
 
+    [Fact]
+    public async Task One_that_comes_back_is_not_taken_for_the_one_that_an_earlier_daemon_was_sending()
+    {
+        await RunsAsync();
+        await File.WriteAllTextAsync(_folder["pve2/vm-103.sending"], "");
+
+        Assert.Equal(MigrationStage.AtSwitchOver, (await _source.CopyToSwitchOverAsync(Id, await AwaitedAsync(5), new MigrationLimits(), _ => { })).Stage);
+
+        Assert.Single(await _target.ListAsync());
+        Assert.Equal(MigrationStage.None, (await _target.MigrationAsync(Id)).Stage);
+    }
+
     [Theory]
     [InlineData("2026-01-01 10:00:00.000+0000: shutting down, reason=migrated\n2026-01-01T10:00:00.1Z qemu: terminating on signal 15\n", true)]
     [InlineData("2026-01-01 10:00:00.000+0000: shutting down, reason=migrated\n2026-01-01 11:00:00.000+0000: starting up libvirt version: 9.0.0\n", false)]

@@ -23,7 +23,11 @@ public sealed partial class LibvirtHypervisor : IGuestFinder, ICopyFinder
         var isFirst = _resources is null;
         _resources = resources;
         // Before, a name alone made a guest of HA. Later nothing is forgotten while it lives: a guest that was removed from HA still has its disks.
-        var own = isFirst ? LibvirtProcess.FindAll(resources).Select(process => process.Id).ToHashSet() : null;
+        var living = isFirst ? LibvirtProcess.FindAll(resources) : null;
+        var own = living?.Select(process => process.Id).ToHashSet();
+        // What an earlier daemon was sending has left since. Its mark would be taken for one of the next copy here.
+        foreach (var name in living is null ? [] : resources.Values.Except(living.Select(process => process.Name)))
+            Forget(SendingOf(name));
         foreach (var guest in _guests.Where(guest => own?.Contains(guest.Value.Process.Id) == false))
             _guests.TryRemove(guest);
         _ = KeepFromStartingAsync(resources);

@@ -23,6 +23,7 @@ public sealed partial class LibvirtHypervisor : ILiveMigration
         try
         {
             Directory.CreateDirectory(_settings.RunDirectory);
+            Forget(SendingOf(definition.GuestName));
             await File.WriteAllTextAsync(ArrivalOf(definition.GuestName), GuestToken.Format(token), cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

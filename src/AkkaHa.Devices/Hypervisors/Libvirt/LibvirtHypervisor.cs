@@ -347,6 +347,7 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
             { StopAsked: true } => (GuestExitReason.Stopped, "it was asked to shut down"),
             _ => (GuestExitReason.Crashed, "it crashed, was ended by hand or switched itself off; libvirt's log of the domain tells which"),
         };
+        Forget(SendingOf(guest.Name));
         _watchers.Tell(new GuestExit(guest.Name, guest.Uuid, guest.Process.Id, reason, $"The process {guest.Process.Id} of {guest.Name} {exit}: {why}."));
         guest.EndTold.TrySetResult();
     }
