@@ -162,7 +162,7 @@ internal static class MayRunTransitions
                 IsFencingApproved = false,
                 // Whom an operator had switched off stays off; no order is under way any more.
                 Power = node.Power is { IsOn: false } order ? order with { Open = false } : null,
-                Reason = "it was offline before the new generation; whether it came back since is not known",
+                Reason = NodeRecord.OfflineBeforeDoubt,
             });
         }
 

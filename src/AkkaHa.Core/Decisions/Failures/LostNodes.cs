@@ -19,7 +19,7 @@ public static class LostNodes
                 continue;
             if (node.Condition == NodeCondition.Online && Reason(state, node, seen, settings) is { } reason)
                 yield return new LoseNode(boot, reason) { At = seen.Clock, Since = seen.MissedSince(node.Name), Quarantines = Quarantine.IsDue(node, seen.Clock, settings.FlapLimit), HoldsStrangers = true };
-            else if (node is { Condition: NodeCondition.Lost, Fence: null } && settings.Fenceable?.Contains(node.Name) != false && !IsBack(node, seen, settings))
+            else if (node is { Condition: NodeCondition.Lost, Fence: null } && settings.Fenceable?.Contains(node.Name) != false && !IsBack(node, seen, settings) && !MayBeOnItsWay(node, seen, settings))
                 yield return FenceStorm.HoldsBack(state, node, seen.Clock, settings.FenceStormLimit) ? FenceStorm.Incident(node, settings.FenceStormLimit) : new StartFence(boot);
         }
     }
@@ -79,6 +79,10 @@ public static class LostNodes
         // others: to switch them off then would leave them off.
         return seen.Now - seen.LeadingSince >= grace + settings.QuorumTimeout && seen.HostUptime >= settings.BootGrace ? $"{node.Name} was no member when this CRM began to lead" : null;
     }
+
+    // It may have come back since the backup and run guests. Then it needs as long to join as one that the log takes for online.
+    private static bool MayBeOnItsWay(NodeRecord node, Observations seen, ManagerSettings settings) =>
+        node.Reason == NodeRecord.OfflineBeforeDoubt && seen.Now - seen.LeadingSince < settings.RejoinGrace + settings.QuorumTimeout;
 
     private static bool IsBack(NodeRecord node, Observations seen, ManagerSettings settings) =>
         seen.Members.Contains(node.Name) && !seen.IsSilent(node.Name, settings.SilenceLimit);

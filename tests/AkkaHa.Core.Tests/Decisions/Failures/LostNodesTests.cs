@@ -1,5 +1,6 @@
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Failures;
+using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;
@@ -37,6 +38,18 @@ public sealed class LostNodesTests
 
         Assert.Equal(isLost, LostNodes.Decide(_cluster.State, seen, ManagerSettings.Default).Any());
         Assert.NotEmpty(LostNodes.Decide(_cluster.State, seen with { WithoutPower = [Cluster.Node(3)] }, ManagerSettings.Default));
+    }
+
+    [Fact]
+    public void A_node_that_was_offline_in_a_restored_backup_has_its_time_to_join_before_it_is_fenced()
+    {
+        _cluster.Kill(3);
+        _cluster.Run().Give(new MarkRestore());
+        var time = Grace + ManagerSettings.Default.QuorumTimeout;
+        IEnumerable<StartFence> Fences(TimeSpan ledFor) => LostNodes.Decide(_cluster.State, _cluster.Seen() with { Now = Now, LeadingSince = Now - ledFor }, ManagerSettings.Default).OfType<StartFence>();
+
+        Assert.Empty(Fences(time - Moment));
+        Assert.Single(Fences(time));
     }
 
     [Fact]
