@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using AkkaHa.Client;
 using AkkaHa.Devices.Security;
 using AkkaHa.Node;
+using AkkaHa.TestSupport;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -28,7 +29,7 @@ public sealed class EmbeddedNodeTests : IDisposable
             akkaha {
               node = pve1
               data-directory = "{{_folder}}/data"
-              nodes { pve1 { address = "127.0.0.1:{{FreePort()}}" } }
+              nodes { pve1 { address = "127.0.0.1:{{Ports.Free()}}" } }
               hypervisor { type = exec, run-directory = "{{_folder}}/run", exec.command = ["/bin/false"] }
               host { boot-id-file = "{{_folder}}/boot-id", machine-id-file = "{{_folder}}/machine-id" }
               tls { certificate = "{{_folder}}/pve1.p12", authority = "{{authority.CertificateFile}}" }
@@ -44,7 +45,7 @@ public sealed class EmbeddedNodeTests : IDisposable
         using var host = builder.Build();
         await host.StartAsync();
         using var node = AkkaHaClient.Local(Path.Combine(_folder, "api.sock"));
-        var status = await Eventually(node, s => s is { Quorate: true, Stale: false });
+        var status = await Eventually(host, node, s => s is { Quorate: true, Stale: false });
         Assert.Equal(("pve1", "pve1", 1), (status.AnsweredBy, status.CrmNode, status.ExpectedVotes));
         await node.SetMaintenanceAsync("pve1", enabled: true);
         // The answer may come before the record of it.
@@ -62,27 +63,29 @@ public sealed class EmbeddedNodeTests : IDisposable
     }
 
     /// <summary>Asks until the answer is as wanted; a node that begins has no socket yet, and is busy at first.</summary>
-    private static async Task<ClusterStatus> Eventually(AkkaHaClient node, Func<ClusterStatus, bool> wanted)
+    private static async Task<ClusterStatus> Eventually(IHost host, AkkaHaClient node, Func<ClusterStatus, bool> wanted)
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(90));
         while (true)
         {
+            // The host has no logger, so nothing else tells why one of its services has ended.
+            foreach (var ended in host.Services.GetServices<IHostedService>().OfType<BackgroundService>().Where(service => service.ExecuteTask!.IsCompleted))
+                await ended.ExecuteTask!;
+            string answer;
             try
             {
-                if (await node.GetStatusAsync(patience.Token) is var status && wanted(status))
+                var status = await node.GetStatusAsync(patience.Token);
+                if (wanted(status))
                     return status;
+                answer = string.Join(" ", status.Problems);
             }
-            catch (Exception e) when (e is HttpRequestException or AkkaHaException && !patience.IsCancellationRequested)
+            catch (Exception e) when (e is HttpRequestException or AkkaHaException)
             {
-                await Task.Delay(100, patience.Token);
+                answer = e.Message;
             }
-        }
-    }
 
-    private static int FreePort()
-    {
-        using var probe = new TcpListener(IPAddress.Loopback, 0);
-        probe.Start();
-        return ((IPEndPoint)probe.LocalEndpoint).Port;
+            await Task.Delay(100, patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            Assert.False(patience.IsCancellationRequested, $"The node's last answer: {answer}");
+        }
     }
 }

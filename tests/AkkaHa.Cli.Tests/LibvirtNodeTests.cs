@@ -1,7 +1,6 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using AkkaHa.Devices.Canary;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Cli.Tests;
 
@@ -21,7 +20,7 @@ public sealed class LibvirtNodeTests : IDisposable
               node = pve9
               data-directory = {{_scratch.Folder}}/data
               api.socket = {{_scratch.Folder}}/api.sock
-              nodes { pve9 { address = "127.0.0.1:{{FreePort()}}" } }
+              nodes { pve9 { address = "127.0.0.1:{{Ports.Free()}}" } }
               host { boot-id-file = {{_scratch.Folder}}/boot-id, machine-id-file = {{_scratch.Folder}}/machine-id, guest-memory = 1GiB }
               hypervisor { type = libvirt, run-directory = {{_scratch.Folder}}/run, libvirt.uri = "qemu+unix:///system?socket={{_scratch.Folder}}/libvirt/libvirt-sock" }
               storage { shared { type = dir, path = {{_scratch.Folder}}, shared = on } }
@@ -173,12 +172,5 @@ public sealed class LibvirtNodeTests : IDisposable
                 return;
             Assert.False(patience.IsCancellationRequested, $"waited in vain for {what}; last it said: {answer.Output}{answer.Error}");
         }
-    }
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 }

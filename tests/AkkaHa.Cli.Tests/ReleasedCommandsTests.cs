@@ -1,8 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using System.Net;
-using System.Net.Sockets;
 using AkkaHa.Cli.Commands;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Cli.Tests;
 
@@ -46,7 +45,7 @@ public sealed class ReleasedCommandsTests : IDisposable
               node = pve1
               data-directory = {{_scratch.Folder}}/data
               api.socket = {{_scratch.Folder}}/api.sock
-              nodes { pve1 { address = "127.0.0.1:{{FreePort()}}" } }
+              nodes { pve1 { address = "127.0.0.1:{{Ports.Free()}}" } }
             }
             """;
         _scratch.File("node.conf", node);
@@ -77,13 +76,6 @@ public sealed class ReleasedCommandsTests : IDisposable
             var result = await Akkaha.Run(_scratch.Folder, line.Split(' '));
             Assert.True(exitCode == result.ExitCode, $"akkaha {line} ended with {result.ExitCode}: {result.Output}{result.Error}");
         }
-    }
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 
     private static string PathOf(CommandResult result) =>

@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using Npgsql;
 
 namespace AkkaHa.TestSupport;
@@ -19,7 +17,7 @@ public sealed class PostgreSqlCluster : IDisposable
         _binaries = FindBinaries();
         _folder = Directory.CreateTempSubdirectory("akkaha-pg-").FullName;
         _data = Path.Combine(_folder, "data");
-        _port = FreePort();
+        _port = Ports.Free();
         if (IsRoot)
             Run("chown", "postgres", _folder);
         AsServer("initdb", "-D", _data, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-instructions");
@@ -65,13 +63,6 @@ public sealed class PostgreSqlCluster : IDisposable
             : null;
         return found ?? throw new InvalidOperationException(
             $"These tests run on a real PostgreSQL, and there is none in {Root}: install the package postgresql (apt-get install postgresql).");
-    }
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 
     private string For(string database) => $"Host=127.0.0.1;Port={_port};Username=postgres;Database={database}";

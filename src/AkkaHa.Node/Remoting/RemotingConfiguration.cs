@@ -13,6 +13,8 @@ public static class RemotingConfiguration
     /// <param name="tls">How it proves who it is; null where the cluster asks nobody.</param>
     /// <param name="nodes">Names and addresses of the cluster's nodes, as far as they are known here.</param>
     public static Config Of(string host, int port, TlsSettings? tls, params IEnumerable<string> nodes) => ConfigurationFactory.ParseString($$"""
+        # A port that is taken fails at once. This only ends a start that is slow, as on a host that boots.
+        akka.remote.startup-timeout = 2m
         akka.remote.dot-netty.tcp {
           transport-class = "{{typeof(NodeTransport).FullName}}, AkkaHa.Node"
           # A batch of entries, a snapshot of the state, a full status: what one message may need.

@@ -1,9 +1,8 @@
-using System.Net;
-using System.Net.Sockets;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Ssh;
 using AkkaHa.Devices.Processes;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Fencing;
 
@@ -18,11 +17,7 @@ public sealed class SshDeviceTests : IAsyncLifetime
         foreach (var key in new[] { "host", "user", "stranger" })
             await Real.RunAsync("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", _folder[key]);
         File.Copy(_folder["user.pub"], _folder["authorized"]);
-        using (var probe = new TcpListener(IPAddress.Loopback, 0))
-        {
-            probe.Start();
-            _port = ((IPEndPoint)probe.LocalEndpoint).Port;
-        }
+        _port = Ports.Free();
         _folder.Write("known_hosts", $"[127.0.0.1]:{_port} {File.ReadAllText(_folder["host.pub"])}");
         _folder.Write("sshd_config", $"""
             Port {_port}

@@ -1,12 +1,11 @@
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Qemu;
 using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Processes;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
@@ -61,7 +60,7 @@ public sealed class StandstillTests : IAsyncLifetime
     public async Task One_whose_disk_fails()
     {
         CanaryDisk.Create(_folder["d.raw"]);
-        var port = FreePort();
+        var port = Ports.Free();
         using var server = ChildProcess.Start(new ChildOptions("qemu-nbd", ["--persistent", "--format=raw", "--export-name=disk", "--bind=127.0.0.1", "--port=" + port, _folder["d.raw"]]));
         var disk = new VmDisk(string.Create(CultureInfo.InvariantCulture, $"nbd://127.0.0.1:{port}/disk")) { Bus = DiskBus.Ide, Options = "werror=stop,rerror=stop" };
         await Real.EventuallyAsync(() => _hypervisor.SpawnPausedAsync(Guest(disk), Real.Token(1)), spawned => spawned.Runs, "the disk's server");
@@ -86,13 +85,6 @@ public sealed class StandstillTests : IAsyncLifetime
     }
 
     private static VmDefinition Guest(VmDisk disk) => new(Id, Guid.Parse("6a3ff6a5-6f0a-4e4c-b9c1-0d1c3d6e0101"), [disk]) { MemoryMib = 16 };
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
 
     private VmDisk Boots(byte[] code)
     {

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Network;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Network;
 
@@ -13,7 +14,7 @@ public sealed class NodeProbeTests
     [Fact]
     public async Task A_node_answers_while_its_daemon_lives_and_no_longer()
     {
-        var (one, other) = (FreePort(), FreePort());
+        var (one, other) = (Ports.Free(), Ports.Free());
         await using var probe = Start(Real.Pve1, one, Pve2, "localhost", other);
         Assert.False(probe.Answers(Pve2));
         await using (Start(Pve2, other, Real.Pve1, "127.0.0.1", one))
@@ -25,7 +26,7 @@ public sealed class NodeProbeTests
     public async Task An_answer_that_does_not_know_what_was_asked_is_no_answer()
     {
         using var stranger = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
-        var own = FreePort();
+        var own = Ports.Free();
         await using var probe = Start(Real.Pve1, own, Pve2, "127.0.0.1", ((IPEndPoint)stranger.Client.LocalEndPoint!).Port);
         using var timeout = new CancellationTokenSource(Real.Patience);
         var question = (await stranger.ReceiveAsync(timeout.Token)).Buffer;
@@ -47,12 +48,6 @@ public sealed class NodeProbeTests
             SilentAfter),
         Real.Time,
         nonce: (ulong)self.GetHashCode() + (ulong)port);
-
-    private static int FreePort()
-    {
-        using var socket = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
-        return ((IPEndPoint)socket.Client.LocalEndPoint!).Port;
-    }
 
     private static async Task Until(Func<bool> holds)
     {
