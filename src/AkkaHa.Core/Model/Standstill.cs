@@ -32,4 +32,7 @@ public enum Standstill
 
     /// <summary>Its hypervisor cannot go on with it.</summary>
     Broken,
+
+    /// <summary>It is the source of a migration that HA has not ordered, and may run on the other host already.</summary>
+    Leaving,
 }

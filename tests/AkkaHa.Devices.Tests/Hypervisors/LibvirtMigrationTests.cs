@@ -1,11 +1,10 @@
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Libvirt;
 using AkkaHa.Devices.Processes;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
@@ -29,7 +28,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     {
         _daemons = daemons;
         CanaryDisk.Create(_folder["disk"]);
-        var port = FreePort();
+        var port = Ports.Free();
         _server = ChildProcess.Start(new ChildOptions("qemu-nbd", ["--persistent", "--shared=8", "--format=raw", "--cache=none", "--export-name=disk", "--bind=127.0.0.1", "--port=" + port, _folder["disk"]]));
         var disk = new VmDisk(string.Create(CultureInfo.InvariantCulture, $"nbd://127.0.0.1:{port}/disk")) { Bus = DiskBus.Ide };
         _guest = new VmDefinition(Id, Guid.Parse("6a3ff6a5-6f0a-4e4c-b9c1-0d1c3d6e0103"), [disk]) { MemoryMib = 16, Cpu = "x86-64-v2", Cpus = 2 };
@@ -142,6 +141,39 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task One_that_somebody_is_migrating_by_hand_is_not_sent_and_that_migration_goes_on()
+    {
+        await RunsAsync(LargeMib);
+        using var byHand = MigrateByHand();
+        await ComesAsync();
+
+        var sent = await _source.CopyToSwitchOverAsync(Id, Elsewhere(), new MigrationLimits(), _ => { });
+
+        Assert.Equal(MigrationStage.Failed, sent.Stage);
+        await VirshAsync("migrate-setspeed", "vm-103", "10000");
+        await byHand.Process.Exited.WaitAsync(Real.Patience);
+        Assert.Equal(RunState.Running, Assert.Single(await _target.ListAsync()).State);
+    }
+
+    [Fact]
+    public async Task The_source_that_a_migration_by_hand_has_left_paused_is_neither_resumed_nor_taken_for_a_copy_that_waits()
+    {
+        await RunsAsync(LargeMib);
+        await LeavePausedAsync();
+
+        var sent = await _source.CopyToSwitchOverAsync(Id, Elsewhere(), new MigrationLimits(), _ => { });
+
+        Assert.Equal(MigrationStage.Failed, sent.Stage);
+        await using var later = await AtAsync("pve1");
+        var exit = new TaskCompletionSource<GuestExit>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var watch = later.Watch(told => exit.TrySetResult(told));
+        var left = Assert.Single(await later.ListAsync());
+        Assert.Equal((RunState.Paused, Standstill.Leaving), (left.State, left.Standstill));
+        await VirshAsync("destroy", "vm-103");
+        Assert.Equal(GuestExitReason.MigratedAway, (await exit.Task.WaitAsync(Real.Patience)).Reason);
+    }
+
+    [Fact]
     public async Task One_that_comes_back_is_not_taken_for_the_one_that_an_earlier_daemon_was_sending()
     {
         await RunsAsync();
@@ -159,6 +191,12 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     [InlineData("2026-01-01 10:00:00.000+0000: initiating migration\n2026-01-01 10:00:01.000+0000: shutting down, reason=crashed\n", false)]
     [InlineData("", false)]
     public void Only_the_newest_run_in_the_log_of_a_domain_tells_how_it_ended(string log, bool isMigrated) => Assert.Equal(isMigrated, DomainLog.EndsWithMigration(log));
+
+    [Theory]
+    [InlineData(12)]
+    [InlineData(13)]
+    public void The_source_of_a_post_copy_migration_stands_still_as_that_of_any_other(int reason) =>
+        Assert.Equal(RunState.Incoming, DomainStates.Of(FormattableString.Invariant($"Domain: 'vm-103'\n  state.state=3\n  state.reason={reason}\n"))["vm-103"]);
 
     private async Task<LibvirtHypervisor> AtAsync(string node)
     {
@@ -183,6 +221,46 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         return awaited.Address;
     }
 
+    // A node whose libvirt is not there, so that a migration of HA's own fails at once.
+    private string Elsewhere()
+    {
+        var uri = $"qemu+unix:///system?socket={_folder["no-libvirt"]}";
+        return LibvirtDestination.Here(new LibvirtSettings(new NodeName("pve3"), uri, _folder["pve3"]), uri, "tcp:127.0.0.1:0", Real.Token(5)).ToString();
+    }
+
+    private ChildProcess MigrateByHand() => ChildProcess.Start(new ChildOptions(
+        "virsh", ["-c", _daemons.UriOf("pve1"), "migrate", "--live", "--bandwidth", "1", "--migrateuri", "tcp://127.0.0.1", "--listen-address", "127.0.0.1", "vm-103", _daemons.UriOf("pve2")])
+    {
+        Environment = new Dictionary<string, string?> { ["LIBVIRT_LOG_FILTERS"] = "1:libvirt.domain", ["LIBVIRT_LOG_OUTPUTS"] = $"1:file:{_folder["virsh.log"]}" },
+    });
+
+    /// <summary>The client of a migration dies after all is copied, and before it has told the source what the destination has made of it.</summary>
+    private async Task LeavePausedAsync()
+    {
+        using var byHand = MigrateByHand();
+        await CallsAsync("Perform3");
+        await Real.FreezeAsync(_daemons.ProcessOf("pve2"));
+        try
+        {
+            await VirshAsync("migrate-setspeed", "vm-103", "10000");
+            await CallsAsync("Finish3");
+            byHand.Process.Kill();
+            await byHand.Process.Exited.WaitAsync(Real.Patience);
+        }
+        finally
+        {
+            await Real.RunAsync("kill", "-CONT", _daemons.ProcessOf("pve2").ToString(CultureInfo.InvariantCulture));
+        }
+
+        await Real.EventuallyAsync(() => VirshAsync("domjobinfo", "vm-103"), told => told.Contains("None", StringComparison.Ordinal), "the end of the job");
+
+        Task CallsAsync(string step) => Real.EventuallyAsync(
+            () => File.Exists(_folder["virsh.log"]) ? File.ReadAllText(_folder["virsh.log"]) : "", log => log.Contains($" : {step} ", StringComparison.Ordinal), step);
+    }
+
+    private async Task<string> VirshAsync(params string[] arguments) =>
+        (await Real.Tools.RunAsync(new ToolCommand("virsh", ["-c", _daemons.UriOf("pve1"), .. arguments], Real.Patience))).Output;
+
     // Asked past the driver: both nodes see one table of processes here.
     private Task ComesAsync() => Real.EventuallyAsync(
         () => Real.Tools.RunAsync(new ToolCommand("virsh", ["-c", _daemons.UriOf("pve2"), "domstats", "--state", "vm-103"], Real.Patience)),
@@ -194,12 +272,5 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     {
         var before = CanaryDisk.Read(_folder["disk"]).State?.Counter ?? 0;
         await Real.EventuallyAsync(() => CanaryDisk.Read(_folder["disk"]).State?.Counter ?? 0, counter => counter > before, "the guest's progress");
-    }
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 }

@@ -23,8 +23,8 @@ internal static class DomainStates
                 name = line[Domain.Length..].TrimEnd('\'');
             else if (line.StartsWith(State, StringComparison.Ordinal))
                 states[name] = line[State.Length..] switch { "1" or "2" => RunState.Running, "3" or "7" => RunState.Paused, "4" or "5" or "6" => RunState.Stopped, _ => RunState.Unknown };
-            // Paused for a migration, or being started.
-            else if (line is Reason + "2" or Reason + "11" && states.GetValueOrDefault(name) == RunState.Paused)
+            // Paused for a migration, being started, or the source of a post-copy migration that goes on or has failed.
+            else if (line is Reason + "2" or Reason + "11" or Reason + "12" or Reason + "13" && states.GetValueOrDefault(name) == RunState.Paused)
                 states[name] = RunState.Incoming;
         }
 

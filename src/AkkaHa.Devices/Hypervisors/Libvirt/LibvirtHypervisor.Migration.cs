@@ -42,6 +42,9 @@ public sealed partial class LibvirtHypervisor : ILiveMigration
             return new MigrationOutcome(MigrationStage.Unknown, $"{id} does not live on this node.");
         if (LibvirtDestination.Parse(address) is not { } target)
             return new MigrationOutcome(MigrationStage.Failed, $"{id} was not migrated: the other node runs its guests by another hypervisor than libvirt. It runs on here.");
+        var described = await _migration.PrepareAsync(guest, limits).ConfigureAwait(false);
+        if (described.Problem is { } refusal)
+            return new MigrationOutcome(MigrationStage.Failed, $"{id} was not migrated: {refusal}. It stays here.");
         var departure = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
         guest.Departure = departure.Task;
         var hasLeft = false;
@@ -49,7 +52,7 @@ public sealed partial class LibvirtHypervisor : ILiveMigration
         {
             // A later daemon must know that it may stand still with nobody left to let it go.
             await File.WriteAllTextAsync(SendingOf(guest.Name), address, CancellationToken.None).ConfigureAwait(false);
-            var outcome = await _migration.SendAsync(guest, id, target, limits, onProgress, cancellationToken).ConfigureAwait(false);
+            var outcome = await _migration.SendAsync(guest, id, described.Output, target, limits, onProgress, cancellationToken).ConfigureAwait(false);
             hasLeft = outcome.Stage == MigrationStage.AtSwitchOver;
             if (hasLeft)
                 _departed[guest.Name] = true;
@@ -105,7 +108,26 @@ public sealed partial class LibvirtHypervisor : ILiveMigration
     private RunState HasRun(LibvirtGuest guest)
     {
         Forget(ArrivalOf(guest.Name));
+        guest.Standstill = Standstill.None;
         return RunState.Running;
+    }
+
+    /// <summary>
+    /// Libvirt calls both ends of a migration paused for it. A source whose <c>virsh</c> has died stays so without a job, since nobody knows whether the destination runs; QEMU can
+    /// be asked then.
+    /// </summary>
+    private async Task<RunState> AskWhichEndAsync(LibvirtGuest guest, CancellationToken cancellationToken)
+    {
+        var job = await _migration.JobAsync(guest).ConfigureAwait(false);
+        var isSource = job == DomainJob.Sending || guest.Standstill == Standstill.Leaving;
+        if (!isSource && job == DomainJob.None)
+        {
+            var state = await AskQemuAsync(guest, cancellationToken).ConfigureAwait(false);
+            isSource = guest.Standstill == Standstill.MovedAway || (state, guest.Standstill) is (RunState.Paused, Standstill.Unsaid);
+        }
+
+        guest.Standstill = isSource ? Standstill.Leaving : guest.Standstill;
+        return isSource ? RunState.Paused : RunState.Incoming;
     }
 
     /// <summary>What is awaited is not wanted any more. The source's libvirt may send it all the same; it is ended then as soon as it is seen.</summary>

@@ -206,6 +206,7 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
             RunState.Paused or RunState.Stopped => await AskQemuAsync(guest, cancellationToken).ConfigureAwait(false),
             // It stands still on its way out.
             RunState.Incoming when File.Exists(SendingOf(guest.Name)) => RunState.Paused,
+            RunState.Incoming => await AskWhichEndAsync(guest, cancellationToken).ConfigureAwait(false),
             RunState.Running => HasRun(guest),
             var told => told,
         })))).ConfigureAwait(false);
@@ -237,7 +238,6 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
             return RunState.Unknown;
         }
     }
-
 
     /// <summary>Creates the domain. One that has just ended may still be in libvirt's books for a moment.</summary>
     private async Task<VirshAnswer> CreateAsync(string xml)
@@ -343,6 +343,7 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
             { IsLeftOver: true } => (GuestExitReason.Crashed, "a start had left it paused while libvirt was silent, and it never ran"),
             // What became of a migration of HA's own whose answer was lost, the nodes are asked.
             _ when !File.Exists(SendingOf(guest.Name)) && log.TellsOfMigration() => (GuestExitReason.MigratedAway, "somebody has migrated it"),
+            { Standstill: Standstill.Leaving } => (GuestExitReason.MigratedAway, "it stood still for a migration that somebody had begun"),
             { KillSent: true } => (GuestExitReason.Killed, "this node killed it"),
             { StopAsked: true } => (GuestExitReason.Stopped, "it was asked to shut down"),
             _ => (GuestExitReason.Crashed, "it crashed, was ended by hand or switched itself off; libvirt's log of the domain tells which"),

@@ -13,21 +13,47 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
 {
     private const long BytesPerMib = 1024 * 1024;
 
+    // Of virDomainJobOperation.
+    private const int MigrationOut = 5;
+
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AbortInterval = TimeSpan.FromMilliseconds(100);
 
     // Libvirt notices by its keepalive, after 30 s, that the other one is gone.
     private static readonly TimeSpan LongestEnd = TimeSpan.FromMinutes(1);
 
-    /// <summary>Sends the guest; ends when it has left or runs on here.</summary>
-    public async Task<MigrationOutcome> SendAsync(
-        LibvirtGuest guest, ResourceId id, LibvirtDestination target, MigrationLimits limits, Action<MigrationProgress> onProgress, CancellationToken cancellationToken)
+    /// <summary>
+    /// Describes a guest that can be sent. One that somebody else migrates cannot: that destination may run already, so this copy must neither be sent on nor resumed
+    /// after a failure.
+    /// </summary>
+    public async Task<VirshAnswer> PrepareAsync(LibvirtGuest guest, MigrationLimits limits)
     {
         var described = await AskAsync("dumpxml", guest.Domain, "--migratable").ConfigureAwait(false);
         var downtime = Math.Max(1, (long)limits.Downtime.TotalMilliseconds).ToString(CultureInfo.InvariantCulture);
-        if ((described.Problem ?? (await AskAsync("migrate-setmaxdowntime", guest.Domain, downtime).ConfigureAwait(false)).Problem) is { } refusal)
-            return await RunOnAsync(guest, id, refusal).ConfigureAwait(false);
-        var sending = virsh.RunAsync(ArrivingDomain.Of(described.Output, target), limits.Timeout + LongestEnd, CancellationToken.None, Command(guest, target, limits));
+        return described with
+        {
+            Problem = described.Problem
+                ?? (await JobAsync(guest).ConfigureAwait(false) != DomainJob.None ? $"libvirt does not say that it is idle; 'virsh domjobinfo {guest.Domain}' tells what it does" : null)
+                ?? (await StateAsync(guest).ConfigureAwait(false) is null or RunState.Incoming ? "a migration that HA has not ordered may have left it paused, and it may run on another host" : null)
+                ?? (await AskAsync("migrate-setmaxdowntime", guest.Domain, downtime).ConfigureAwait(false)).Problem,
+        };
+    }
+
+    /// <summary>What libvirt is doing with the guest. Of a migration it tells on the source alone.</summary>
+    public async Task<DomainJob> JobAsync(LibvirtGuest guest)
+    {
+        var job = await AskAsync("domjobinfo", guest.Domain, "--rawstats").ConfigureAwait(false);
+        return job.Problem is not null ? DomainJob.Unknown
+            : Number(job.Output, "Job type") is not > 0 ? DomainJob.None
+            : Number(job.Output, "operation") == MigrationOut ? DomainJob.Sending
+            : DomainJob.Other;
+    }
+
+    /// <summary>Sends the guest as <see cref="PrepareAsync"/> has described it; ends when it has left or runs on here.</summary>
+    public async Task<MigrationOutcome> SendAsync(
+        LibvirtGuest guest, ResourceId id, string described, LibvirtDestination target, MigrationLimits limits, Action<MigrationProgress> onProgress, CancellationToken cancellationToken)
+    {
+        var sending = virsh.RunAsync(ArrivingDomain.Of(described, target), limits.Timeout + LongestEnd, CancellationToken.None, Command(guest, target, limits));
         var started = time.GetTimestamp();
         while (!sending.IsCompleted && !cancellationToken.IsCancellationRequested && time.GetElapsedTime(started) < limits.Timeout)
         {
@@ -48,7 +74,7 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
             : new MigrationOutcome(MigrationStage.AtSwitchOver, $"All of {id} has arrived on {target.Node}, where it stands still.");
     }
 
-    /// <summary>Ends what is left of a migration, and sees to it that the guest runs: it may stand still with nobody left to let it go.</summary>
+    /// <summary>Ends what is left of a migration of HA's own, and sees to it that the guest runs: it may stand still with nobody left to let it go.</summary>
     /// <param name="guest">The guest.</param>
     /// <param name="id">The resource.</param>
     /// <param name="reason">Why it does not leave, without a full stop.</param>
@@ -57,10 +83,10 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
         var started = time.GetTimestamp();
         while (!guest.Process.HasExited && time.GetElapsedTime(started) < LongestEnd)
         {
-            var job = await AskAsync("domjobinfo", guest.Domain, "--rawstats").ConfigureAwait(false);
-            if (Number(job.Output, "Job type") is > 0)
+            var job = await JobAsync(guest).ConfigureAwait(false);
+            if (job is DomainJob.Sending or DomainJob.Other)
                 await AskAsync("domjobabort", guest.Domain).ConfigureAwait(false);
-            else if (job.Problem is null && DomainStates.Of((await AskAsync("domstats", "--state", guest.Domain).ConfigureAwait(false)).Output).TryGetValue(guest.Domain, out var state))
+            else if (job == DomainJob.None && await StateAsync(guest).ConfigureAwait(false) is { } state)
             {
                 if (state != RunState.Incoming)
                     return new MigrationOutcome(MigrationStage.Failed, $"{id} was not migrated: {reason}. It runs on here.");
@@ -74,6 +100,9 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
             ? $"The process {guest.Process.Id} of {id} ended while it was migrated: {reason}."
             : $"Where the migration of {id} stands is not known: {reason}.");
     }
+
+    private async Task<RunState?> StateAsync(LibvirtGuest guest) =>
+        DomainStates.Of((await AskAsync("domstats", "--state", guest.Domain).ConfigureAwait(false)).Output).TryGetValue(guest.Domain, out var state) ? state : null;
 
     private IReadOnlyList<string> Command(LibvirtGuest guest, LibvirtDestination target, MigrationLimits limits) =>
     [
