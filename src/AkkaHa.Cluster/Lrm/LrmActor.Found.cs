@@ -39,7 +39,7 @@ public sealed partial class LrmActor
             if (ResourceId.TryParse(id, out var killed) && !_killedUnjoined.Contains(killed))
                 _killedUnjoined = _killedUnjoined.Add(killed);
             Context.ActorSelection($"/user/{ActorNames.Events}").Tell(new RecordEvent(EventKinds.GuestKilled, id,
-                $"{_node.Self} had to kill {id}: it ran there before the node had joined, and HA had not started it. If it ran elsewhere too, both copies have written its disks: check them. Switch off what starts it at boot, such as libvirt's autostart."));
+                $"{_node.Self} had to kill {id}: it ran there without a lease, before the node had joined. If it ran elsewhere too, both copies have written its disks: check them. If something starts it at boot, such as libvirt's autostart, switch that off."));
         }
     }
 

@@ -197,7 +197,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
                 _lease.Tell(new FreshLeaseRequest(order.Id, order.Token));
                 break;
             case LocalEffect.Claim claim:
-                _ = _node.DiskOwnership?.TakeAsync(ResourceActor.Definition(claim.Definition), claim.Token, arrives: true, _stopped.Token);
+                Claim(claim);
                 break;
             case LocalEffect.ForGuest message:
                 Resource(message.Id).Tell(message);
@@ -235,6 +235,18 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
                 break;
             default:
                 throw new InvariantViolation($"the LRM cannot carry out {effect}");
+        }
+    }
+
+    private void Claim(LocalEffect.Claim claim)
+    {
+        if (_node.DiskOwnership is { } records)
+            Then(records.TakeAsync(ResourceActor.Definition(claim.Definition), claim.Token, arrives: true, _stopped.Token), refusal => Warn(refusal?.Detail), Warn);
+
+        void Warn(string? why)
+        {
+            if (why is not null)
+                _log.Warning("{0}: {1} runs on without owner records beside its disks until its next start: {2}", _node.Self, claim.Definition.Id, why);
         }
     }
 

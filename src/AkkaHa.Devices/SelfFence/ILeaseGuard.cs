@@ -62,7 +62,7 @@ public interface ILeaseGuard
     /// <returns>Whether nothing runs, and nothing can be started any more.</returns>
     Task<bool> RetireAsync();
 
-    /// <summary>The names of the guests that were killed before this boot had a lease, each once. HA has not started them, and nobody else tells of their end.</summary>
+    /// <summary>The names of the guests that were killed before this daemon had a lease, each once. Somebody may have brought them here by hand, and nobody else tells of their end.</summary>
     IReadOnlyList<string> TakeKilledBeforeFirstLease() => [];
 
     /// <summary>Lets go of the watchdog; only once it is committed that the node has left.</summary>

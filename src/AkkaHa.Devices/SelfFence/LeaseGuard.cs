@@ -22,6 +22,9 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     private readonly ITimer _timer;
     private readonly TimeSpan _ttl;
     private readonly SortedSet<string> _killedBeforeFirstLease = new(StringComparer.Ordinal);
+
+    // The end of the lease that was over when this daemon started; null where it took one over.
+    private readonly TimeSpan? _endedBefore;
     private LeaseTerms _terms;
     private TimeSpan _until;
     private readonly TimeProvider _time;
@@ -52,6 +55,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         _tell = tell;
         _time = time;
         (_until, _leaseFree) = file.Read(boot.Id);
+        _endedBefore = _until <= bootTime() ? _until : null;
         _timer = time.CreateTimer(_ => Look(), null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);
     }
 
@@ -267,7 +271,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     // Until everything is dead: what the lease's return cannot undo is not left half done.
     private async Task EndAllAsync(Task<GateClosed> closing)
     {
-        var isBeforeFirstLease = Until == TimeSpan.Zero;
+        var isBeforeFirstLease = Until == _endedBefore;
         while (true)
         {
             var closed = await closing.ConfigureAwait(false);

@@ -19,6 +19,7 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
     private readonly Coroutines _process;
     private readonly TimeSpan _ttl;
     private readonly List<string> _killedBeforeFirstLease = [];
+    private readonly TimeSpan? _endedBefore;
     private bool _enforcing;
     private TimeSpan _looksAt = TimeSpan.MaxValue;
     private bool _retired;
@@ -31,6 +32,7 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
         Terms = terms;
         _ttl = terms.NodeTtl;
         Boot = machine.Boot;
+        _endedBefore = machine.LeaseUntil <= machine.BootTime ? machine.LeaseUntil : null;
         machine.Watchdog.SendDeadline(machine.LeaseUntil);
         process.Post(_ => Look(), null);
     }
@@ -174,7 +176,7 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
             do
             {
                 closed = await _vmHost.CloseGateAsync("the lease of this node has ended", KillTimeout);
-                _killedBeforeFirstLease.AddRange(_machine.LeaseUntil == TimeSpan.Zero ? closed.Killed : []);
+                _killedBeforeFirstLease.AddRange(_machine.LeaseUntil == _endedBefore ? closed.Killed : []);
             }
             while (!closed.AllDead);
             _enforcing = false;

@@ -60,9 +60,13 @@ public sealed class LeaseGuardTests : IDisposable
         Assert.Equal(5, _host.Closings);
     }
 
-    [Fact]
-    public async Task What_is_killed_before_the_first_lease_of_a_boot_is_told_once_and_what_ends_with_a_lease_is_not()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task What_a_daemon_kills_before_its_first_lease_is_told_once_and_what_ends_with_a_lease_is_not(bool hadEarlierDaemon)
     {
+        if (hadEarlierDaemon)
+            await new LeaseFile(_folder.Path).WriteAllAsync(_boot.Id, At(900), null);
         _host.Kills = ["vm-100"];
         using var guard = Guard();
         LetTimePassUntil(1000.1);
