@@ -114,7 +114,8 @@ public sealed partial record LocalManager
             var next = known.Standstill == StandstillOf(guest) || EndedWhileLooking.Contains(guest.ProcessId) ? this : With(known with { Standstill = StandstillOf(guest) });
             // What nobody explains at two looks is no pause in passing: a migration may wait there that nobody here remembers.
             var isUnexplained = guest.State == RunState.Paused && known.Standstill == Standstill.Unsaid && StandstillOf(guest) == Standstill.Unsaid;
-            return known.State == GuestState.Running && (guest.State == RunState.Stopped || isUnexplained) ? next.Do(new LocalEffect.StandsStill(id, guest)) : next.Do();
+            // One that never began was taken for running where its hypervisor was silent when this daemon started.
+            return known.State == GuestState.Running && (guest.State == RunState.Stopped || guest.IsUnbegun || isUnexplained) ? next.Do(new LocalEffect.StandsStill(id, guest)) : next.Do();
         }
 
         // What a start has left paused, after all that was known of it was dead, is continued by nobody and keeps the disks locked for all.
