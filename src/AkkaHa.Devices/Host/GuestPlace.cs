@@ -1,6 +1,8 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Watchdog;
 
 namespace AkkaHa.Devices.Host;
 
@@ -70,5 +72,13 @@ public sealed class GuestPlace(string dataDirectory)
     // The run directory may have been emptied since: what commands run is recorded in the boot's folder as well, and libvirt's guests are processes.
     private bool MayAnyLive(BootId boot, string type, string folder, string hypervisor, NodeName? node) =>
         LivingGuests.AnyIn(folder, type == "libvirt" ? node : null)
-        || (type != hypervisor && LivingGuests.AnyRecorded(BootFolder.Of(dataDirectory, boot)));
+        || (type != hypervisor && LivingGuests.AnyRecorded(BootFolder.Of(dataDirectory, boot)))
+        || AnyAdoptedLives(folder);
+
+    private static bool AnyAdoptedLives(string runDirectory)
+    {
+        var copies = new KnownCopies(new TraitFile(runDirectory));
+        copies.Learn();
+        return copies.AnyLives();
+    }
 }

@@ -30,6 +30,7 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
         problems.AddRange(await devices.FenceProblemsAsync(settings).ConfigureAwait(false));
         problems.Add(Refusal(() => HostFacts.ReadMachineId(settings.MachineIdFile)));
         problems.Add(Refusal(() => HostFacts.ReadBootId(settings.BootIdFile)) ?? Guests());
+        problems.Add(await RenamingAsync().ConfigureAwait(false));
         if (RunsGuests)
         {
             problems.Add(FolderCheck.Problem("akkaha.hypervisor.run-directory", settings.Hypervisor.RunDirectory));
@@ -58,6 +59,16 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
     private string? Guests() => RunsGuests
         ? new GuestPlace(settings.DataDirectory).Problem(HostFacts.ReadBootId(settings.BootIdFile), settings.Hypervisor.Type, settings.Hypervisor.RunDirectory, settings.Node)
         : new GuestPlace(settings.DataDirectory).ArbiterProblem(HostFacts.ReadBootId(settings.BootIdFile), settings.Hypervisor.RunDirectory, settings.Node);
+
+    private async Task<string?> RenamingAsync()
+    {
+        var journal = StateStore.JournalIn(settings.DataDirectory);
+        return File.Exists(journal) && await StateStore.ReadIfSound(journal, settings.Node).ConfigureAwait(false) is { Configuration: { } voters } replica
+            && voters.Voters.Values.FirstOrDefault(voter => voter.Replica == replica.Id) is { Node: var owner } && owner != settings.Node
+            ? $"akkaha.node is {settings.Node}, but {journal} is the journal of {owner}. A node cannot be renamed: it would lose its vote and its guests. "
+                + $"Set the name back, remove {owner} from the cluster, and let the host join as {settings.Node} with an empty data directory."
+            : null;
+    }
 
     private string? Memory() => HostFacts.MemoryMib() is { } host && host < settings.GuestMemoryMib
         ? FormattableString.Invariant($"akkaha.host.guest-memory is {settings.GuestMemoryMib} MiB, but this host has {host} MiB: guests would be placed here that do not fit.")

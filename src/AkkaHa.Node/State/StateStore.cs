@@ -90,7 +90,7 @@ public static class StateStore
         }).ConfigureAwait(false);
     }
 
-    private static async Task<Replica?> ReadIfSound(string journal, NodeName node)
+    internal static async Task<Replica?> ReadIfSound(string journal, NodeName node)
     {
         try
         {
@@ -98,7 +98,6 @@ public static class StateStore
         }
         catch (StateException)
         {
-            // It is what the backup is for.
             return null;
         }
     }

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Text;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Qemu;
@@ -126,6 +127,23 @@ public sealed class CopiesByHandTests : IDisposable
         var found = await host.SearchAsync(new VmDefinition(Id, Uuid, [new VmDisk(path)]), isPlaced: false);
 
         Assert.Equal((Id, _byHand[0].Process.Id), (found!.Id!.Value, found.ProcessId));
+    }
+
+    [Fact]
+    public async Task One_that_was_adopted_keeps_its_node_from_becoming_an_arbiter()
+    {
+        CanaryDisk.Create(_folder["d.raw"]);
+        var (place, boot) = (new GuestPlace(_folder["data"]), new BootId("b1"));
+        place.Enter(boot, "qemu", _folder["run"]);
+        await using var host = new VmHost(new NoHypervisor(Real.Pve1), Real.Time, known: new TraitFile(_folder["run"]));
+        host.Know([new GuestTraits(Id, Uuid, [_folder["d.raw"]])]);
+        await host.FindStrangersAsync();
+        Assert.Null(place.ArbiterProblem(boot, _folder["run"], Real.Pve1));
+
+        Start("-name", "web01", "-drive", "format=raw,if=ide,file={disk}");
+        await WritesAsync(_byHand[0], _folder["d.raw"]);
+
+        Assert.NotNull(place.ArbiterProblem(boot, _folder["run"], Real.Pve1));
     }
 
     [Fact]

@@ -52,6 +52,17 @@ public sealed class NodeCheckTests : IDisposable
     public async Task What_a_start_would_refuse_or_take_otherwise_than_meant_is_told(string setting, string problem) =>
         Assert.Contains(await Problems(setting), p => p.Contains(problem, StringComparison.Ordinal));
 
+    [Theory]
+    [InlineData("pve1", false)]
+    [InlineData("pve2", true)]
+    public async Task A_node_that_was_renamed_is_told_by_its_journal(string writtenBy, bool isTold)
+    {
+        var data = Directory.CreateDirectory(Path.Combine(_folder, "data")).FullName;
+        File.Copy(Path.Combine(AppContext.BaseDirectory, "released", "48c1a5b", writtenBy, "journal.db"), Path.Combine(data, "journal.db"));
+
+        Assert.Equal(isTold, (await Problems()).Any(p => p.Contains($"is the journal of {writtenBy}", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task A_port_that_another_program_has_is_told()
     {
