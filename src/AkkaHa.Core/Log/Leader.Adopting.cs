@@ -86,7 +86,7 @@ public sealed partial class Leader
         if (_options.Forced is { } forced)
         {
             var voters = forced.Voters.ToImmutableSortedDictionary(n => n, n => _known!.VoterOn(n)!);
-            AppendOwn(new SetConfiguration(forced.Generation, voters) { Dead = forced.Dead });
+            AppendOwn(new SetConfiguration(forced.Generation, voters) { Dead = forced.Dead, VoidsOrders = true });
         }
         Confirm(last);
     }

@@ -24,6 +24,9 @@ public sealed record SetConfiguration(long Generation, ImmutableSortedDictionary
     /// </summary>
     public ImmutableSortedSet<NodeName> Dead { get; init; } = [];
 
+    /// <summary>In a new generation, as <see cref="MarkRestore.VoidsOrders"/>.</summary>
+    public bool VoidsOrders { get; init; }
+
     /// <inheritdoc />
     public override string Describe() => FormattableString.Invariant($"SetConfiguration g{Generation} {{{string.Join(' ', Voters.Keys)}}}");
 }
@@ -32,4 +35,8 @@ public sealed record SetConfiguration(long Generation, ImmutableSortedDictionary
 public sealed record NoOp : LogCommand;
 
 /// <summary>The only voter was restored from a backup: what it had committed since is missing before this entry.</summary>
-public sealed record MarkRestore : LogCommand;
+public sealed record MarkRestore : LogCommand
+{
+    /// <summary>Whether the orders that the log has open count no more. False in entries of earlier versions, which took them up again.</summary>
+    public bool VoidsOrders { get; init; }
+}

@@ -58,6 +58,6 @@ public static class Restoration
     private static ImmutableArray<JournalEvent> Marked(Replica backup, Epoch led)
     {
         var epoch = new Epoch(Math.Max(backup.PromisedEpoch.Number, led.Number) + 1, backup.Node, ProcessUid: 0);
-        return [new Promised(epoch), new EntriesAppended(epoch, [new LogEntry(backup.Log.LastIndex + 1, epoch, new MarkRestore())], backup.CommitIndex, backup.Remembered)];
+        return [new Promised(epoch), new EntriesAppended(epoch, [new LogEntry(backup.Log.LastIndex + 1, epoch, new MarkRestore { VoidsOrders = true })], backup.CommitIndex, backup.Remembered)];
     }
 }

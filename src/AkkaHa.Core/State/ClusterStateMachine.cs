@@ -26,7 +26,7 @@ public static class ClusterStateMachine
                 Configuration = new Configuration(1, entry.Index, c.Voters) { ClusterId = c.ClusterId },
             },
             SetConfiguration c => Apply(state, entry, c),
-            MarkRestore => MayRunTransitions.Doubt(state with { WasRestored = true }, entry.Index, off: []),
+            MarkRestore c => Doubt(state with { WasRestored = true }, entry, off: [], c.VoidsOrders),
             AdmitBoot c => NodeTransitions.Apply(state, entry, c),
             OpenSession c => NodeTransitions.Apply(state, entry, c),
             LoseNode c => NodeTransitions.Apply(state, entry, c),
@@ -113,6 +113,9 @@ public static class ClusterStateMachine
         if (before is null || command.Generation == before.Generation)
             return next;
         ImmutableSortedSet<NodeName> left = [.. before.Voters.Keys.Except(command.Voters.Keys).Where(node => command.Dead.IsEmpty || command.Dead.Contains(node))];
-        return MayRunTransitions.Doubt(next with { LeftOut = next.LeftOut.Union(left) }, entry.Index, left);
+        return Doubt(next with { LeftOut = next.LeftOut.Union(left) }, entry, left, command.VoidsOrders);
     }
+
+    private static ClusterState Doubt(ClusterState state, LogEntry entry, ImmutableSortedSet<NodeName> off, bool voidsOrders) =>
+        MayRunTransitions.Doubt(voidsOrders ? StaleOrders.Void(state, entry, off) : state, entry.Index, off);
 }

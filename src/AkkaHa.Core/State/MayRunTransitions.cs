@@ -150,21 +150,7 @@ internal static class MayRunTransitions
     public static ClusterState Doubt(ClusterState state, long index, ImmutableSortedSet<NodeName> off)
     {
         foreach (var node in state.Nodes.Values.Where(n => n.Admitted is not null && !off.Contains(n.Name)))
-        {
-            state = state.With(node.Condition != NodeCondition.Offline ? node with { LeaseFreeSince = index } : node with
-            {
-                Condition = NodeCondition.Lost,
-                DenialIndex = index,
-                LeaseFreeSince = index,
-                Proof = null,
-                ProvenIndex = 0,
-                Fence = null,
-                IsFencingApproved = false,
-                // Whom an operator had switched off stays off; no order is under way any more.
-                Power = node.Power is { IsOn: false } order ? order with { Open = false } : null,
-                Reason = NodeRecord.OfflineBeforeDoubt,
-            });
-        }
+            state = state.With(NodeTransitions.Doubt(node, index));
 
         var left = state with { Nodes = state.Nodes.RemoveRange(off) };
         foreach (var (_, resource) in state.Resources)

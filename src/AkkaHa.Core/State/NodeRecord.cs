@@ -76,9 +76,6 @@ public sealed record FenceAttempt(Boot Boot, long StartedIndex, bool Open);
 /// <param name="Condition">Where it stands.</param>
 public sealed record NodeRecord(NodeName Name, string Identity, NodeCondition Condition)
 {
-    /// <summary>The <see cref="Reason"/> of a node that is lost only because the log may lack its return.</summary>
-    internal const string OfflineBeforeDoubt = "it was offline before the restore or the new generation; whether it came back since is not known";
-
     /// <summary>How many earlier boots are remembered.</summary>
     public const int MaxEarlierBoots = 64;
 
@@ -157,6 +154,9 @@ public sealed record NodeRecord(NodeName Name, string Identity, NodeCondition Co
 
     /// <summary>The log index of the denial in force; null while none is.</summary>
     public long? DenialIndex { get; init; }
+
+    /// <summary>Whether it is lost, and may have been at work since without the log knowing, as after a restore.</summary>
+    public bool MayHaveReturned => LeaseFreeSince >= DenialIndex;
 
     /// <summary>The newest fence attempt.</summary>
     public FenceAttempt? Fence { get; init; }

@@ -194,6 +194,21 @@ internal static class NodeTransitions
         return state.With(node with { LeaseFreeSince = null, TermsIndex = entry.Index });
     }
 
+    /// <summary>The log may lack what became of the node before this entry: it may have come back, and run guests without a lease.</summary>
+    public static NodeRecord Doubt(NodeRecord node, long index) => node.Condition != NodeCondition.Offline ? node with { LeaseFreeSince = index } : node with
+    {
+        Condition = NodeCondition.Lost,
+        DenialIndex = index,
+        LeaseFreeSince = index,
+        Proof = null,
+        ProvenIndex = 0,
+        Fence = null,
+        IsFencingApproved = false,
+        // Whom an operator had switched off stays off; no order is under way any more.
+        Power = node.Power is { IsOn: false } order ? order with { Open = false } : null,
+        Reason = "it was offline before the restore or the new generation; whether it came back since is not known",
+    };
+
     /// <summary>Why the boot of a report is not admitted; null where it is.</summary>
     private static string? Refusal(ClusterState state, NodeRecord? known, NodeReport report)
     {

@@ -22,6 +22,7 @@ internal sealed class LogOracle(OracleBoard board)
     private readonly Dictionary<long, BeginDrill> _drills = [];
     private readonly HashSet<NodeName> _switchedOff = [];
     private readonly HashSet<Epoch> _epochs = [];
+    private readonly HashSet<Token> _lost = [];
     private long _begunAt = -1;
 
     /// <summary>What operators want, by the committed commands alone.</summary>
@@ -64,10 +65,11 @@ internal sealed class LogOracle(OracleBoard board)
         }
     }
 
-    /// <summary>The only voter has lost what it committed after this entry.</summary>
+    /// <summary>The cluster has lost what it committed after this entry.</summary>
     public void Rewind(long lastIndex)
     {
         var kept = _committed.Take((int)lastIndex + 1).ToList();
+        _lost.UnionWith(_committed.Skip(kept.Count).Select(entry => new Token(entry.Epoch, entry.Index)));
         _committed.Clear();
         _requested.Clear();
         _groups.Clear();
@@ -75,6 +77,9 @@ internal sealed class LogOracle(OracleBoard board)
         IsArmed = true;
         kept.ForEach(Keep);
     }
+
+    /// <summary>Whether the entry behind an order was committed, and is lost by a restore.</summary>
+    public bool HasLost(Token token) => _lost.Contains(token);
 
     public void Durable(NodeName voter, JournalEvent one)
     {
@@ -103,6 +108,9 @@ internal sealed class LogOracle(OracleBoard board)
     public bool HoldsAll(NodeName voter) =>
         _committed.Count > 0 && _voters.TryGetValue(voter, out var mirror) && mirror.Has(_committed.Count - 1, _committed[^1].Epoch);
 
+    /// <summary>Whether all in this voter's journal is committed.</summary>
+    public bool HoldsNoMore(NodeName voter) => _voters[voter].LastIndex < _committed.Count;
+
     /// <summary>Whether the rules let the resource run there (S6).</summary>
     public bool MayRunOn(ResourceId id, NodeName node) =>
         _groupOf.GetValueOrDefault(id) is not { } name || !_groups.TryGetValue(name, out var group) || !group.Restricted || group.Nodes.ContainsKey(node);
@@ -129,7 +137,7 @@ internal sealed class LogOracle(OracleBoard board)
     public void Starts(Machine machine, ResourceId id, Token token)
     {
         board.Checked();
-        if (token.Index <= _begunAt)
+        if (token.Index <= _begunAt || HasLost(token))
             return;
         if (token.Index >= _committed.Count || _committed[(int)token.Index] is var entry && entry.Epoch != token.Epoch)
         {

@@ -12,16 +12,16 @@ namespace AkkaHa.Simulation.Oracles;
 /// </summary>
 internal sealed class MayRunOracle(OracleBoard board, SimulatedWorld world)
 {
-    private ClusterState _state = ClusterState.Empty;
+    public ClusterState State { get; private set; } = ClusterState.Empty;
 
     /// <summary>The world begins with a log that is there already.</summary>
-    public void Begin(ClusterState state) => _state = state;
+    public void Begin(ClusterState state) => State = state;
 
     public void Committed(LogEntry entry)
     {
-        var before = _state.Resources;
-        _state = ClusterStateMachine.Apply(_state, entry).State;
-        if (ReferenceEquals(before, _state.Resources))
+        var before = State.Resources;
+        State = ClusterStateMachine.Apply(State, entry).State;
+        if (ReferenceEquals(before, State.Resources))
             return;
         foreach (var machine in world.Machines.Values)
         {
@@ -33,13 +33,18 @@ internal sealed class MayRunOracle(OracleBoard board, SimulatedWorld world)
         }
     }
 
-    public void Runs(Machine machine, Guest guest) => Check(machine, guest, "it was let run");
+    public void Runs(Machine machine, Guest guest)
+    {
+        // A restored log cannot know of a start that was under way. That no second copy follows is for the writers' oracle to see.
+        if (!board.Log.HasLost(guest.Token))
+            Check(machine, guest, "it was let run");
+    }
 
     // What HA does not watch, or an operator started by hand, it finds out about later.
     private void Check(Machine machine, Guest guest, string since)
     {
         board.Checked();
-        if (guest.Token != Token.None && _state.Resources.TryGetValue(guest.Id, out var resource)
+        if (guest.Token != Token.None && State.Resources.TryGetValue(guest.Id, out var resource)
             && resource is { Requested: RequestedState.Started or RequestedState.Stopped } && !resource.MayRun.Contains(guest.Boot))
         {
             board.Violated("S1", $"{guest.Id} runs on {machine.Name}, and by the log no copy of it can be alive there ({since}); it may be on [{string.Join(", ", resource.MayRun)}].");

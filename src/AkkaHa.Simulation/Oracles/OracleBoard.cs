@@ -46,6 +46,9 @@ internal sealed class OracleBoard
 
     public LogOracle Log => _log;
 
+    /// <summary>What the committed entries make.</summary>
+    public ClusterState State => _mayRun.State;
+
     public OutageRecord Outages { get; }
 
     /// <summary>Told of every entry as soon as a majority of the voters has it on disk.</summary>
@@ -120,11 +123,12 @@ internal sealed class OracleBoard
             _log.Durable(machine.Name, one);
     }
 
-    /// <summary>The only voter has lost what it committed after this entry.</summary>
+    /// <summary>The cluster has lost what it committed after this entry.</summary>
     public void Rewind(long lastIndex)
     {
         _log.Rewind(lastIndex);
         _mayRun.Begin(_log.CommittedEntries.Aggregate(ClusterState.Empty, (state, entry) => ClusterStateMachine.Apply(state, entry).State));
+        VotersChanged(_log.Voters.Keys);
     }
 
     /// <summary>A node's journal is an older one now.</summary>

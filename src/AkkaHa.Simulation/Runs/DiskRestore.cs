@@ -41,11 +41,13 @@ internal sealed class DiskRestore(SimulatedWorld world, Chance chance)
         machine.PlugIn();
     }
 
-    /// <summary>Restores the only voter, whose daemon is stopped. All that it has committed since the backup is lost.</summary>
-    public void RestoreOnlyVoter(Machine machine, DiskCopy backup)
+    /// <summary>Restores a node that goes on from the backup, and others with it. Their daemons are stopped. All that was committed since the backup is lost.</summary>
+    public void RollBack(DiskCopy backup, Machine machine, params IEnumerable<Machine> others)
     {
+        machine.Disk.Interrupt();
         world.Oracles.Rewind(Read(machine.Name, backup).Log.LastIndex);
-        PutBack(machine, backup);
+        foreach (var each in others.Prepend(machine))
+            PutBack(each, backup);
     }
 
     private void PutBack(Machine machine, DiskCopy backup)

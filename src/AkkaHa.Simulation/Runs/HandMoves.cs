@@ -12,7 +12,6 @@ namespace AkkaHa.Simulation.Runs;
 /// </summary>
 internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, FaultInjector faults)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(0.5);
     private const double ShareMovedOn = 0.3;
 
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
@@ -58,7 +57,7 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
             ShutDown(through, host);
         else
             host.PowerOff("somebody has pressed its button");
-        When(() => Copy(id) is null && !host.IsOn && IsProven(boot), StopTimeout, isProven =>
+        world.When(() => Copy(id) is null && !host.IsOn && IsProven(boot), StopTimeout, isProven =>
         {
             if (isProven && host is { IsOn: false, MainsCut: false } && host.Boot == boot && IsLeftStopped(id))
             {
@@ -78,7 +77,7 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
             return;
         var boot = host.Boot;
         host.PowerOff("somebody has pressed its button");
-        When(() => !host.IsOn && IsProven(boot), StopTimeout, isProven =>
+        world.When(() => !host.IsOn && IsProven(boot), StopTimeout, isProven =>
         {
             if (!isProven || host.MainsCut || host.Boot != boot)
                 return;
@@ -93,7 +92,7 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
         if (Copy(id) is not { } guest)
             return;
         client.Submit(through, new SetRequested(id, RequestedState.Stopped));
-        When(() => Copy(id) is null, StopTimeout, isStopped =>
+        world.When(() => Copy(id) is null, StopTimeout, isStopped =>
         {
             if (isStopped && IsLeftStopped(id) && Takes(world.Machine(on), guest) && world.Machine(on).Guests.Values.FirstOrDefault(g => g.State == RunState.Running) is { } repairer)
             {
@@ -121,7 +120,7 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
     {
         var boot = host.Boot;
         client.Submit(through, new BeginLeave(host.Name, LeaveKind.Shutdown));
-        When(() => host.Guests.Count == 0, StopTimeout / 3, _ =>
+        world.When(() => host.Guests.Count == 0, StopTimeout / 3, _ =>
         {
             if (host.IsOn && host.Boot == boot)
                 host.Shutdown(isReboot: false);
@@ -130,14 +129,6 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
 
     private bool IsProven(Boot boot) =>
         world.Oracles.Log.CommittedEntries.Any(e => (e.Command is ProveBoot proven && proven.Proof.Boot == boot) || (e.Command is LeaveNode left && left.Report.Session.Boot == boot));
-
-    private void When(Func<bool> isSo, TimeSpan patience, Action<bool> then) => world.Loop.After(Pause, () =>
-    {
-        if (isSo() || patience <= TimeSpan.Zero)
-            then(isSo());
-        else
-            When(isSo, patience - Pause, then);
-    });
 
     private Guest? Copy(ResourceId id) => world.Machines.Values.Select(m => m.Guests.GetValueOrDefault(id)).FirstOrDefault(guest => guest is not null);
 
@@ -156,7 +147,7 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
         host.Continue(guest);
     }
 
-    private void StartOnceStopped(NodeName through, Guest stopped, NodeName on) => When(() => Copy(stopped.Id) is null, StopTimeout, isStopped =>
+    private void StartOnceStopped(NodeName through, Guest stopped, NodeName on) => world.When(() => Copy(stopped.Id) is null, StopTimeout, isStopped =>
     {
         if (isStopped && IsLeftStopped(stopped.Id) && Takes(world.Machine(on), stopped, hasLease: false))
             StartByHand(world.Machine(on), stopped);

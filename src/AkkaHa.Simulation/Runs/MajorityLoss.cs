@@ -19,6 +19,7 @@ internal sealed class MajorityLoss(SimulatedWorld world, OperatorClient client, 
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
 
     private bool _isUnderWay;
+    private bool _isRestored;
     private NodeName? _returning;
 
     /// <summary>The majority falls now, if somebody is left who can go on without a loss.</summary>
@@ -45,6 +46,13 @@ internal sealed class MajorityLoss(SimulatedWorld world, OperatorClient client, 
         GoOn(survivor, left);
     }
 
+    /// <summary>The node has a restored log, and all others are unplugged already.</summary>
+    public void GoOnAlone(NodeName survivor)
+    {
+        _isUnderWay = _isRestored = true;
+        GoOn(survivor, [survivor]);
+    }
+
     private bool CanGoOn(NodeName survivor) =>
         world.Machine(survivor).IsOn && !world.Settings.Arbiters.Contains(survivor) && world.Oracles.Log.HoldsAll(survivor);
 
@@ -64,10 +72,13 @@ internal sealed class MajorityLoss(SimulatedWorld world, OperatorClient client, 
                 return;
             }
 
+            var votes = status.Electorate.Voters.Count - dead.Count;
+            // A restored log may count no other voter, while the settings do.
+            dead = dead.IsEmpty && _isRestored ? [.. world.Machines.Keys.Except(left)] : dead;
             foreach (var node in dead)
                 world.Machine(node).Unplug();
             // They are unplugged, whatever their outlets read.
-            client.Force(survivor, new ForceExpected(status.Electorate.Voters.Count - dead.Count, dead, OperatorKnowsOff: true) { IsForced = true });
+            client.Force(survivor, new ForceExpected(votes, dead, OperatorKnowsOff: true) { IsForced = true });
         });
         world.Loop.After(RetryCommand, () => GoOn(survivor, left));
     }

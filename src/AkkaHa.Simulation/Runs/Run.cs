@@ -41,6 +41,7 @@ public sealed class Run
     private readonly HandMoves _byHand;
     private readonly MajorityLoss _majorityLoss;
     private readonly DiskRestore _diskRestore;
+    private readonly Rollback _rollback;
     private readonly Chance _chance;
     private string _missing = "";
     private bool _isHealed;
@@ -78,6 +79,7 @@ public sealed class Run
         _byHand = new HandMoves(_world, _operator, _faults);
         _diskRestore = new DiskRestore(_world, new Chance(plan.Seed, "restore"));
         _majorityLoss = new MajorityLoss(_world, _operator, new Chance(plan.Seed, "majority loss"));
+        _rollback = new Rollback(_world, _operator, _diskRestore, _majorityLoss, new Chance(plan.Seed, "rollback"));
     }
 
     /// <summary>Carries a plan out.</summary>
@@ -183,92 +185,44 @@ public sealed class Run
         // With fewer votes, a single disk that has forgotten something can be the majority that no cluster survives the loss of.
         if (_diskRestore.IsOpen && step.Verb is ("no-vote" or "expected"))
             return;
-        if (step.Verb is "vote" or "no-vote" or "same-vote")
+        var node = _world.NodeOf(step.Node);
+        NodeName To() => _world.NodeOf(step.To!);
+        ResourceId Id() => ResourceId.Parse(step.Resource);
+        Action act = step.Verb switch
         {
-            var change = step.Verb switch { "vote" => VoterChange.Add, "no-vote" => VoterChange.Remove, _ => VoterChange.Replace };
-            _operator.Change(_world.NodeOf(step.Node), new ChangeVoter(change, _world.NodeOf(step.To!)));
-            return;
-        }
-
-        if (step.Verb == "restore")
-        {
-            _diskRestore.Begin(_world.NodeOf(step.Node));
-            return;
-        }
-
-        if (step.Verb == "expected")
-        {
-            _majorityLoss.Strike(_world.NodeOf(step.Node));
-            return;
-        }
-
-        if (step.Verb is "maintenance" or "service")
-        {
-            _operator.Submit(_world.NodeOf(step.Node), new SetMaintenance(_world.NodeOf(step.To!), step.Verb == "maintenance"));
-            return;
-        }
-
-        if (step.Verb is "arm" or "disarm")
-        {
-            _operator.Submit(_world.NodeOf(step.Node), new SetArmed(step.Verb == "arm", "somebody works on the network"));
-            return;
-        }
-
-        if (step.Verb is "drill" or "drill-all")
-        {
-            // A swarm is never well enough for a drill that is not forced.
-            _operator.Submit(_world.NodeOf(step.Node), new BeginDrill(DrillWords.Kind(step.Resource), _world.NodeOf(step.To!)) { RisksAll = step.Verb == "drill-all", IsForced = true });
-            return;
-        }
-
-        var id = ResourceId.Parse(step.Resource);
-        if (step.Verb == "by-hand")
-        {
-            _byHand.Move(id, _world.NodeOf(step.To!));
-            return;
-        }
-
-        if (step.Verb == "start-by-hand")
-        {
-            _byHand.Start(_world.NodeOf(step.Node), id, _world.NodeOf(step.To!));
-            return;
-        }
-
-        if (step.Verb is "start-without-daemon" or "start-after-shutdown")
-        {
-            _byHand.StartWithoutDaemon(_world.NodeOf(step.Node), id, _world.NodeOf(step.To!), isShutDown: step.Verb == "start-after-shutdown");
-            return;
-        }
-
-        if (step.Verb == "move-without-daemon")
-        {
-            _byHand.MoveWithoutDaemon(id, _world.NodeOf(step.To!));
-            return;
-        }
-
-        if (step.Verb == "lend-disks")
-        {
-            _byHand.LendDisks(_world.NodeOf(step.Node), id, _world.NodeOf(step.To!));
-            return;
-        }
-
-        if (step.Verb == "by-hand-ignored")
-        {
-            _byHand.MoveIgnored(_world.NodeOf(step.Node), id, _world.NodeOf(step.To!));
-            return;
-        }
-
-        LogCommand command = step.Verb switch
-        {
-            "add" => new AddResource(OperatorClient.Definition(id, VmMemoryMib), RequestedState.Started),
-            "remove" => new RemoveResource(id),
-            "disk" => new SetResource(Definition(id) with { Disks = [new DiskDefinition("shared", step.To!)] }),
-            "migrate" => new MoveResource(id, _world.NodeOf(step.To!), MoveKind.Migrate, "an operator asked for it"),
-            "relocate" => new MoveResource(id, _world.NodeOf(step.To!), MoveKind.Relocate, "an operator asked for it"),
-            _ => new SetRequested(id, Enum.Parse<RequestedState>(step.Verb, ignoreCase: true)),
+            "vote" => () => _operator.Change(node, new ChangeVoter(VoterChange.Add, To())),
+            "no-vote" => () => _operator.Change(node, new ChangeVoter(VoterChange.Remove, To())),
+            "same-vote" => () => _operator.Change(node, new ChangeVoter(VoterChange.Replace, To())),
+            "expected" => () => _majorityLoss.Strike(node),
+            "restore" => () => _diskRestore.Begin(node),
+            "only-vote" => () => _rollback.TakeVotes(node),
+            "backup" => () => _rollback.BackUp(node),
+            "roll-back" => () => _rollback.Begin(node),
+            "by-hand" => () => _byHand.Move(Id(), To()),
+            "by-hand-ignored" => () => _byHand.MoveIgnored(node, Id(), To()),
+            "start-by-hand" => () => _byHand.Start(node, Id(), To()),
+            "start-without-daemon" => () => _byHand.StartWithoutDaemon(node, Id(), To(), isShutDown: false),
+            "start-after-shutdown" => () => _byHand.StartWithoutDaemon(node, Id(), To(), isShutDown: true),
+            "move-without-daemon" => () => _byHand.MoveWithoutDaemon(Id(), To()),
+            "lend-disks" => () => _byHand.LendDisks(node, Id(), To()),
+            _ => () => _operator.Submit(node, Command(step, Id, To)),
         };
-        _operator.Submit(_world.NodeOf(step.Node), command);
+        act();
     }
+
+    private LogCommand Command(OperatorStep step, Func<ResourceId> id, Func<NodeName> to) => step.Verb switch
+    {
+        "maintenance" or "service" => new SetMaintenance(to(), step.Verb == "maintenance"),
+        "arm" or "disarm" => new SetArmed(step.Verb == "arm", "somebody works on the network"),
+        // A swarm is never well enough for a drill that is not forced.
+        "drill" or "drill-all" => new BeginDrill(DrillWords.Kind(step.Resource), to()) { RisksAll = step.Verb == "drill-all", IsForced = true },
+        "add" => new AddResource(OperatorClient.Definition(id(), VmMemoryMib), RequestedState.Started),
+        "remove" => new RemoveResource(id()),
+        "disk" => new SetResource(Definition(id()) with { Disks = [new DiskDefinition("shared", step.To!)] }),
+        "migrate" => new MoveResource(id(), to(), MoveKind.Migrate, "an operator asked for it"),
+        "relocate" => new MoveResource(id(), to(), MoveKind.Relocate, "an operator asked for it"),
+        _ => new SetRequested(id(), Enum.Parse<RequestedState>(step.Verb, ignoreCase: true)),
+    };
 
     /// <summary>Gives a command through any node again and again until it is committed.</summary>
     private void Insist(Func<LogCommand> command, TimeSpan after, Func<bool> isDone) => _world.Loop.After(after, () =>
@@ -297,6 +251,8 @@ public sealed class Run
             if (_isHealed && !_world.Oracles.Log.IsArmed)
                 _operator.Submit(node, new SetArmed(true, ""));
         });
+        if (_isHealed)
+            _rollback.EndGuestsOnOtherDisks();
         Tend();
     });
 }

@@ -39,6 +39,9 @@ public static class Swarm
     // After which an operator goes on with fewer votes.
     private const double ShareWithLostMajority = 0.2;
 
+    // In which an operator puts the whole cluster back to a backup.
+    private const double ShareWithRollback = 0.2;
+
     // Somebody has pulled cables, or copied a device's address. It is there for long, and matters when another node is lost.
     private const double ShareWithCrossedDevices = 0.1;
 
@@ -134,6 +137,7 @@ public static class Swarm
         if (starts.Is(ShareWithHandStarts) && plan.Operator.All(step => step.Verb != "disk") && plan.Faults.All(fault => fault.Kind != FaultKind.HypervisorSilent))
             plan = plan with { Operator = [.. plan.Operator, .. StartsByHand(starts, plan, names)] };
         plan = WithLostMajority(plan, new Chance(seed, "lost majority"), names);
+        plan = WithRollback(plan, new Chance(seed, "rolled back"), names);
         var stranger = new Chance(seed, "controller of a stranger");
         // Only the host's own answer shows that what reads off is another machine.
         if (plan.HasBmcs && options.Faults.IsEmpty && IsNetworkWhole(plan) && stranger.Is(ShareWithStrangers))
@@ -267,6 +271,18 @@ public static class Swarm
             Operator = [.. plan.Operator, new OperatorStep(at, survivor, "expected", "")],
             Faults = [.. plan.Faults, new Fault(FaultKind.Partition, cutAt, Math.Round(plan.SafetySeconds * 0.2, 3), [survivor])],
         };
+    }
+
+    // One loss of votes is enough for a run. In most, one node has the only vote: then the guests of the others live through the restore.
+    private static RunPlan WithRollback(RunPlan plan, Chance chance, ImmutableArray<string> names)
+    {
+        if (!chance.Is(ShareWithRollback) || Has(plan, FaultKind.DiskReplaced) || plan.Operator.Any(step => step.Verb is "restore" or "expected"))
+            return plan;
+        var node = chance.Of(names[..plan.Nodes]);
+        var backupAt = 20 + (chance.NextDouble() * plan.SafetySeconds * 0.3);
+        var backAt = backupAt + (chance.NextDouble() * plan.SafetySeconds * 0.3);
+        ImmutableArray<OperatorStep> votes = chance.Is(0.6) ? [new OperatorStep(8, node, "only-vote", "")] : [];
+        return plan with { Operator = [.. plan.Operator, .. votes, new OperatorStep(Math.Round(backupAt, 3), node, "backup", ""), new OperatorStep(Math.Round(backAt, 3), node, "roll-back", "")] };
     }
 
     // Now and then a disk that nobody has had yet; else that of a VM, which may run with it still.

@@ -110,6 +110,19 @@ internal sealed class SimulatedWorld
         return false;
     }
 
+    /// <summary>A person looks twice a second until something is so, or the patience ends, and then acts on which of the two it was.</summary>
+    public void When(Func<bool> isSo, TimeSpan patience, Action<bool> then)
+    {
+        var pause = TimeSpan.FromSeconds(0.5);
+        Loop.After(pause, () =>
+        {
+            if (isSo() || patience <= TimeSpan.Zero)
+                then(isSo());
+            else
+                When(isSo, patience - pause, then);
+        });
+    }
+
     /// <summary>Where a resource's guest runs now.</summary>
     public ImmutableList<NodeName> RunningOn(ResourceId id) =>
         [.. Machines.Values.Where(m => m.Guests.TryGetValue(id, out var g) && g.State == RunState.Running).Select(m => m.Name)];

@@ -3,6 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Protocol.Operator;
+using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.Persistence;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Processes;
@@ -116,9 +117,77 @@ public sealed class RestoredOnlyVoterTests(ITestOutputHelper output)
         Await(world, () => client.Status(_n1)!.Problems.Any(problem => problem.Contains("n2 runs vm:200, which the state log does not know", StringComparison.Ordinal)));
     }
 
-    private (SimulatedWorld World, OperatorClient Client, DiskCopy Backup) Start()
+    [SimulatedFact]
+    public void A_node_that_was_being_fenced_in_the_backup_and_has_come_back_is_not_switched_off()
     {
-        var world = new SimulatedWorld(new WorldSettings { Seed = 11, Nodes = [_n1, _n2, _n3], HasBmcs = false, NodeConfiguration = "watchdog.device = simulated" }, output.WriteLine);
+        var (world, client, _) = Start(hasBmcs: true);
+        var node = world.Machine(_n3);
+        node.Bmc.Health = ControlHealth.Dead;
+        node.CutMains();
+        Await(world, () => world.Oracles.State.Nodes[_n3].Fence is { Open: true });
+        var backup = world.Machine(_n1).Disk.Copy(ReplicaActor.Id);
+        node.RestoreMains();
+        Await(world, () => world.Oracles.State.Nodes[_n3].IsOnline && Guests(world).Count == 3);
+        node.Bmc.Health = ControlHealth.Sound;
+        world.RunFor(TimeSpan.FromSeconds(30));
+        var boot = node.Boot;
+
+        Restore(world, backup);
+
+        world.RunFor(TimeSpan.FromSeconds(90));
+        AssertAllIsWell(world, client);
+        Assert.Equal((true, boot), (node.IsOn, node.Boot));
+    }
+
+    [SimulatedFact]
+    public void A_drill_that_was_begun_in_the_backup_breaks_nothing()
+    {
+        var (world, client, _) = Start(hasBmcs: true);
+        client.Submit(_n1, new BeginDrill(DrillKind.PowerOff, _n3) { IsForced = true });
+        Await(world, () => world.Oracles.State.OpenDrill is not null);
+        var backup = world.Machine(_n1).Disk.Copy(ReplicaActor.Id);
+        client.Submit(_n1, new StopDrill("it is a bad time"));
+        Await(world, () => world.Oracles.State.OpenDrill is null);
+        world.RunFor(TimeSpan.FromSeconds(30));
+        var boot = world.Machine(_n3).Boot;
+
+        Restore(world, backup);
+
+        world.RunFor(TimeSpan.FromSeconds(200));
+        AssertAllIsWell(world, client);
+        Assert.Equal(boot, world.Machine(_n3).Boot);
+    }
+
+    [SimulatedTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_migration_that_the_backup_lacks_is_given_up_and_its_guest_runs_on(bool isOnItsWayBack)
+    {
+        var (world, client, backup) = Start();
+        var id = world.Machine(_n2).Guests.Keys.Single();
+        if (isOnItsWayBack)
+        {
+            client.Submit(_n1, new MoveResource(id, _n3, MoveKind.Migrate, "an operator wants it"));
+            Await(world, () => world.Oracles.State.Resources[id] is { Actual: ActualState.Started, Owner: { } owner } && owner.Node == _n3);
+        }
+
+        var (source, target) = (world.Machine(isOnItsWayBack ? _n3 : _n2), world.Machine(isOnItsWayBack ? _n2 : _n3));
+        var guest = source.Guests[id];
+        client.Submit(_n1, new MoveResource(id, target.Name, MoveKind.Migrate, "an operator wants it"));
+        Await(world, () => guest.Stage == MigrationStage.Copying);
+
+        world.Machine(_n1).CrashDaemon(TimeSpan.FromSeconds(1));
+        new DiskRestore(world, world.Chance).RollBack(backup, world.Machine(_n1));
+
+        world.RunFor(TimeSpan.FromSeconds(60));
+        AssertAllIsWell(world, client);
+        Assert.Same(guest, source.Guests[id]);
+        Assert.Equal(RunState.Running, guest.State);
+    }
+
+    private (SimulatedWorld World, OperatorClient Client, DiskCopy Backup) Start(bool hasBmcs = false)
+    {
+        var world = new SimulatedWorld(new WorldSettings { Seed = 11, Nodes = [_n1, _n2, _n3], HasBmcs = hasBmcs, NodeConfiguration = "watchdog.device = simulated" }, output.WriteLine);
         var client = new OperatorClient(world);
         world.PowerOn();
         Await(world, () => client.Status(_n1) is { IsStale: false } status && status.Nodes.Count(node => node.Condition == "online") == 3);
@@ -141,10 +210,10 @@ public sealed class RestoredOnlyVoterTests(ITestOutputHelper output)
         var voter = world.Machine(_n1);
         voter.Daemon!.Stop(TimeSpan.FromSeconds(1));
         Await(world, () => voter.Daemon is null);
-        new DiskRestore(world, world.Chance).RestoreOnlyVoter(voter, backup);
+        new DiskRestore(world, world.Chance).RollBack(backup, voter);
     }
 
-    private static List<Devices.Guest> Guests(SimulatedWorld world) => [.. world.Machines.Values.SelectMany(machine => machine.Guests.Values)];
+    private static List<Guest> Guests(SimulatedWorld world) => [.. world.Machines.Values.SelectMany(machine => machine.Guests.Values)];
 
     private static void AssertAllIsWell(SimulatedWorld world, OperatorClient client)
     {

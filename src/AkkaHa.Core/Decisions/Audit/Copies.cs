@@ -140,13 +140,26 @@ public static class Copies
     }
 
     /// <summary>
-    /// What is asked of boots in may-run that are not the owner's: to stop their copy if the resource is split, else to say whether they have one.
+    /// What is asked of boots in may-run that are not the owner's: to stop their copy if the resource is split or the copy waits in vain, else to say whether they have one.
     /// </summary>
-    internal static IEnumerable<Order> Orders(ClusterState state, ResourceRecord resource)
+    internal static IEnumerable<Order> Orders(ClusterState state, ResourceRecord resource, NodeSights nodes)
     {
-        foreach (var session in Strays(state, resource))
-            yield return resource.IsSplit ? new Order.Stop(session, resource.Id, resource.Token) { Within = TimeSpan.Zero } : new Order.Attest(session, resource.Id, resource.Token);
+        List<Session> waiting = !resource.IsStartInDoubt ? [] :
+            [.. from sight in nodes.Alive(resource.Id)
+                let report = sight.Report!
+                where report.Session.Boot != resource.Owner?.Boot && WaitsInVain(resource, report)
+                select report.Session];
+        foreach (var session in waiting.Union(Strays(state, resource)))
+            yield return resource.IsSplit || waiting.Contains(session) ? new Order.Stop(session, resource.Id, resource.Token) { Within = TimeSpan.Zero } : new Order.Attest(session, resource.Id, resource.Token);
     }
+
+    /// <summary>
+    /// Whether a copy waits on that node for a migration that a restored log lacks: nobody would let it run, or end it. One that HA has ordered has an address, until its daemon
+    /// is restarted; then the node's first report has named it.
+    /// </summary>
+    internal static bool WaitsInVain(ResourceRecord resource, NodeReport report) =>
+        resource is { IsStartInDoubt: true, Migration: null } && resource.MayRun.Contains(report.Session.Boot)
+        && report.Of(resource.Id) is { State: GuestState.Incoming } guest && (guest.Address is not null || !resource.Unheard.Contains(report.Session.Boot));
 
     // Thousands are asked about in a row, and nearly none has any.
     private static bool HasNoStrays(ResourceRecord resource) =>

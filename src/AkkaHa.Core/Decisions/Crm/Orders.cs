@@ -29,7 +29,7 @@ public static class Orders
             if (resource.Actual != ActualState.Migrating && resource.MayRun.Count == 1 && resource.Owner is { } session
                 && nodes.Of(session)?.Report?.Of(resource.Id) is { } answered && answered.Token >= resource.Token)
                 continue;
-            foreach (var order in Asked(committed, seen, resource).Concat(Copies.Orders(committed, resource)))
+            foreach (var order in Asked(committed, seen, resource).Concat(Copies.Orders(committed, resource, nodes)))
             {
                 // Its start was committed before somebody said that the guest lives elsewhere.
                 if (order is Order.Start { IsConfirmation: false } && strange.Contains(order.Id))

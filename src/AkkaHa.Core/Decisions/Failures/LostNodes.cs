@@ -82,7 +82,7 @@ public static class LostNodes
 
     // It may have come back since the backup and run guests. Then it needs as long to join as one that the log takes for online.
     private static bool MayBeOnItsWay(NodeRecord node, Observations seen, ManagerSettings settings) =>
-        node.Reason == NodeRecord.OfflineBeforeDoubt && seen.Now - seen.LeadingSince < settings.RejoinGrace + settings.QuorumTimeout;
+        node.MayHaveReturned && seen.Now - seen.LeadingSince < settings.RejoinGrace + settings.QuorumTimeout;
 
     private static bool IsBack(NodeRecord node, Observations seen, ManagerSettings settings) =>
         seen.Members.Contains(node.Name) && !seen.IsSilent(node.Name, settings.SilenceLimit);

@@ -47,6 +47,7 @@ internal static class NextStep
             ActualState.Starting or ActualState.Started when answered && guest!.State == GuestState.StopFailed =>
                 new ParkResource(resource.Id, $"what was started of {resource.Id} on {owner!.Name} neither runs nor ends: {guest.Reason?.TrimEnd('.') ?? "no reason given"}. "
                     + "End it there by hand, then clear the error."),
+            ActualState.Starting or ActualState.Started when answered && Copies.WaitsInVain(resource, sight!.Report!) => new OrderStop(resource.Id),
             // A start may wait long for its hypervisor, and a person who waits for it starts the guest elsewhere.
             ActualState.Starting when owner is not null && RunsByHand(resource, nodes) => new OrderStop(resource.Id),
             ActualState.Starting or ActualState.Started or ActualState.Stopping or ActualState.Relocating => null,
