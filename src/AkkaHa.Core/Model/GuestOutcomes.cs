@@ -76,6 +76,9 @@ public sealed record StopOutcome(StopVerdict Verdict, string Detail)
         Detail = FormattableString.Invariant($"{id} did not shut down within {timeout.TotalSeconds:0.#} s{(IsGone ? " and was switched off." : ". " + Detail)}"),
     };
 
+    /// <summary>Whether what was ended was the source of a migration by hand, so that the guest may live on elsewhere.</summary>
+    public bool WasLeaving { get; init; }
+
     /// <summary>Whether it is certain that the guest does not run here.</summary>
     public bool IsGone => Verdict != StopVerdict.Failed;
 }

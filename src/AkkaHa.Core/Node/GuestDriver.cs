@@ -178,7 +178,7 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
 
     private GuestStep ShutDown(Order.Stop order) => Ask<StopOutcome>(
         new GuestEffect.ShutDown(order.Within),
-        (g, outcome) => g.Done(outcome.IsGone ? null : g.Process, outcome.IsGone ? GuestState.Stopped : GuestState.StopFailed, IsAsMeant(order, outcome) ? null : outcome.Detail)
+        (g, outcome) => g.Done(outcome.IsGone ? null : g.Process, !outcome.IsGone ? GuestState.StopFailed : outcome.WasLeaving ? GuestState.Departed : GuestState.Stopped, IsAsMeant(order, outcome) ? null : outcome.Detail)
             .Then(g => outcome.Verdict == StopVerdict.Killed && !IsAsMeant(order, outcome) ? g.Do(WasKilled(outcome.Detail)) : g.Do()),
         (g, why) => g.Done(g.Process, GuestState.StopFailed, why));
 
@@ -189,7 +189,7 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         outcome.Verdict is StopVerdict.Stopped or StopVerdict.NotRunning || (outcome.Verdict == StopVerdict.Killed && order.Within == TimeSpan.Zero);
 
     private GuestStep Kill(Func<GuestDriver, string, GuestStep> gone, Func<GuestDriver, string, GuestStep> left) =>
-        Ask<StopOutcome>(new GuestEffect.Kill(), (g, outcome) => (outcome.IsGone ? gone : left)(g, outcome.Detail), left);
+        Ask<StopOutcome>(new GuestEffect.Kill(), (g, outcome) => outcome.WasLeaving ? g.Done(null, GuestState.Departed, outcome.Detail) : (outcome.IsGone ? gone : left)(g, outcome.Detail), left);
 
     /// <summary>Ends a copy that waits here, before something else is done; what cannot be ended may still come to life.</summary>
     private GuestStep EndCopy(Func<GuestDriver, GuestStep> then) => Kill((g, _) => then(g), (g, left) => g.Done(g.Process, GuestState.StopFailed, left));

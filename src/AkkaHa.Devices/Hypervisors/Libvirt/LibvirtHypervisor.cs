@@ -155,7 +155,7 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
             timeout, _settings.Timeouts, patience => _virsh.RunAsync(patience, cancellationToken, "shutdown", guest.Domain, "--mode", "acpi"), _time, cancellationToken).ConfigureAwait(false))
         {
             await ForgottenAsync(guest, cancellationToken).ConfigureAwait(false);
-            return new StopOutcome(StopVerdict.Stopped, $"{id} shut down by itself.");
+            return new StopOutcome(StopVerdict.Stopped, $"{id} shut down by itself.") { WasLeaving = guest.Standstill == Standstill.Leaving };
         }
 
         var killed = await KillAsync(guest, cancellationToken).ConfigureAwait(false);
@@ -275,7 +275,7 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
         }
 
         await ForgottenAsync(guest, cancellationToken).ConfigureAwait(false);
-        return new StopOutcome(StopVerdict.Killed, $"The process {guest.Process.Id} of {guest.Name} is gone.");
+        return new StopOutcome(StopVerdict.Killed, $"The process {guest.Process.Id} of {guest.Name} is gone.") { WasLeaving = guest.Standstill == Standstill.Leaving };
     }
 
     /// <summary>Waits a moment for libvirt to take note of an end, so that the next start finds its books in order.</summary>
