@@ -48,7 +48,7 @@ internal static class QuorumCommands
                         throw new FormatException(WhoIsDead(count, await client.Quorum(endpoint, StatusCommand.Timeout).ConfigureAwait(false)));
                     // Before it acts: nobody else can tell them.
                     foreach (var warning in VoteProblems.Unaware(leftOut))
-                        await Console.Error.WriteLineAsync($"{warning}. 'akkaha status' says so until they have heard of it.").ConfigureAwait(false);
+                        await Console.Error.WriteLineAsync($"If this is accepted, {warning}. 'akkaha status' says so until they have heard of it.").ConfigureAwait(false);
                     await OperatorCommand.Tell(client.Change(endpoint, new ForceExpected(count, leftOut, parsed.GetValue(word)) { IsForced = parsed.GetValue(force) }, ForceTimeout)).ConfigureAwait(false);
                     return ExitCodes.Ok;
                 };
