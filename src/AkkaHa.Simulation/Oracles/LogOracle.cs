@@ -20,7 +20,6 @@ internal sealed class LogOracle(OracleBoard board)
     private readonly SortedDictionary<ResourceId, GroupName?> _groupOf = [];
     private readonly HashSet<NodeName> _fenced = [];
     private readonly Dictionary<long, BeginDrill> _drills = [];
-    private readonly HashSet<NodeName> _switchedOff = [];
     private readonly HashSet<Epoch> _epochs = [];
     private readonly HashSet<Token> _lost = [];
     private long _begunAt = -1;
@@ -44,6 +43,12 @@ internal sealed class LogOracle(OracleBoard board)
 
     /// <summary>The node whose CRM committed last; null before the first.</summary>
     public NodeName? Crm => _committed.Count > 0 ? _committed[^1].Epoch.Node : null;
+
+    /// <summary>
+    /// The voter whose vote an operator is taking. A CRM counts without it from the append of that entry on, before any journal shows it. Such a majority shares a voter with
+    /// each one of the old votes.
+    /// </summary>
+    public NodeName? LosesVote { get; set; }
 
     public int Proofs { get; private set; }
 
@@ -152,7 +157,7 @@ internal sealed class LogOracle(OracleBoard board)
     public void Fences(Machine user, NodeName target)
     {
         board.Checked();
-        if (!_committed.Any(e => (e.Command is StartFence fence && fence.Boot.Node == target) || (e.Command is LoseNode { Fences: true } given && given.Boot.Node == target)) && !_switchedOff.Contains(target))
+        if (!_fenced.Contains(target))
             board.Violated("S2", $"{user.Name} switches {target} off, and no fence attempt against it was ever committed.");
     }
 
@@ -165,13 +170,16 @@ internal sealed class LogOracle(OracleBoard board)
         {
             if (mirror[index] is not { } entry || entry.Epoch != epoch)
                 return;
-            if (voters.Count(v => _voters.TryGetValue(v, out var m) && m.Has(index, epoch)) < Majorities.Of(voters.Count))
+            if (!HasMajority(voters, index, epoch) && !(LosesVote is { } leaving && HasMajority(voters.Remove(leaving), index, epoch)))
                 continue;
             for (var next = _committed.Count; next <= index; next++)
                 Commit(mirror[next] ?? throw new InvalidOperationException(FormattableString.Invariant($"the journal of a voter has a gap at {next}")));
             return;
         }
     }
+
+    private bool HasMajority(ImmutableList<NodeName> voters, long index, Epoch epoch) =>
+        voters.Count(v => _voters.TryGetValue(v, out var m) && m.Has(index, epoch)) >= Majorities.Of(voters.Count);
 
     private void CheckClaim(NodeName voter, Mirror mirror, long claimed)
     {
@@ -201,7 +209,7 @@ internal sealed class LogOracle(OracleBoard board)
                 Voters = c.Voters;
                 break;
             case SetConfiguration c:
-                Voters = c.Voters;
+                (Voters, LosesVote) = (c.Voters, null);
                 break;
             case AddResource c when !_requested.ContainsKey(c.Definition.Id):
                 _requested[c.Definition.Id] = c.Requested;
@@ -233,7 +241,6 @@ internal sealed class LogOracle(OracleBoard board)
                 break;
             case StepDrill { Phase: DrillPhase.Struck } c when _drills.TryGetValue(c.Drill, out var drill) && drill.Kind == DrillKind.PowerOff:
                 _fenced.Add(drill.Node);
-                _switchedOff.Add(drill.Node);
                 break;
             case ProveBoot:
                 Proofs++;

@@ -52,19 +52,14 @@ internal sealed class OperatorClient(SimulatedWorld world)
     });
 
     /// <summary>Gives or takes a node's vote.</summary>
-    public void Change(NodeName node, ChangeVoter change) => world.Machine(node).Daemon?.Ask(change, reply =>
+    public void Change(NodeName node, ChangeVoter change)
     {
-        if (reply is CommandAccepted accepted)
-        {
-            Acknowledged++;
-            world.Trace.Add("operator", string.Create(CultureInfo.InvariantCulture, $"{change.Change} the vote of {change.Node} is acknowledged as entry {accepted.Index}"));
-        }
-        else if (reply is CommandRefused refused)
-        {
-            Refused++;
-            world.Trace.Add("operator", $"{change.Change} the vote of {change.Node} is refused: {refused.Reason}");
-        }
-    });
+        if (world.Machine(node).Daemon?.Ask(change, reply => OnChanged(change, reply)) != true || change.Change != VoterChange.Remove)
+            return;
+        world.Oracles.Log.LosesVote = change.Node;
+        // What is said of majorities must not rest on a command that got lost.
+        world.Loop.After(TimeSpan.FromSeconds(0.1), () => world.Oracles.Log.LosesVote = null);
+    }
 
     /// <summary>Asks a node who votes, by what it knows.</summary>
     public void Quorum(NodeName node, Action<QuorumStatus> onStatus) => world.Machine(node).Daemon?.Ask(QuorumRequest.Instance, reply =>
@@ -109,4 +104,18 @@ internal sealed class OperatorClient(SimulatedWorld world)
                 break;
         }
     });
+
+    private void OnChanged(ChangeVoter change, object reply)
+    {
+        if (reply is CommandAccepted accepted)
+        {
+            Acknowledged++;
+            world.Trace.Add("operator", string.Create(CultureInfo.InvariantCulture, $"{change.Change} the vote of {change.Node} is acknowledged as entry {accepted.Index}"));
+        }
+        else if (reply is CommandRefused refused)
+        {
+            Refused++;
+            world.Trace.Add("operator", $"{change.Change} the vote of {change.Node} is refused: {refused.Reason}");
+        }
+    }
 }

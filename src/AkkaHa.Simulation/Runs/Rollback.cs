@@ -42,7 +42,7 @@ internal sealed class Rollback(SimulatedWorld world, OperatorClient client, Disk
             world.Loop.After(TimeSpan.FromSeconds(0.1), () => BackUp(node));
     }
 
-    /// <summary>Stops the node's daemon, and puts the backup back.</summary>
+    /// <summary>Stops the node's daemon, or kills it, and puts the backup back if the node still votes.</summary>
     public void Begin(NodeName node)
     {
         _hasBegun = true;
@@ -52,7 +52,9 @@ internal sealed class Rollback(SimulatedWorld world, OperatorClient client, Disk
         machine.HoldDaemon();
         world.When(() => machine.Daemon is null, StopTimeout, isStopped =>
         {
-            if (isStopped && machine.IsOn && world.Machines.Values.All(m => m.Disk.Health != DiskHealth.Broken))
+            if (!isStopped)
+                machine.CrashDaemon(restartAfter: TimeSpan.Zero);
+            if (machine.IsOn && world.Oracles.Log.Voters.ContainsKey(node) && world.Machines.Values.All(m => m.Disk.Health != DiskHealth.Broken))
                 PutBack(machine, backup.Copy, backup.HadOnlyVote && HasOnlyVote(node));
             machine.DaemonHeld = false;
             machine.StartDaemon();
