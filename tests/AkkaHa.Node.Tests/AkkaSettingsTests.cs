@@ -19,7 +19,7 @@ public sealed class AkkaSettingsTests
     private static readonly string[] Tunable =
     [
         "akka.loglevel", "akka.stdout-loglevel", "akka.log-dead-letters", "akka.log-dead-letters-during-shutdown", "akka.log-serializer-override-on-start",
-        "akka.remote.system-message-ack-piggyback-timeout",
+        "akka.remote.startup-timeout", "akka.remote.system-message-ack-piggyback-timeout",
     ];
 
     public static TheoryData<string> ReservedPaths => [.. ReservedSettings.Paths];

@@ -55,12 +55,12 @@ public sealed class NodeCheckTests : IDisposable
     [Theory]
     [InlineData("pve1", false)]
     [InlineData("pve2", true)]
-    public async Task A_node_that_was_renamed_is_told_by_its_journal(string writtenBy, bool isTold)
+    public async Task A_node_that_was_renamed_is_told_by_its_journal(string name, bool isTold)
     {
         var data = Directory.CreateDirectory(Path.Combine(_folder, "data")).FullName;
-        File.Copy(Path.Combine(AppContext.BaseDirectory, "released", "48c1a5b", writtenBy, "journal.db"), Path.Combine(data, "journal.db"));
+        File.Copy(Path.Combine(AppContext.BaseDirectory, "released", "48c1a5b", "pve1", "journal.db"), Path.Combine(data, "journal.db"));
 
-        Assert.Equal(isTold, (await Problems()).Any(p => p.Contains($"is the journal of {writtenBy}", StringComparison.Ordinal)));
+        Assert.Equal(isTold, (await Problems($"node = {name}")).Any(p => p.Contains("is the journal of pve1", StringComparison.Ordinal)));
     }
 
     [Fact]
