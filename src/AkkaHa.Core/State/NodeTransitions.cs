@@ -84,20 +84,21 @@ internal static class NodeTransitions
     public static ClusterState Lose(ClusterState state, LogEntry entry, NodeRecord node, string reason, ImmutableList<DateTimeOffset> losses, bool fences, DateTimeOffset? since = null, DateTimeOffset? now = null)
     {
         var boot = node.Admitted!.Value;
-        var next = state.With(node with
-        {
-            Condition = NodeCondition.Lost,
-            DenialIndex = entry.Index,
-            Reason = reason,
-            Losses = losses,
-            Proof = null,
-            ProvenIndex = 0,
-            Power = null,
-            IsFencingApproved = false,
-            Fence = fences ? new FenceAttempt(boot, entry.Index, Open: true) : null,
-        });
+        var next = state.With(Denied(node, entry.Index, reason) with { Losses = losses, Fence = fences ? new FenceAttempt(boot, entry.Index, Open: true) : null });
         return MayRunTransitions.AwaitProof(next, entry, boot, since, now);
     }
+
+    private static NodeRecord Denied(NodeRecord node, long index, string reason) => node with
+    {
+        Condition = NodeCondition.Lost,
+        DenialIndex = index,
+        Reason = reason,
+        Proof = null,
+        ProvenIndex = 0,
+        Power = null,
+        IsFencingApproved = false,
+        Fence = null,
+    };
 
     public static Applied Apply(ClusterState state, LogEntry entry, LeaveNode command)
     {
@@ -195,19 +196,14 @@ internal static class NodeTransitions
     }
 
     /// <summary>The log may lack what became of the node before this entry: it may have come back, and run guests without a lease.</summary>
-    public static NodeRecord Doubt(NodeRecord node, long index) => node.Condition != NodeCondition.Offline ? node with { LeaseFreeSince = index } : node with
+    public static NodeRecord Doubt(NodeRecord node, long index)
     {
-        Condition = NodeCondition.Lost,
-        DenialIndex = index,
-        LeaseFreeSince = index,
-        Proof = null,
-        ProvenIndex = 0,
-        Fence = null,
-        IsFencingApproved = false,
+        if (node.Condition != NodeCondition.Offline)
+            return node with { LeaseFreeSince = index };
+        var lost = Denied(node, index, "it was offline before the restore or the new generation; whether it came back since is not known");
         // Whom an operator had switched off stays off; no order is under way any more.
-        Power = node.Power is { IsOn: false } order ? order with { Open = false } : null,
-        Reason = "it was offline before the restore or the new generation; whether it came back since is not known",
-    };
+        return lost with { LeaseFreeSince = index, Power = node.Power is { IsOn: false } order ? order with { Open = false } : null };
+    }
 
     /// <summary>Why the boot of a report is not admitted; null where it is.</summary>
     private static string? Refusal(ClusterState state, NodeRecord? known, NodeReport report)

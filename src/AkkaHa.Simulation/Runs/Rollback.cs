@@ -61,7 +61,7 @@ internal sealed class Rollback(SimulatedWorld world, OperatorClient client, Disk
         });
     }
 
-    /// <summary>Who sees a guest run with other disks than the restored log gives it ends it: it may keep another guest from its own.</summary>
+    /// <summary>The operator ends each guest that the restored log lacks, or gives other disks. Such a guest may hold the disks of another one.</summary>
     public void EndGuestsOnOtherDisks()
     {
         if (!_hasBegun)
