@@ -39,6 +39,21 @@ public sealed class LibvirtDaemons : IDisposable
         Assert.False(_daemons[node].Process.HasExited, File.ReadAllText(Path.Combine(_folder[node], "log")));
     }
 
+    /// <summary>Ends what a test has left on a node. A driver does not know a domain that came by hand before it has listed it.</summary>
+    public async Task EmptyAsync(string node, string domain)
+    {
+        Task<ToolResult> VirshAsync(params string[] arguments) => Real.Tools.RunAsync(new ToolCommand("virsh", ["-c", UriOf(node), .. arguments], Real.Patience));
+
+        await Real.EventuallyAsync(
+            async () =>
+            {
+                await VirshAsync("destroy", domain);
+                return await VirshAsync("list", "--name");
+            },
+            listed => listed.Succeeded && !listed.Output.Split('\n').Contains(domain),
+            $"the end of {domain} on {node}");
+    }
+
     public void Dispose()
     {
         foreach (var daemon in _daemons.Values)

@@ -38,8 +38,8 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        await _source.KillAsync(Id);
-        await _target.KillAsync(Id);
+        await _daemons.EmptyAsync("pve1", _guest.GuestName);
+        await _daemons.EmptyAsync("pve2", _guest.GuestName);
         _server.Process.Kill();
         _server.Dispose();
         _folder.Dispose();
