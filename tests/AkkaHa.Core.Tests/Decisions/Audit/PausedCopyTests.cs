@@ -25,6 +25,18 @@ public sealed class PausedCopyTests
     }
 
     [Fact]
+    public void The_source_of_a_migration_by_hand_is_a_problem_that_names_the_node_where_the_guest_runs()
+    {
+        IEnumerable<string> Problems(Standstill standstill) => PausedSources.Problems(_cluster.State, Changed(1, guest => guest with { Standstill = standstill }));
+
+        Assert.Contains("no node says that it runs it", Assert.Single(Problems(Standstill.Leaving)), StringComparison.Ordinal);
+        _cluster.RunByHand(1, node: 2);
+
+        Assert.Contains("runs on pve2. Do not resume its paused copy on pve1", Assert.Single(Problems(Standstill.Leaving)), StringComparison.Ordinal);
+        Assert.Empty(Problems(Standstill.Paused));
+    }
+
+    [Fact]
     public void It_is_not_migrated_while_a_third_node_runs_it()
     {
         Migrate(to: 3);
