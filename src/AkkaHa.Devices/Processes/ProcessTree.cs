@@ -30,17 +30,21 @@ internal static class ProcessTree
     /// Kills the tree. What is found is stopped first, so that nothing forks away between being found and being killed; repeated until
     /// nothing new is found.
     /// </summary>
-    public static void Kill(int root)
+    /// <returns>The processes that were sent the signal; they may not have ended yet.</returns>
+    public static IReadOnlyCollection<int> Kill(int root)
     {
-        for (var round = 0; round < Rounds; round++)
+        HashSet<int> found = [];
+        for (var round = 0; round < Rounds && Of(root) is { Count: > 0 } members; round++)
         {
-            var members = Of(root);
-            if (members.Count == 0)
-                return;
-            foreach (var member in members)
-                LibC.Kill(member.Id, LibC.SigStop);
-            foreach (var member in Of(root))
-                LibC.Kill(member.Id, LibC.SigKill);
+            var news = members.Where(member => found.Add(member.Id)).ToList();
+            var isWhole = news.Count == 0 || round >= Rounds / 2;
+            foreach (var member in isWhole ? members : news)
+                LibC.Kill(member.Id, isWhole ? LibC.SigKill : LibC.SigStop);
         }
+
+        // One that was stopped has left the tree if its parent ended just before.
+        foreach (var process in found)
+            LibC.Kill(process, LibC.SigKill);
+        return found;
     }
 }

@@ -13,6 +13,7 @@ public static class ToolPath
         ["qemu-system-x86_64"] = "qemu-system-x86",
         ["qemu-img"] = "qemu-utils",
         ["nasm"] = "nasm",
+        ["perl"] = "perl-base",
         ["sbd"] = "sbd",
         ["snmpd"] = "snmpd",
         ["snmpset"] = "snmp",

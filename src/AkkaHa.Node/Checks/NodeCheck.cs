@@ -1,5 +1,6 @@
 using AkkaHa.Devices.Events;
 using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Watchdog;
@@ -102,6 +103,8 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
         string? program = hypervisor.Type switch { "qemu" => hypervisor.Program, "libvirt" => "virsh", "exec" => hypervisor.Command[0], "ocf" => hypervisor.Command[0], _ => null };
         var uses = new List<(string Key, string? Program)> { ("akkaha.hypervisor", program), ("akkaha.alerts.command", settings.Alerts?.Command.FirstOrDefault()), ("akkaha.alerts.mail", settings.Alerts?.Mail is null ? null : AlertMail.Sendmail) };
         uses.AddRange(settings.HealthCommands.Select(c => ($"akkaha.health.commands.{c.Key}", (string?)c.Value[0])));
+        if (hypervisor.Type is "exec" or "ocf")
+            uses.Add(("akkaha.hypervisor (to end all of a start that fails)", StartKeeper.Interpreter));
         if (settings.Self.SecondAddress is not null)
             uses.Add(("akkaha.nodes (second-address)", "ip"));
         return uses.Where(u => u.Program is not null && ToolPath.Find(u.Program) is null).Select(u => $"{u.Key} needs {u.Program}. {new ToolMissingException(u.Program!, ToolPath.PackageOf(u.Program!)).Message}");

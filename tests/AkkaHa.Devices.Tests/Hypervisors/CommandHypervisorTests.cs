@@ -10,7 +10,7 @@ namespace AkkaHa.Devices.Tests.Hypervisors;
 /// <summary>Guests run by an own script.</summary>
 public sealed class CommandHypervisorTests : IAsyncLifetime
 {
-    // A guest is a sleep with a pidfile; 'slow' makes its start wait, 'served' leave it to a process of another session, 'shared' bring up a server for all guests, 'hanging' one stop hang, 'stubborn' its stop fail, 'stuck' its kill hang, 'mute' its status; 'wrong' makes that say no once.
+    // A guest is a sleep with a pidfile; 'slow' makes its start wait, 'served' leave it to a process of another session, 'orphan' leave a launcher without environment, session and parent and then do what that file says, 'shared' bring up a server for all guests, 'hanging' one stop hang, 'stubborn' its stop fail, 'stuck' its kill hang, 'mute' its status; 'wrong' makes that say no once.
     private const string Script = """
         #!/bin/sh
         here=$(dirname "$0"); pid="$here/$2.pid"
@@ -19,10 +19,12 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
           start)
             [ -f "$here/slow" ] && sleep 30
             [ -f "$here/served" ] && { setsid sh -c 'echo $$ >"$0.server"; sleep 30; exec sleep 1000' "$here/$2" & sleep 40; }
+            [ -f "$here/orphan" ] && { env -i setsid --fork /bin/sh -c 'echo $$ >"$0.server"; exec /bin/sleep 1000' "$here/$2" >/dev/null 2>&1; until [ -s "$here/$2.server" ]; do sleep 0.02; done; . "$here/orphan"; }
             rm "$here/shared" 2>/dev/null && { setsid sleep 100 </dev/null >/dev/null 2>&1 & echo $! >"$here/server.pid"; }
             [ -f "$here/broken" ] && { echo "no room for $2 ($AKKAHA_MEMORY_MIB MiB)" >&2; exit 1; }
             setsid sleep 1000 </dev/null >/dev/null 2>&1 & echo $! >"$pid" ;;
-          stop) rm "$here/hanging" 2>/dev/null && { echo $$ >"$here/stop.pid.new"; mv "$here/stop.pid.new" "$here/stop.pid"; sleep 100; }
+          stop) alive && touch "$here/was-shut-down"
+            rm "$here/hanging" 2>/dev/null && { echo $$ >"$here/stop.pid.new"; mv "$here/stop.pid.new" "$here/stop.pid"; sleep 100; }
             [ -f "$here/stubborn" ] && exit 1; kill "$(cat "$pid")"; while alive; do sleep 0.02; done ;;
           kill) [ -f "$here/stuck" ] && sleep 30; kill -9 "$(cat "$pid")" 2>/dev/null; while alive; do sleep 0.02; done; exit 0 ;;
           status) [ -f "$here/mute" ] && exit 1; rm "$here/wrong" 2>/dev/null && exit 3; alive || exit 3 ;;
@@ -364,6 +366,64 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
 
         Assert.DoesNotContain(ProcessStat.ReadAll(), process => process.Id == server && !process.IsDead);
         Assert.False((await starting).Runs);
+    }
+
+    [Theory]
+    [InlineData("exit 1", null)]
+    [InlineData("exit 0", null)]
+    [InlineData("sleep 100", false)]
+    [InlineData("sleep 100", true)]
+    [InlineData("exec env -i /bin/sleep 100", true)]
+    public async Task A_launcher_that_has_lost_every_mark_as_by_su_ends_with_a_start_that_fails_or_is_broken_off(string then, bool? isEndedByLaterDaemon)
+    {
+        _folder.Write("orphan", then);
+        var starting = StartAsync();
+        var launcher = int.Parse(await Real.EventuallyAsync(() => File.Exists(_folder["vm-101.server"]) ? File.ReadAllText(_folder["vm-101.server"]) : "", pid => pid.EndsWith('\n'), "the launcher"));
+        await using var later = Make(new ExecCommands([_folder["guest"]]));
+
+        Assert.True(isEndedByLaterDaemon is { } isLater ? (await (isLater ? later : _hypervisor).KillAsync(Id)).IsGone : await starting is { Runs: false, Guest: null });
+
+        Assert.DoesNotContain(ProcessStat.ReadAll(), process => process.Id == launcher && !process.IsDead);
+        Assert.False((await starting).Runs);
+    }
+
+    [Fact]
+    public async Task The_keeper_of_a_start_ends_with_the_guest()
+    {
+        await StartAsync();
+        var keeper = ProcessStat.Read(int.Parse(File.ReadAllText(_folder["vm-101.pid"])))!.ParentId;
+        Assert.Contains("akkaha-keeper", Arguments(keeper), StringComparison.Ordinal);
+        var watched = WatchedProcess.Open(keeper)!;
+
+        await _hypervisor.StopAsync(Id, Real.Patience);
+
+        await watched.Exited.WaitAsync(Real.Patience);
+    }
+
+    [Fact]
+    public async Task A_guest_whose_start_has_succeeded_after_its_daemon_ended_is_shut_down_and_not_killed()
+    {
+        await _hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
+        var record = new GuestRecord(Definition, Real.Token(5));
+        await Real.Tools.RunAsync(StartKeeper.Around(InheritedStart.Marked(new ExecCommands([_folder["guest"]]).Call(GuestAction.Start, record, Real.Patience), record, _folder["run"])));
+        await using var later = Make(new ExecCommands([_folder["guest"]]));
+
+        Assert.Equal(StopVerdict.Stopped, (await later.StopAsync(Id, Real.Patience)).Verdict);
+
+        Assert.True(File.Exists(_folder["was-shut-down"]));
+    }
+
+    [Fact]
+    public async Task People_are_told_of_a_guest_for_as_long_as_its_command_cannot_tell()
+    {
+        await StartAsync();
+        _folder.Write("mute", "");
+
+        var doubts = await Real.EventuallyAsync(() => _hypervisor.Doubts(Real.Pve1).ToList(), told => told.Count > 0, "the doubt");
+
+        Assert.StartsWith("pve1 cannot tell whether vm:101 still runs", Assert.Single(doubts), StringComparison.Ordinal);
+        File.Delete(_folder["mute"]);
+        await Real.EventuallyAsync(() => _hypervisor.Doubts(Real.Pve1).Any(), isTold => !isTold, "its end");
     }
 
     [Fact]

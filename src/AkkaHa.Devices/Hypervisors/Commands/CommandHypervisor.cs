@@ -12,6 +12,9 @@ namespace AkkaHa.Devices.Hypervisors.Commands;
 /// </summary>
 public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
 {
+    // A busy host lets a single question take too long.
+    private const int DoubtsToTell = 3;
+
     // Long enough for what confused a command to have passed, short beside the time that a guest takes to start elsewhere.
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(200);
 
@@ -128,6 +131,8 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
             return new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here.");
         if (!await EndInheritedStartAsync(record, turn).ConfigureAwait(false))
             return StartGoesOn(id);
+        if (IsInherited(record, turn))
+            record = await NoteStartedAsync(record, turn, (await StatusAsync(record, cancellationToken).ConfigureAwait(false)).Status).ConfigureAwait(false);
         var wasRunning = turn.Runs;
         var stopped = await EndAsync(record, GuestAction.Stop, timeout).ConfigureAwait(false);
         var outcome = stopped.IsGone
@@ -169,6 +174,13 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
 
         return guests;
     }
+
+    /// <summary>A sentence for each guest of which its command has not told for a while whether it runs. Such a guest counts as running, and may be dead.</summary>
+    public IEnumerable<string> Doubts(NodeName node) =>
+        from turn in _turns.OrderBy(turn => turn.Key)
+        let doubt = turn.Value.Doubt
+        where turn.Value.Runs && doubt?.Times >= DoubtsToTell
+        select $"{node} cannot tell whether {turn.Key} still runs, so it is not started again if it has ended. Mend its command there: {doubt!.Problem}";
 
     /// <inheritdoc />
     public bool HidesStrangers => true;
@@ -267,7 +279,9 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         {
             if (!turn.Runs || _records.Find(id) is not { } record)
                 return;
-            var (status, _) = await SureStatusAsync(record, _disposed.Token).ConfigureAwait(false);
+            var (status, problem) = await SureStatusAsync(record, _disposed.Token).ConfigureAwait(false);
+            turn.Doubt = status == GuestStatus.Unknown ? new Doubt((turn.Doubt?.Times ?? 0) + 1, turn.Doubt?.Problem ?? problem) : null;
+            record = await NoteStartedAsync(record, turn, status).ConfigureAwait(false);
             turn.IsStuck &= status != GuestStatus.Running;
             // Agents call a guest failed while somebody works on it or on its host.
             if (status is GuestStatus.Running or GuestStatus.Unknown || turn.IsStuck || (status == GuestStatus.Failed && _isLeftAlone(id)))
@@ -298,9 +312,19 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
     // A start that an earlier daemon began and did not see the end of.
     private static bool IsInherited(GuestRecord record, Turn turn) => !record.HasStarted && !turn.IsOwn;
 
-    private Task<bool> EndInheritedStartAsync(GuestRecord record, Turn turn) => IsInherited(record, turn)
-        ? InheritedStart.EndAsync(record, CommandsOf(record).Call(GuestAction.Start, record, _settings.StartTimeout), _settings.RunDirectory, _settings.KillTimeout, _time)
-        : Task.FromResult(true);
+    /// <summary>Such a start has succeeded once its command has ended and the guest runs. Else a stop would kill the guest as the rest of a start.</summary>
+    private async Task<GuestRecord> NoteStartedAsync(GuestRecord record, Turn turn, GuestStatus status)
+    {
+        if (status != GuestStatus.Running || !IsInherited(record, turn) || InheritedStart.Commands(record, StartOf(record)).Count > 0)
+            return record;
+        await _records.KeepAsync(record with { HasStarted = true }).ConfigureAwait(false);
+        return record with { HasStarted = true };
+    }
+
+    private Task<bool> EndInheritedStartAsync(GuestRecord record, Turn turn) =>
+        IsInherited(record, turn) ? InheritedStart.EndAsync(record, StartOf(record), _settings.RunDirectory, _settings.KillTimeout, _time) : Task.FromResult(true);
+
+    private ToolCommand StartOf(GuestRecord record) => CommandsOf(record).Call(GuestAction.Start, record, _settings.StartTimeout);
 
     /// <summary>A start that was broken off may have left its work to others. They would let the guest run after everybody was told that it does not.</summary>
     private Task<bool> EndRestOfStartAsync(GuestRecord record) =>
@@ -340,7 +364,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
     {
         if (!outcome.IsGone)
             return outcome;
-        (turn.Runs, turn.IsStuck) = (false, false);
+        (turn.Runs, turn.IsStuck, turn.Doubt) = (false, false, null);
         if (wasRunning)
             Tell(record, outcome.Verdict == StopVerdict.Killed ? GuestExitReason.Killed : GuestExitReason.Stopped, outcome.Detail);
         return outcome;
@@ -375,11 +399,13 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         var command = CommandsOf(record).Call(action, record, timeout);
         try
         {
-            if (action == GuestAction.Start)
-                command = GuestGroup.Within(InheritedStart.Marked(command, record, _settings.RunDirectory), "commands");
-            else if (action != GuestAction.Status)
-                command = InheritedStop.Marked(command, record, _settings.RunDirectory);
-            var result = await _tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
+            var marked = action switch
+            {
+                GuestAction.Start => GuestGroup.Within(StartKeeper.Around(InheritedStart.Marked(command, record, _settings.RunDirectory)), "commands"),
+                GuestAction.Status => command,
+                _ => InheritedStop.Marked(command, record, _settings.RunDirectory),
+            };
+            var result = await _tools.RunAsync(marked, cancellationToken).ConfigureAwait(false);
             var ended = result.TimedOut
                 ? FormattableString.Invariant($"did not end within {timeout.TotalSeconds:0.#} s and was killed")
                 : result.Exit.ToString();

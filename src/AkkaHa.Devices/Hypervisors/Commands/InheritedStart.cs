@@ -17,8 +17,8 @@ internal static class InheritedStart
         start with { Environment = new Dictionary<string, string?>(start.Environment) { [Variable] = MarkOf(record), [PlaceVariable] = runDirectory } };
 
     /// <summary>
-    /// Kills what the start of a guest has left running, also in sessions of their own: it may let the guest run when its command has long ended. Whoever was
-    /// started without their environment is not found.
+    /// Kills what the start of a guest has left running, also in sessions of their own: it may let the guest run when its command has long ended. What has
+    /// lost the mark descends from the <see cref="StartKeeper"/>, which has it.
     /// </summary>
     /// <param name="record">The guest, with the token of its start.</param>
     /// <param name="runDirectory">Where the node keeps its records.</param>
@@ -37,13 +37,7 @@ internal static class InheritedStart
             if (left.Count == 0 && isClean)
                 return true;
             isClean = left.Count == 0;
-            foreach (var process in left)
-            {
-                if (WatchedProcess.Open(process.Id) is { } watched && !await watched.KillAndWaitAsync(patience, time).ConfigureAwait(false))
-                    return false;
-            }
-
-            if (time.GetElapsedTime(started) > patience)
+            if (!await KillTreesAsync(left, patience, time).ConfigureAwait(false) || time.GetElapsedTime(started) > patience)
                 return false;
         }
     }
@@ -57,19 +51,30 @@ internal static class InheritedStart
     /// <returns>False if it cannot be ended.</returns>
     public static async Task<bool> EndAsync(GuestRecord record, ToolCommand start, string runDirectory, TimeSpan patience, TimeProvider time)
     {
+        var commands = Commands(record, start);
+        return commands.Count == 0
+            || (await KillTreesAsync(commands, patience, time).ConfigureAwait(false) && await KillAllAsync(record, runDirectory, patience, time).ConfigureAwait(false));
+    }
+
+    /// <summary>The processes of the command, as long as it has not ended.</summary>
+    public static List<ProcessStat> Commands(GuestRecord record, ToolCommand start)
+    {
         // What the command has started inherits the mark; only the command itself has its arguments, too.
         var wanted = record.StartArguments is { } arguments
             ? new ToolCommand(start.Program, arguments, start.Timeout) { Environment = new Dictionary<string, string?> { [Variable] = MarkOf(record) } }
             : start;
-        var commands = ProcessStat.ReadAll().Where(p => !p.IsDead && IsCallOf(p.Id, wanted)).ToList();
-        foreach (var process in commands)
+        return [.. ProcessStat.ReadAll().Where(p => !p.IsDead && IsCallOf(p.Id, wanted))];
+    }
+
+    private static async Task<bool> KillTreesAsync(List<ProcessStat> roots, TimeSpan patience, TimeProvider time)
+    {
+        foreach (var process in roots.SelectMany(root => ProcessTree.Kill(root.Id)).ToList())
         {
-            ProcessTree.Kill(process.Id);
-            if (WatchedProcess.Open(process.Id) is { } left && !await left.KillAndWaitAsync(patience, time).ConfigureAwait(false))
+            if (WatchedProcess.Open(process) is { } left && !await left.KillAndWaitAsync(patience, time).ConfigureAwait(false))
                 return false;
         }
 
-        return commands.Count == 0 || await KillAllAsync(record, runDirectory, patience, time).ConfigureAwait(false);
+        return true;
     }
 
     private static string MarkOf(GuestRecord record) => $"{record.Name} {GuestToken.Format(record.Token)}";

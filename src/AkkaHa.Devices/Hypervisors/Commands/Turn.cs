@@ -1,5 +1,8 @@
 namespace AkkaHa.Devices.Hypervisors.Commands;
 
+/// <summary>How often in a row a command could not tell whether its guest runs, and why not at first.</summary>
+internal sealed record Doubt(int Times, string Problem);
+
 /// <summary>One call for a guest at a time; a start that is under way can be broken off by a kill.</summary>
 internal sealed class Turn : IDisposable
 {
@@ -21,6 +24,9 @@ internal sealed class Turn : IDisposable
         get => _isStuck;
         set => _isStuck = value;
     }
+
+    /// <summary>Null while its command tells whether it runs.</summary>
+    public Doubt? Doubt { get; set; }
 
     /// <summary>Whether this daemon made the guest's record: then it knows itself how far its start is.</summary>
     public bool IsOwn { get; set; }
