@@ -14,6 +14,7 @@ using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Network;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
@@ -105,6 +106,8 @@ public sealed class NodeDaemon
         var terms = new LeaseTerms(_settings.Lease.NodeTtl, armed, feeder is not null && doubt is null);
         using var guard = new LeaseGuard(
             boot, terms, vmHost, new LeaseFile(_settings.Hypervisor.RunDirectory, new LeaseCopy(bootFolder, _time)), feeder, HostClock.BootTime, _time, text => Console.Error.WriteLine(text));
+        if (feeder is not null)
+            await feeder.InheritAsync(guard.Until, stop).ConfigureAwait(false);
         var capabilities = await asked.ConfigureAwait(false);
         var learning = LearnAsync();
         var events = new SqliteEventStore(Path.Combine(_settings.DataDirectory, "events.db"), _settings.EventRetention, _time);
@@ -112,7 +115,10 @@ public sealed class NodeDaemon
         await using var sentry = _devices.Sentry(_settings, vmHost);
         var systemUuid = HostFacts.ReadSystemUuid(_settings.SystemUuidFile);
         var owners = new PowerOwners();
-        var concerns = new Concerns(_settings.Tls is null ? () => [] : new CertificateCheck(_settings, _time).All);
+        var concerns = new Concerns(_settings.Tls is null ? () => [] : new CertificateCheck(_settings, _time).All)
+        {
+            OfGuests = () => (hypervisor as CommandHypervisor)?.Doubts(_settings.Node) ?? [],
+        };
         var isFirst = true;
         while (!stop.IsCancellationRequested)
         {

@@ -4,7 +4,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Events;
 
-/// <summary>What a node needs a person for before it shows in any other way: its certificate ends, or a fence device would not work.</summary>
+/// <summary>What a node needs a person for before it shows in any other way: its certificate ends, a fence device would not work, or it has lost sight of a guest.</summary>
 /// <param name="look">Looks again; a sentence each. It may take a while.</param>
 public sealed class Concerns(Func<IReadOnlyList<string>> look)
 {
@@ -12,7 +12,10 @@ public sealed class Concerns(Func<IReadOnlyList<string>> look)
     private volatile ImmutableList<string> _devices = [];
 
     /// <summary>What the last look and the last test of the fence devices found.</summary>
-    public ImmutableList<string> Now => [.. _now, .. _devices];
+    public ImmutableList<string> Now => [.. _now, .. _devices, .. OfGuests()];
+
+    /// <summary>What the hypervisor has to say; it answers at once.</summary>
+    public Func<IEnumerable<string>> OfGuests { get; init; } = () => [];
 
     /// <summary>The fence devices were tested.</summary>
     /// <param name="failing">A sentence for each that failed, the same on every node.</param>

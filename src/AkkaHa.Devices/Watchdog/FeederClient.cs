@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.SelfFence;
 
@@ -53,6 +54,19 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
             await Task.Delay(StartPause, time, cancellationToken).ConfigureAwait(false);
         }
         throw new InvalidOperationException($"The watchdog feeder did not start: {LastWords(logged)}");
+    }
+
+    /// <summary>Tells a feeder that has had no lease yet of the one that an earlier daemon has left without a watchdog. Else it would reset the node before that is in a cluster again.</summary>
+    /// <param name="until">The end of that lease (CLOCK_BOOTTIME).</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    public async Task InheritAsync(TimeSpan until, CancellationToken cancellationToken = default)
+    {
+        var left = until - HostClock.BootTime();
+        if (left <= TimeSpan.Zero || await TryStatusAsync(cancellationToken).ConfigureAwait(false) is not { DeadlineNanos: 0 })
+            return;
+        await AllowAsync(left + settings.LeaseLimit, cancellationToken).ConfigureAwait(false);
+        await SendDeadlineAsync(until.Ticks * TimeSpan.NanosecondsPerTick, cancellationToken).ConfigureAwait(false);
+        await AllowAsync(settings.LeaseLimit, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc />

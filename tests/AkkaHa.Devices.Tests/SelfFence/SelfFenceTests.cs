@@ -61,6 +61,18 @@ public sealed class SelfFenceTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Only_a_feeder_that_has_had_no_lease_takes_the_longer_one_that_a_daemon_has_left_for_its_restart()
+    {
+        var until = HostClock.BootTime() + TimeSpan.FromMinutes(5);
+
+        await _feeder.InheritAsync(until);
+        await _feeder.InheritAsync(until + TimeSpan.FromMinutes(1));
+
+        Assert.Equal(until.Ticks * TimeSpan.NanosecondsPerTick, (await _feeder.TryStatusAsync())!.DeadlineNanos);
+        Assert.False(await _feeder.SendDeadlineAsync(until.Ticks * TimeSpan.NanosecondsPerTick), "its limit holds again");
+    }
+
+    [Fact]
     public async Task A_guest_that_its_storage_holds_in_the_kernel_is_dead_only_when_the_watchdog_has_fired()
     {
         using var guard = Guard();
