@@ -130,7 +130,8 @@ public sealed partial class CrmActor
         }
 
         (_splits, var ended) = _splits.After(leadership.Committed, entry.Command);
-        foreach (var guest in ended)
+        // A new CRM reads the entries of earlier ones, which have checked those disks.
+        foreach (var guest in entry.Epoch == leadership.Leader.Epoch ? ended : [])
             CheckDisks(guest, entry.Epoch);
         if (!_submissions.Remove(entry.Index, out var submission))
             return;

@@ -16,9 +16,9 @@ public static class Evacuations
     /// <param name="report">What it says itself: the log does not follow a guest that is ignored.</param>
     public static string? Progress(ClusterState state, NodeRecord node, NodeReport? report)
     {
-        var what = node.Leaving is { } leaving ? $"about to {leaving.Kind.Word()} (policy {leaving.Policy.Word()})"
+        var what = node.Condemned is { } condemned ? $"about to be fenced, since {condemned.Id} cannot be stopped there ({condemned.Reason})"
+            : node.Leaving is { } leaving ? $"about to {leaving.Kind.Word()} (policy {leaving.Policy.Word()})"
             : node.Maintenance ? "in maintenance"
-            : node.Condemned is { } condemned ? $"about to be fenced, since {condemned.Id} cannot be stopped there ({condemned.Reason})"
             : node.IsQuarantined ? $"quarantined after {node.Losses.Count} failures; 'akkaha node release {node.Name}' ends it"
             : null;
         if (what is null || !node.IsOnline || node is { Leaving: null, Maintenance: false, Condemned: null })

@@ -141,9 +141,9 @@ public sealed partial class PlacementRound
         return best;
     }
 
-    /// <summary>The node that it is moved to, as long as it has not failed there.</summary>
+    /// <summary>The node that it is moved to, until it fails there. A failure from before its last start does not count: a move is how people try a mended node.</summary>
     private static NodeName? Preferred(ResourceRecord resource) =>
-        resource.PreferredNode is { } node && !resource.FailedNodes.Contains(node) ? node : null;
+        resource.PreferredNode is { } node && (resource is { Relocations: 0, Retries: 0 } || !resource.FailedNodes.Contains(node)) ? node : null;
 
     /// <summary>Counts a resource on a node for what is placed after it.</summary>
     /// <param name="resource">The resource.</param>

@@ -1,3 +1,4 @@
+using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;
@@ -81,6 +82,15 @@ public class StopFailureTests
         _cluster.Give(new ProveBoot(new Proof(Node.Admitted!.Value, ProofKind.Device, "bmc", Node.DenialIndex!.Value)));
         _cluster.Run();
         Assert.Equal(ActualState.Stopped, _cluster[100].Actual);
+    }
+
+    [Fact]
+    public void That_a_node_is_about_to_be_fenced_is_said_before_its_maintenance()
+    {
+        _cluster.Add(100, Cluster.Definition(100) with { OnStopFailure = StopFailurePolicy.Fence }, on: 1).Run();
+        var node = Node with { Maintenance = true, Condemned = new(Cluster.Vm(100), _cluster.Clock, "it does not die") };
+
+        Assert.StartsWith("about to be fenced", Evacuations.Progress(_cluster.State, node, report: null), StringComparison.Ordinal);
     }
 
     [Fact]

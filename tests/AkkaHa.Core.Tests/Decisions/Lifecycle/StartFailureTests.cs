@@ -17,6 +17,20 @@ public class StartFailureTests
         Assert.Equal("pve1", cluster.Where(1));
     }
 
+    [Theory]
+    [InlineData(true, "pve2 pve1 pve2")]
+    [InlineData(false, "pve2 pve1 pve2 pve1")]
+    public void A_guest_that_is_relocated_to_a_node_where_its_start_has_failed_is_tried_there(bool isMended, string starts)
+    {
+        var failures = isMended ? 1 : 2;
+        var cluster = new Cluster(3) { Fails = (_, node) => node == Cluster.Node(2) && failures-- > 0 ? FailureCause.Guest : null };
+        cluster.Add(1, Cluster.Definition(1) with { MaxRestart = 0 }, on: 2).Run();
+
+        cluster.Give(new MoveResource(Cluster.Vm(1), Cluster.Node(2), MoveKind.Relocate, "an operator asked for it"));
+
+        Assert.Equal(starts, string.Join(' ', cluster.Run().Starts.Select(start => start.Node)));
+    }
+
     [Fact]
     public void After_the_last_allowed_relocation_the_resource_is_in_error_until_an_operator_ends_it()
     {
