@@ -235,8 +235,9 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
         var leadership = _leadership!;
         var now = Now;
         var seen = Seen();
-        foreach (var node in Orders.ToBeAsked(leadership.Committed, seen).Union(_auditor.Look(leadership.Committed, seen)))
-            TellLrm(node, new ReportRequest(leadership.Committed.AppliedIndex));
+        var audited = _auditor.Look(leadership.Committed, seen);
+        foreach (var node in Orders.ToBeAsked(leadership.Committed, seen).Union(audited))
+            TellLrm(node, new ReportRequest(leadership.Committed.AppliedIndex) { IsAfresh = audited.Contains(node) });
         foreach (var order in _sent.Due(Orders.Outstanding(leadership.Committed, seen), now))
             TellLrm(order.Session.Node, order with { Epoch = leadership.Leader.Epoch });
 

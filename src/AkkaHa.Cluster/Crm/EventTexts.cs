@@ -55,6 +55,8 @@ internal static class EventTexts
             ReleaseGuest c => new RecordEvent(
                 EventKinds.ResourceReleased, c.Id.ToString(), $"{c.Id} {Ended(c.Cause)} {c.Session.Node}{Because(c.Reason)}", epoch),
             MoveResource c => new RecordEvent(EventKinds.ResourceMoving, c.Id.ToString(), $"{c.Id} moves to {c.Target}: {c.Why}", epoch),
+            MarkPausedSource c => new RecordEvent(
+                EventKinds.ResourceMoving, c.Id.ToString(), c.IsPaused ? $"a migration by hand has paused {c.Id} on {c.Session.Node}" : $"{c.Id} runs on {c.Session.Node} again", epoch),
             LeaveStorage c => new RecordEvent(
                 EventKinds.StorageFailed, c.Id.ToString(), $"{c.Id} is given up: {after.Resources[c.Id].Reason}; it is killed there and {(c.Target is { } to ? $"started on {to}" : "waits for an operator")}", epoch),
             HandOver c => new RecordEvent(

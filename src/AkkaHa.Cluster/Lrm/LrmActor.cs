@@ -118,7 +118,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
         Receive<ReportRequest>(m =>
         {
             _asker = Sender;
-            Take(_manager.Answer(m.AsOf));
+            Take(_manager.Answer(m.AsOf, m.IsAfresh));
         });
         Receive<GuestSearch>(search => Take(_manager.Search(search)));
         Receive<ReplicaStatus>(OnReplica);

@@ -78,10 +78,11 @@ public sealed partial record LocalManager
 
     /// <summary>The CRM asks what runs here. It is answered by what does so now, not by what is remembered: guests are also started by hand.</summary>
     /// <param name="asOf">The newest log index that the CRM knows as committed.</param>
-    public LocalStep Answer(long asOf)
+    /// <param name="isAfresh">Whether a look since that entry is not enough: no event tells that a migration by hand has paused a guest.</param>
+    public LocalStep Answer(long asOf, bool isAfresh = false)
     {
-        var step = (this with { AskedAsOf = Math.Max(AskedAsOf, asOf) }).Look();
-        return asOf <= AsOf ? step.Then(m => m.Do(new LocalEffect.Report())) : step;
+        var step = (this with { AskedAsOf = Math.Max(AskedAsOf, asOf) }).Look(isUnasked: isAfresh);
+        return asOf <= AsOf && !isAfresh ? step.Then(m => m.Do(new LocalEffect.Report())) : step;
     }
 
     /// <summary>Finds out what runs here, unless that is under way.</summary>
@@ -111,7 +112,9 @@ public sealed partial record LocalManager
             return Do();
         if (known is { IsReleased: false } && !Arriving.Contains(id))
         {
-            var next = known.Standstill == StandstillOf(guest) || EndedWhileLooking.Contains(guest.ProcessId) ? this : With(known with { Standstill = StandstillOf(guest) });
+            // A hypervisor that is silent has not said that such a source runs again.
+            var isKept = known.Standstill == StandstillOf(guest) || (known.Standstill, guest.State) is (Standstill.Leaving, RunState.Unknown);
+            var next = isKept || EndedWhileLooking.Contains(guest.ProcessId) ? this : With(known with { Standstill = StandstillOf(guest) });
             // What nobody explains at two looks is no pause in passing: a migration may wait there that nobody here remembers.
             var isUnexplained = guest.State == RunState.Paused && known.Standstill == Standstill.Unsaid && StandstillOf(guest) == Standstill.Unsaid;
             // One that never began was taken for running where its hypervisor was silent when this daemon started.

@@ -60,6 +60,7 @@ public static class ClusterStateMachine
             EndRequest c => ResourceTransitions.Apply(state, entry, c),
             BeginWait c => ResourceTransitions.Apply(state, c),
             SeekGuest c => ResourceTransitions.Apply(state, entry, c),
+            MarkPausedSource c => ResourceTransitions.Apply(state, c),
             PutGroup c => RuleTransitions.Apply(state, c),
             RemoveGroup c => RuleTransitions.Apply(state, c),
             PutAffinity c => RuleTransitions.Apply(state, c),

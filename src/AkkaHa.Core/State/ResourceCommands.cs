@@ -116,3 +116,9 @@ public sealed record BeginWait(ResourceId Id, DateTimeOffset At) : LogCommand;
 /// <summary>The resource is due for a start, and was away for so long that somebody may have started it by hand: hosts that may be on and answer nobody must say first that it is not there.</summary>
 /// <param name="Id">The resource.</param>
 public sealed record SeekGuest(ResourceId Id) : LogCommand;
+
+/// <summary>A migration by hand has paused the owner's copy, or that copy runs again. While it is paused the guest may run elsewhere, and the owner's death says nothing of that.</summary>
+/// <param name="Id">The resource.</param>
+/// <param name="Session">Its owner.</param>
+/// <param name="IsPaused">Whether it is paused from now on.</param>
+public sealed record MarkPausedSource(ResourceId Id, Session Session, bool IsPaused) : LogCommand;

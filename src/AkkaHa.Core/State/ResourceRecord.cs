@@ -42,7 +42,7 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     public bool IsElsewhere { get; init; }
 
     /// <summary>
-    /// Whether its hypervisor has said that somebody migrated it, and no node has run it since. It may live on a host that is no node, so HA starts it only on an operator's
+    /// Whether its hypervisor has said that somebody migrated it or paused it for that, and no node has run it since. It may live on a host that is no node, so HA starts it only on an operator's
     /// word. No entry is refused for it.
     /// </summary>
     public bool IsMovedByHand { get; init; }

@@ -203,6 +203,15 @@ internal static class ResourceTransitions
             : new Applied(state, $"{command.Id}: no host that answers nobody has to be asked for it.");
     }
 
+    public static Applied Apply(ClusterState state, MarkPausedSource command)
+    {
+        if (Find(state, command.Id, out var resource) is { } refusal)
+            return new Applied(state, refusal);
+        return resource.Owner == command.Session && resource.Migration is null && resource.IsMovedByHand != command.IsPaused
+            ? state.With(resource with { IsMovedByHand = command.IsPaused })
+            : new Applied(state, $"{command.Id}: that is no news of its copy on {command.Session.Node}.");
+    }
+
     public static Applied Apply(ClusterState state, BeginWait command)
     {
         if (Find(state, command.Id, out var resource) is { } refusal)

@@ -67,6 +67,7 @@ internal static class CommandMapping
         RetryError c => new LogCommandPb { RetryError = new RetryErrorPb { Id = c.Id.ToString(), DueTicks = c.Due.UtcTicks } },
         EndRequest c => new LogCommandPb { EndRequest = new EndRequestPb { Id = c.Id.ToString(), UntilTicks = c.Until.UtcTicks } },
         BeginWait c => new LogCommandPb { BeginWait = new BeginWaitPb { Id = c.Id.ToString(), AtTicks = c.At.UtcTicks } },
+        MarkPausedSource c => new LogCommandPb { MarkPausedSource = new MarkPausedSourcePb { Id = c.Id.ToString(), Session = c.Session.ToWire(), Paused = c.IsPaused } },
         SeekGuest c => new LogCommandPb { SeekGuest = new SeekGuestPb { Id = c.Id.ToString() } },
         ClearError c => new LogCommandPb { ClearError = new ClearErrorPb { Id = c.Id.ToString() } },
         PutGroup c => RuleMapping.ToWire(c),
@@ -143,6 +144,8 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.ParkResource => new ParkResource(ResourceId.Parse(wire.ParkResource.Id), wire.ParkResource.Reason),
         LogCommandPb.CommandOneofCase.RetryError => new RetryError(ResourceId.Parse(wire.RetryError.Id), TimeMapping.Time(wire.RetryError.DueTicks)),
         LogCommandPb.CommandOneofCase.EndRequest => new EndRequest(ResourceId.Parse(wire.EndRequest.Id), TimeMapping.Time(wire.EndRequest.UntilTicks)),
+        LogCommandPb.CommandOneofCase.MarkPausedSource => new MarkPausedSource(
+            ResourceId.Parse(wire.MarkPausedSource.Id), wire.MarkPausedSource.Session.FromWire(), wire.MarkPausedSource.Paused),
         LogCommandPb.CommandOneofCase.SeekGuest => new SeekGuest(ResourceId.Parse(wire.SeekGuest.Id)),
         LogCommandPb.CommandOneofCase.BeginWait => new BeginWait(ResourceId.Parse(wire.BeginWait.Id), TimeMapping.Time(wire.BeginWait.AtTicks)),
         LogCommandPb.CommandOneofCase.ClearError => new ClearError(ResourceId.Parse(wire.ClearError.Id)),

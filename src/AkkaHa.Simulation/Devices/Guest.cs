@@ -37,6 +37,9 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
 
     public bool IsHandingOver { get; set; }
 
+    /// <summary>Whether libvirt keeps it paused since the client of a migration by hand has died: the destination may run.</summary>
+    public bool IsLeftPaused { get; set; }
+
     /// <summary>Whether it got a signal to end that has not taken effect yet.</summary>
     public bool IsKilled { get; set; }
 }

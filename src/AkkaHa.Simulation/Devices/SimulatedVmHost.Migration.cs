@@ -60,7 +60,7 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, ILiveMigration
         ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress, CancellationToken cancellationToken = default)
     {
         if (!machine.Guests.TryGetValue(id, out var guest) || guest.State != RunState.Running)
-            return Task.FromResult(StageOf(id));
+            return Task.FromResult(guest is { IsLeftPaused: true } ? new MigrationOutcome(MigrationStage.Failed, $"a migration by hand has left {id} paused") : StageOf(id));
         if (limits.Disks?.Select(disk => disk.Path).SequenceEqual(guest.Definition.Disks.Select(disk => disk.Path)) == false)
             return Task.FromResult(new MigrationOutcome(MigrationStage.Failed, $"{id} was started with other disks, and runs on here."));
         guest.Stage = MigrationStage.Copying;

@@ -102,7 +102,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             return new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here any more.");
         var asked = shutdown < timeout;
         machine.EndGuest(guest, asked ? GuestExitReason.Stopped : GuestExitReason.Killed, asked ? "it shut down" : "it was killed after the timeout");
-        return new StopOutcome(asked ? StopVerdict.Stopped : StopVerdict.Killed, $"{id} is gone.");
+        return new StopOutcome(asked ? StopVerdict.Stopped : StopVerdict.Killed, $"{id} is gone.") { WasLeaving = guest.IsLeftPaused };
     });
 
     public Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default) => process.Run(async () =>
@@ -114,7 +114,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             return new StopOutcome(StopVerdict.Failed, $"{id} cannot be killed: its process does not end.");
         if (IsStill(guest))
             machine.EndGuest(guest, GuestExitReason.Killed, "it was killed");
-        return new StopOutcome(StopVerdict.Killed, $"{id} is gone.");
+        return new StopOutcome(StopVerdict.Killed, $"{id} is gone.") { WasLeaving = guest.IsLeftPaused };
     });
 
     public Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default) => process.Run(async () =>
@@ -240,6 +240,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     private RunningGuest Seen(Guest guest) => new(guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId, machine.IsHypervisorSilent ? RunState.Unknown : guest.State)
     {
         Token = guest.Token,
+        Standstill = guest.IsLeftPaused ? Standstill.Leaving : Standstill.None,
         Uptime = World.Elapsed - guest.SpawnedAt,
     };
 

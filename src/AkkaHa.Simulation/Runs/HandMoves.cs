@@ -13,11 +13,13 @@ namespace AkkaHa.Simulation.Runs;
 internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, FaultInjector faults)
 {
     private const double ShareMovedOn = 0.3;
+    private const double ShareLeftPaused = 0.3;
 
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Chance _chance = new(world.Settings.Seed, "hand moves");
     private readonly Chance _telling = new(world.Settings.Seed, "ends of hand moves");
+    private readonly Chance _clients = new(world.Settings.Seed, "clients of hand moves");
 
     /// <summary>Moves a guest at once, as people do who forget that HA watches it.</summary>
     public void Move(ResourceId id, NodeName to) => Begin(id, to, () => { });
@@ -192,7 +194,10 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
     {
         guest.State = RunState.Paused;
         target.Continue(copy);
-        world.Loop.After(_chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(400)), () =>
+        // Where its virsh dies now, libvirt keeps the source until a person destroys it.
+        guest.IsLeftPaused = isTold && _clients.Is(ShareLeftPaused);
+        var left = guest.IsLeftPaused ? _clients.Span(TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(30)) : TimeSpan.Zero;
+        world.Loop.After(left + _chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(400)), () =>
         {
             if (IsThere(source, guest))
                 source.EndGuest(guest, isTold ? GuestExitReason.MigratedAway : GuestExitReason.Crashed, "its process ended");

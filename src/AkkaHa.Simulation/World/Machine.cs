@@ -353,7 +353,7 @@ internal sealed class Machine
 
     public void Continue(Guest guest)
     {
-        guest.State = RunState.Running;
+        (guest.State, guest.IsLeftPaused) = (RunState.Running, false);
         World.Trace.Add(Name.Value, $"{guest.Id} runs");
         World.Oracles.GuestRuns(this, guest);
     }
@@ -372,7 +372,7 @@ internal sealed class Machine
             return;
         World.Trace.Add(Name.Value, $"{guest.Id} ended: {detail}");
         World.Oracles.GuestEnds(this, guest);
-        Daemon?.VmHost.Tell(new GuestExit(guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId, reason, $"{guest.Id}: {detail}"));
+        Daemon?.VmHost.Tell(new GuestExit(guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId, guest.IsLeftPaused ? GuestExitReason.MigratedAway : reason, $"{guest.Id}: {detail}"));
     }
 
     /// <summary>All that works on the start is ended, not the command alone.</summary>

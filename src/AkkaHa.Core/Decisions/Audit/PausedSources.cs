@@ -6,6 +6,20 @@ namespace AkkaHa.Core.Decisions.Audit;
 /// <summary>Guests that a migration by hand has left paused on their node. Who resumes one that runs elsewhere has two writers, so people are told where it runs.</summary>
 public static class PausedSources
 {
+    /// <summary>The log keeps what the owner says of it, since the owner may die.</summary>
+    internal static IEnumerable<MarkPausedSource> Decide(ClusterState state, Observations seen)
+    {
+        foreach (var report in Reports(state, seen))
+        {
+            foreach (var (id, guest) in report.Guests)
+            {
+                if (guest is { State: GuestState.Running, Standstill: Standstill.Leaving or Standstill.None } && state.Resources.TryGetValue(id, out var resource)
+                    && resource.IsMovedByHand != guest.IsStill && resource.Owner == report.Session)
+                    yield return new MarkPausedSource(id, report.Session, guest.IsStill);
+            }
+        }
+    }
+
     /// <summary>One sentence for each such guest, with what to do.</summary>
     public static IEnumerable<string> Problems(ClusterState state, Observations seen) =>
         from report in Reports(state, seen)

@@ -1,0 +1,65 @@
+using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Simulation.Runs;
+using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.World;
+
+namespace AkkaHa.Simulation.Tests.World;
+
+/// <summary>A migration by hand has lost its client, and libvirt keeps the source paused. The destination may be a host that is no node.</summary>
+public sealed class PausedSourceTests
+{
+    private static readonly NodeName[] _nodes = [new("n1"), new("n2"), new("n3")];
+    private static readonly ResourceId _vm = ResourceId.Vm(101);
+
+    [SimulatedTheory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void When_its_node_dies_the_guest_is_started_only_on_an_operators_word(bool isHypervisorSilent, bool isDisarmed)
+    {
+        var (world, client, home, other) = LeavePaused(isDisarmed);
+        home.IsHypervisorSilent = isHypervisorSilent;
+        world.RunFor(TimeSpan.FromSeconds(15));
+
+        home.PowerOff("somebody has pressed its button");
+        client.Submit(other, new SetArmed(true, ""));
+
+        Assert.False(world.RunUntil(() => Runs(world), TimeSpan.FromSeconds(60)));
+        Assert.True(MovedGuests.IsReason(world.Oracles.State.Resources[_vm].Reason!));
+        client.Submit(other, new ClearError(_vm));
+        Assert.True(world.RunUntil(() => Runs(world), TimeSpan.FromSeconds(20)));
+    }
+
+    [SimulatedFact]
+    public void Once_it_is_resumed_it_fails_over_as_any_other()
+    {
+        var (world, _, home, _) = LeavePaused(isDisarmed: false);
+        home.Continue(home.Guests[_vm]);
+        world.RunFor(TimeSpan.FromSeconds(15));
+
+        home.PowerOff("somebody has pressed its button");
+
+        Assert.True(world.RunUntil(() => Runs(world), TimeSpan.FromSeconds(30)));
+    }
+
+    private static (SimulatedWorld World, OperatorClient Client, Machine Home, NodeName Other) LeavePaused(bool isDisarmed)
+    {
+        var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes] });
+        var client = new OperatorClient(world);
+        world.PowerOn();
+        Assert.True(world.RunUntil(() => client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == 3, TimeSpan.FromSeconds(60)));
+        client.Submit(_nodes[0], new AddResource(OperatorClient.Definition(_vm, 512), RequestedState.Started));
+        world.RunFor(TimeSpan.FromSeconds(10));
+        if (isDisarmed)
+            client.Submit(_nodes[0], new SetArmed(false, "somebody moves guests"));
+        var home = world.Machines.Values.Single(machine => machine.Guests.ContainsKey(_vm));
+        (home.Guests[_vm].State, home.Guests[_vm].IsLeftPaused) = (RunState.Paused, true);
+        world.RunFor(TimeSpan.FromSeconds(15));
+        return (world, client, home, _nodes.First(node => node != home.Name));
+    }
+
+    private static bool Runs(SimulatedWorld world) => world.Machines.Values.Any(machine => machine.Guests.ContainsKey(_vm));
+}
