@@ -370,6 +370,9 @@ internal static class MayRunTransitions
         return state;
     }
 
+    /// <summary>A boot has a copy that nobody has ordered: it counts until that boot says that it has ended, or is proven off.</summary>
+    public static ResourceRecord Reported(ResourceRecord resource, Boot boot, long index) => Ask(resource, [boot], index);
+
     /// <summary>A boot that is not admitted says what lives there: each guest that the log does not place there waits for its answer, or a proof.</summary>
     public static ClusterState LivesOn(ClusterState state, LogEntry entry, NodeReport report)
     {

@@ -122,3 +122,8 @@ public sealed record SeekGuest(ResourceId Id) : LogCommand;
 /// <param name="Session">Its owner.</param>
 /// <param name="IsPaused">Whether it is paused from now on.</param>
 public sealed record MarkPausedSource(ResourceId Id, Session Session, bool IsPaused) : LogCommand;
+
+/// <summary>A node reports a copy beside the owner's, as during a migration by hand. It joins may-run, so that the log still knows of it when that node is lost.</summary>
+/// <param name="Id">The resource.</param>
+/// <param name="Session">Who reports it.</param>
+public sealed record NoteCopy(ResourceId Id, Session Session) : LogCommand;

@@ -212,6 +212,15 @@ internal static class ResourceTransitions
             : new Applied(state, $"{command.Id}: that is no news of its copy on {command.Session.Node}.");
     }
 
+    public static Applied Apply(ClusterState state, LogEntry entry, NoteCopy command)
+    {
+        if (Find(state, command.Id, out var resource) is { } refusal)
+            return new Applied(state, refusal);
+        return resource is { Actual: ActualState.Started, Migration: null } && !resource.MayRun.Contains(command.Session.Boot) && IsOpen(state, command.Session)
+            ? state.With(MayRunTransitions.Reported(resource, command.Session.Boot, entry.Index))
+            : new Applied(state, $"{command.Id}: a copy on {command.Session.Node} is no news.");
+    }
+
     public static Applied Apply(ClusterState state, BeginWait command)
     {
         if (Find(state, command.Id, out var resource) is { } refusal)

@@ -45,19 +45,49 @@ public sealed class PausedSourceTests
         Assert.True(world.RunUntil(() => Runs(world), TimeSpan.FromSeconds(30)));
     }
 
+    [SimulatedFact]
+    public void A_node_that_has_reported_the_guest_beside_its_source_is_waited_for_however_long_ago_it_was_lost()
+    {
+        var (world, _, home, other) = Start(hasBmcs: false);
+        var (source, target) = (home.Guests[_vm], world.Machine(other));
+        source.State = RunState.Paused;
+        target.Continue(target.Spawn(source.Definition, Token.None));
+        world.RunFor(TimeSpan.FromSeconds(15));
+        target.Daemon!.Freeze();
+        foreach (var node in _nodes.Where(node => node != other))
+        {
+            world.Links.Cut(node, other);
+            world.Links.Cut(other, node);
+        }
+
+        world.RunFor(TimeSpan.FromSeconds(60));
+
+        home.EndGuest(source, GuestExitReason.Crashed, "somebody has quit it");
+
+        world.RunFor(TimeSpan.FromSeconds(30));
+        Assert.Null(world.Oracles.Violation);
+        Assert.Equal(ActualState.Fence, world.Oracles.State.Resources[_vm].Actual);
+    }
+
     private static (SimulatedWorld World, OperatorClient Client, Machine Home, NodeName Other) LeavePaused(bool isDisarmed)
     {
-        var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes] });
+        var (world, client, home, other) = Start(hasBmcs: true);
+        if (isDisarmed)
+            client.Submit(_nodes[0], new SetArmed(false, "somebody moves guests"));
+        (home.Guests[_vm].State, home.Guests[_vm].IsLeftPaused) = (RunState.Paused, true);
+        world.RunFor(TimeSpan.FromSeconds(15));
+        return (world, client, home, other);
+    }
+
+    private static (SimulatedWorld World, OperatorClient Client, Machine Home, NodeName Other) Start(bool hasBmcs)
+    {
+        var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes], HasBmcs = hasBmcs });
         var client = new OperatorClient(world);
         world.PowerOn();
         Assert.True(world.RunUntil(() => client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == 3, TimeSpan.FromSeconds(60)));
         client.Submit(_nodes[0], new AddResource(OperatorClient.Definition(_vm, 512), RequestedState.Started));
         world.RunFor(TimeSpan.FromSeconds(10));
-        if (isDisarmed)
-            client.Submit(_nodes[0], new SetArmed(false, "somebody moves guests"));
         var home = world.Machines.Values.Single(machine => machine.Guests.ContainsKey(_vm));
-        (home.Guests[_vm].State, home.Guests[_vm].IsLeftPaused) = (RunState.Paused, true);
-        world.RunFor(TimeSpan.FromSeconds(15));
         return (world, client, home, _nodes.First(node => node != home.Name));
     }
 

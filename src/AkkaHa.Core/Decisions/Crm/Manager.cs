@@ -36,7 +36,7 @@ public static class Manager
         // Disarmed, it only takes note of what comes and goes by itself, and ends what is under way: a guest between two nodes would stand still.
         if (!projected.IsArmed)
         {
-            return [.. Admissions.Decide(projected, seen, settings).Concat(Copies.WhileDisarmed(projected, seen)).Concat(PausedSources.Decide(projected, seen)).Concat(NextStep.WhileDisarmed(projected, seen))
+            return [.. Admissions.Decide(projected, seen, settings).Concat(Copies.WhileDisarmed(projected, seen)).Concat(MigrationsByHand.Decide(projected, seen)).Concat(NextStep.WhileDisarmed(projected, seen))
                 .Concat(projected.Resources.Values.Where(r => r.Actual == ActualState.Migrating).Select(r => MigrationSteps.Decide(projected, r, seen)).OfType<LogCommand>())
                 .Where(command => IsApplicable(projected, command))];
         }
@@ -51,7 +51,7 @@ public static class Manager
             .ToImmutableList();
         if (!nodes.IsEmpty)
             return nodes;
-        var findings = Copies.Decide(projected, seen).Concat(PausedSources.Decide(projected, seen)).Where(command => IsApplicable(projected, command)).ToImmutableList();
+        var findings = Copies.Decide(projected, seen).Concat(MigrationsByHand.Decide(projected, seen)).Where(command => IsApplicable(projected, command)).ToImmutableList();
         if (!findings.IsEmpty)
             return findings;
         var sights = new NodeSights(projected, seen);

@@ -1,0 +1,47 @@
+using AkkaHa.Core.Log;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Core.Decisions.Audit;
+
+/// <summary>Migrations by hand whose source has not ended. It may stand still for hours while the guest runs elsewhere, and either node may be lost meanwhile.</summary>
+public static class MigrationsByHand
+{
+    /// <summary>The log keeps what the two nodes say of them.</summary>
+    internal static IEnumerable<LogCommand> Decide(ClusterState state, Observations seen)
+    {
+        foreach (var report in Reports(state, seen))
+        {
+            foreach (var (id, guest) in report.Guests)
+            {
+                if (guest.State is not (GuestState.Running or GuestState.Incoming) || !state.Resources.TryGetValue(id, out var resource))
+                    continue;
+                if (resource.Owner == report.Session)
+                {
+                    if (guest is { State: GuestState.Running, Standstill: Standstill.Leaving or Standstill.None } && resource.IsMovedByHand != guest.IsStill)
+                        yield return new MarkPausedSource(id, report.Session, guest.IsStill);
+                }
+                else if (resource is { IsWanted: true, Actual: ActualState.Started } && !resource.MayRun.Contains(report.Session.Boot))
+                {
+                    yield return new NoteCopy(id, report.Session);
+                }
+            }
+        }
+    }
+
+    /// <summary>One sentence for each source that stands still, with what to do: who resumes one whose guest runs elsewhere has two writers.</summary>
+    public static IEnumerable<string> Problems(ClusterState state, Observations seen) =>
+        from report in Reports(state, seen)
+        from guest in report.Guests.Values
+        where guest.IsStill && !Standstills.GoesOn(guest.Standstill)
+        where state.Resources.GetValueOrDefault(guest.Id) is { Migration: null, Removed: false } resource && resource.Owner == report.Session
+        let source = report.Session.Node
+        let target = Reports(state, seen).FirstOrDefault(other => other.Of(guest.Id) is { State: GuestState.Running, IsStill: false })
+        where target is not null || guest.Standstill == Standstill.Leaving
+        select target is not null
+            ? $"{guest.Id} was migrated by hand and runs on {target.Session.Node}. Do not resume its paused copy on {source}: destroy that, and HA adopts the guest where it runs"
+            : $"a migration by hand has paused {guest.Id} on {source}, and no node says that it runs it. Look at the host that it was sent to before you resume it";
+
+    private static IEnumerable<NodeReport> Reports(ClusterState state, Observations seen) =>
+        state.Nodes.Values.Where(node => node.IsOnline).Select(seen.ReportOf).OfType<NodeReport>();
+}
