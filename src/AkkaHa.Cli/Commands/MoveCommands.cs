@@ -61,7 +61,7 @@ internal static class MoveCommands
         await Console.Error.WriteLineAsync($"{move.Id} did not move to {move.Target}: it is {found?.Actual ?? "gone"}"
             + $"{(found?.Node is { } at ? $" on {at}" : "")}. {found?.Reason}").ConfigureAwait(false);
         if (found is { Actual: "started", Reason: "" })
-            await Console.Error.WriteLineAsync($"If it came back at once, its group prefers {found.Node}: 'akkaha set {move.Id} --failback off' lets it stay away.").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"'akkaha events' tells why. If its group prefers {found.Node}, 'akkaha set {move.Id} --failback off' lets it stay away.").ConfigureAwait(false);
         return ExitCodes.Failed;
     }
 

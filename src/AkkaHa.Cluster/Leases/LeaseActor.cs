@@ -134,7 +134,7 @@ public sealed class LeaseActor : ReceiveActor, IWithTimers
         if (isHeld)
             _log.Info("{0} holds a lease of {1}", _node.Self, _node.Lease.NodeTtl);
         else
-            _log.Warning("{0} holds no lease and runs no guest: {1}", _node.Self, _holder.WaitsFor());
+            _log.Warning("{0} holds no lease and starts no guest: {1}", _node.Self, _holder.WaitsFor());
         _wasHeld = isHeld;
     }
 }
