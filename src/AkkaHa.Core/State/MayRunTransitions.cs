@@ -290,10 +290,10 @@ internal static class MayRunTransitions
         var session = report.Session;
         // Nobody knows when a guest ended while its daemon was away: it may have been moved to any node that is lost by now.
         ImmutableArray<Boot> lost = [.. from node in state.Nodes.Values where node is { Condition: NodeCondition.Lost, Admitted: not null } select node.Admitted!.Value];
-        // That is where they were moved to.
+        // That is where they were moved to. What the node that they have left finds may be the paused source.
         foreach (var id in report.KilledUnjoined.Concat(report.Guests.Values.Where(guest => !guest.IsReleased).Select(guest => guest.Id)))
         {
-            if (state.Resources.GetValueOrDefault(id) is { IsMovedByHand: true } moved)
+            if (state.Resources.GetValueOrDefault(id) is { IsMovedByHand: true } moved && moved.LastNode != session.Node)
                 state = state.With(moved with { IsMovedByHand = false });
         }
 
@@ -305,7 +305,7 @@ internal static class MayRunTransitions
                 // A look that is older than the question is no answer to it.
                 var isOld = report.AsOf < resource.UnheardSince && resource.Unheard.Contains(session.Boot);
                 if (guest?.State == GuestState.Departed && resource.Migration is null && resource.Owner?.Boot == session.Boot)
-                    state = state.With(MovedAway(state, entry, resource with { IsMovedByHand = guest.IsMovedByHand }, session.Boot, report.FindsCopies));
+                    state = state.With(MovedAway(state, entry, resource with { IsMovedByHand = resource.IsMovedByHand || guest.IsMovedByHand }, session.Boot, report.FindsCopies));
                 else if (report.FindsCopies && resource is { Actual: ActualState.Started, Migration: null } && resource.Owner?.Boot == session.Boot)
                     state = state.With(Ended(state, entry, resource.LongUnseen(), session.Boot, lost));
                 else if (report.FindsCopies && !isOld && IsLastUnheard(state, resource, session.Boot))

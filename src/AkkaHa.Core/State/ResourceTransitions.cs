@@ -102,7 +102,7 @@ internal static class ResourceTransitions
 
         var wasOwner = resource.Owner?.Boot == command.Session.Boot;
         if (wasOwner && (command.Cause == ReleaseCause.Departed || command.IsMovedByHand))
-            return state.With(MayRunTransitions.MovedAway(state, entry, resource with { IsMovedByHand = command.IsMovedByHand }, command.Session.Boot, command.MayLiveOn));
+            return state.With(MayRunTransitions.MovedAway(state, entry, resource with { IsMovedByHand = resource.IsMovedByHand || command.IsMovedByHand }, command.Session.Boot, command.MayLiveOn));
         var next = command.MayLiveOn && (wasOwner || resource.Owner is null)
             ? MayRunTransitions.Ended(state, entry, resource, command.Session.Boot, command.LostLately)
             : MayRunTransitions.Settle(state, MayRunTransitions.Release(resource, command.Session.Boot));

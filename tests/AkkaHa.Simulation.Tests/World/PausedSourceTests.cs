@@ -33,6 +33,20 @@ public sealed class PausedSourceTests
         Assert.True(world.RunUntil(() => Runs(world), TimeSpan.FromSeconds(20)));
     }
 
+    [SimulatedTheory]
+    [InlineData(1)]
+    [InlineData(8)]
+    [InlineData(12)]
+    [InlineData(40)]
+    public void However_long_its_daemon_is_away_the_guest_is_not_started_anew(int seconds)
+    {
+        var (world, _, home, _) = LeavePaused(isDisarmed: false, hasBmcs: false);
+
+        home.CrashDaemon(TimeSpan.FromSeconds(seconds));
+
+        Assert.False(world.RunUntil(() => world.Machines.Values.Any(machine => machine.Guests.GetValueOrDefault(_vm) is { IsLeftPaused: false }), TimeSpan.FromSeconds(90)));
+    }
+
     [SimulatedFact]
     public void Once_it_is_resumed_it_fails_over_as_any_other()
     {
@@ -69,9 +83,9 @@ public sealed class PausedSourceTests
         Assert.Equal(ActualState.Fence, world.Oracles.State.Resources[_vm].Actual);
     }
 
-    private static (SimulatedWorld World, OperatorClient Client, Machine Home, NodeName Other) LeavePaused(bool isDisarmed)
+    private static (SimulatedWorld World, OperatorClient Client, Machine Home, NodeName Other) LeavePaused(bool isDisarmed, bool hasBmcs = true)
     {
-        var (world, client, home, other) = Start(hasBmcs: true);
+        var (world, client, home, other) = Start(hasBmcs);
         if (isDisarmed)
             client.Submit(_nodes[0], new SetArmed(false, "somebody moves guests"));
         (home.Guests[_vm].State, home.Guests[_vm].IsLeftPaused) = (RunState.Paused, true);
