@@ -78,6 +78,9 @@ public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Tok
     /// <summary>Whether it stands still: suspended, or all of it is with another node already.</summary>
     public bool IsStill => Standstill != Standstill.None;
 
+    /// <summary>Whether its hypervisor has said at the newest look that it runs. One that is silent, or was not asked since an order, leaves that open.</summary>
+    public bool IsSeenRunning { get; init; }
+
     /// <summary>Whether it has <see cref="GuestState.Departed"/> by a migration that HA did not order.</summary>
     public bool IsMovedByHand { get; init; }
 

@@ -113,8 +113,9 @@ public sealed partial record LocalManager
         if (known is { IsReleased: false } && !Arriving.Contains(id))
         {
             // A hypervisor that is silent has not said that such a source runs again.
-            var isKept = known.Standstill == StandstillOf(guest) || (known.Standstill, guest.State) is (Standstill.Leaving, RunState.Unknown);
-            var next = isKept || EndedWhileLooking.Contains(guest.ProcessId) ? this : With(known with { Standstill = StandstillOf(guest) });
+            var standstill = (known.Standstill, guest.State) is (Standstill.Leaving, RunState.Unknown) ? Standstill.Leaving : StandstillOf(guest);
+            var seen = known with { Standstill = standstill, IsSeenRunning = guest.State == RunState.Running };
+            var next = seen == known || EndedWhileLooking.Contains(guest.ProcessId) ? this : With(seen);
             // What nobody explains at two looks is no pause in passing: a migration may wait there that nobody here remembers.
             var isUnexplained = guest.State == RunState.Paused && known.Standstill == Standstill.Unsaid && StandstillOf(guest) == Standstill.Unsaid;
             // One that never began was taken for running where its hypervisor was silent when this daemon started.

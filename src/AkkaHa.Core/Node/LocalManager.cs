@@ -99,9 +99,13 @@ public sealed partial record LocalManager(Session Session)
         return next.Do(new LocalEffect.Say($"the order for {id} is not carried out: {problem}", IsWarning: true), new LocalEffect.Report());
     }
 
-    /// <summary>A guest stands otherwise than before. A copy that waits for a guest goes on waiting, whatever else was asked about it.</summary>
-    public LocalStep Change(GuestReport guest) =>
-        (this with { Arriving = guest.State == GuestState.Incoming ? Arriving : Arriving.Remove(guest.Id) }).With(guest).Do(new LocalEffect.Report());
+    /// <summary>A guest stands otherwise than before. Whatever was asked about it, a copy that waits for a guest goes on waiting, and a source that a migration by hand has paused stays so.</summary>
+    public LocalStep Change(GuestReport guest)
+    {
+        var isLeaving = !guest.IsReleased && Guests.GetValueOrDefault(guest.Id)?.Standstill == Standstill.Leaving;
+        return (this with { Arriving = guest.State == GuestState.Incoming ? Arriving : Arriving.Remove(guest.Id) })
+            .With(isLeaving ? guest with { Standstill = Standstill.Leaving } : guest).Do(new LocalEffect.Report());
+    }
 
     /// <summary>A guest's process has ended.</summary>
     public LocalStep End(GuestExit exit)

@@ -351,7 +351,7 @@ internal static class MayRunTransitions
                     held with { Actual = ActualState.Stopping, Owner = session, Token = new Token(entry.Epoch, entry.Index) },
                 // It stands still after a migration away that is settled: the new token has it run on.
                 _ when guest.State == GuestState.AtSwitchOver => Adopt(held, session, new Token(entry.Epoch, entry.Index)),
-                _ => Adopt(held, session, guest.Token),
+                _ => Adopt(held, session, guest.Token) with { IsMovedByHand = held.IsMovedByHand },
             });
         }
 

@@ -151,6 +151,7 @@ internal static class ModelMapping
                 StartingUp = guest.IsStartingUp,
                 Still = guest.IsStill,
                 MovedByHand = guest.IsMovedByHand,
+                SeenRunning = guest.IsSeenRunning,
                 Standstill = (int)guest.Standstill,
             };
             if (guest.Reason is not null)
@@ -223,6 +224,7 @@ internal static class ModelMapping
         Cause = Enum<FailureCause>(wire.Cause),
         IsStartingUp = wire.StartingUp,
         IsMovedByHand = wire.MovedByHand,
+        IsSeenRunning = wire.SeenRunning,
         // Earlier versions say no more than that it does, and later ones may know more reasons.
         Standstill = !wire.Still ? Standstill.None : wire.Standstill > 0 && System.Enum.IsDefined((Standstill)wire.Standstill) ? (Standstill)wire.Standstill : Standstill.Unsaid,
         Address = wire.HasAddress ? wire.Address : null,

@@ -1,7 +1,6 @@
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Processes;
 using AkkaHa.Simulation.World;
@@ -45,6 +44,22 @@ public sealed class PausedSourceTests
         home.CrashDaemon(TimeSpan.FromSeconds(seconds));
 
         Assert.False(world.RunUntil(() => world.Machines.Values.Any(machine => machine.Guests.GetValueOrDefault(_vm) is { IsLeftPaused: false }), TimeSpan.FromSeconds(90)));
+    }
+
+    [SimulatedTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Neither_a_migration_that_is_refused_nor_a_new_daemon_whose_hypervisor_is_silent_says_that_it_runs_again(bool isRestarted)
+    {
+        var (world, client, home, other) = LeavePaused(isDisarmed: false);
+
+        home.IsHypervisorSilent = isRestarted;
+        if (isRestarted)
+            home.CrashDaemon(TimeSpan.FromSeconds(1));
+        else
+            client.Submit(other, new MoveResource(_vm, other, MoveKind.Migrate, "an operator wants it"));
+
+        Assert.False(world.RunUntil(() => !world.Oracles.State.Resources[_vm].IsMovedByHand, TimeSpan.FromSeconds(30)));
     }
 
     [SimulatedFact]

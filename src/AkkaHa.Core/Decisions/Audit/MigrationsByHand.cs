@@ -18,8 +18,8 @@ public static class MigrationsByHand
                     continue;
                 if (resource.Owner == report.Session)
                 {
-                    if (guest is { State: GuestState.Running, Standstill: Standstill.Leaving or Standstill.None } && resource.IsMovedByHand != guest.IsStill)
-                        yield return new MarkPausedSource(id, report.Session, guest.IsStill);
+                    if (resource.IsMovedByHand ? guest.IsSeenRunning : guest.Standstill == Standstill.Leaving)
+                        yield return new MarkPausedSource(id, report.Session, !resource.IsMovedByHand);
                 }
                 else if (resource is { IsWanted: true, Actual: ActualState.Started } && !resource.MayRun.Contains(report.Session.Boot))
                 {
