@@ -18,7 +18,7 @@ internal static class Standstills
         Standstill.Asleep => $"it sleeps on {node}: it has suspended itself to RAM, and goes on when it is woken up",
         Standstill.DiskError => $"it is paused on {node} by an error of its disk: look at the storage and its free space, then resume it there",
         Standstill.Watchdog => $"it is paused on {node} by its own watchdog: look at it there, then resume or reset it",
-        Standstill.Leaving => $"a migration by hand has paused it on {node}. If it runs on the other host, destroy this copy; resume it only if it does not",
+        Standstill.Leaving => $"a migration by hand has paused it on {node}. If it has run on the other host, destroy this copy; resume it only if it never has",
         _ => $"it stands still on {node}",
     };
 

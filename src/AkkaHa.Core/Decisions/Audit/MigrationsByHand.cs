@@ -40,7 +40,7 @@ public static class MigrationsByHand
         where target is not null || guest.Standstill == Standstill.Leaving
         select target is not null
             ? $"{guest.Id} was migrated by hand and runs on {target.Session.Node}. Do not resume its paused copy on {source}: destroy that, and HA adopts the guest where it runs"
-            : $"a migration by hand has paused {guest.Id} on {source}, and no node says that it runs it. Look at the host that it was sent to before you resume it";
+            : $"a migration by hand has paused {guest.Id} on {source}, and no node says that it runs it. Resume it only if it has never run on the host that it was sent to";
 
     private static IEnumerable<NodeReport> Reports(ClusterState state, Observations seen) =>
         state.Nodes.Values.Where(node => node.IsOnline).Select(seen.ReportOf).OfType<NodeReport>();
