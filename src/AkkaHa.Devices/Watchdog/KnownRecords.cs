@@ -14,6 +14,8 @@ internal sealed class KnownRecords(string runDirectory, string? secondDirectory)
     // A daemon that has had a lease for so long was asked for every guest that the log places on its node, and has written their records anew.
     private const long RelearnedAfterNanos = 60_000_000_000;
 
+    private static readonly TimeSpan RemovalTakes = TimeSpan.FromMilliseconds(250);
+
     private volatile bool _sawAny;
     private volatile bool _isMarked;
     private bool _wasMissed;
@@ -74,8 +76,21 @@ internal sealed class KnownRecords(string runDirectory, string? secondDirectory)
     {
         if (LivingGuests.AnyRecorded(runDirectory) || (secondDirectory is not null && LivingGuests.AnyRecorded(secondDirectory)))
             _sawAny = true;
-        else if (secondDirectory is null || (_isMarked ? File.Exists(MarkFile) : Directory.Exists(secondDirectory)))
+        else if (_sawAny && (secondDirectory is null || StaysWhole()))
             _sawAny = false;
         return _sawAny;
     }
+
+    // A folder is removed file by file: its records may go before its mark does.
+    private bool StaysWhole()
+    {
+        if (!IsWhole())
+            return false;
+#pragma warning disable RS0030 // The feeder's own thread: it has nothing else to do, and no answer yet.
+        Thread.Sleep(RemovalTakes);
+#pragma warning restore RS0030
+        return IsWhole();
+    }
+
+    private bool IsWhole() => _isMarked ? File.Exists(MarkFile) : Directory.Exists(secondDirectory);
 }
