@@ -9,7 +9,6 @@ namespace AkkaHa.Devices.Processes;
 internal sealed class SocketName : IDisposable
 {
     private const nuint OpenBoundFile = 0x89E0; // SIOCUNIXFILE
-    private const string Listens = "00010000"; // __SO_ACCEPTCON, as /proc/net/unix writes it
 
     private readonly SafeFileHandle? _file;
 
@@ -37,7 +36,7 @@ internal sealed class SocketName : IDisposable
         {
             var sockets = File.ReadLines(FormattableString.Invariant($"/proc/{pid}/net/unix"))
                 .Select(line => line.Split(' ', 8, StringSplitOptions.RemoveEmptyEntries))
-                .Where(fields => fields is [_, _, _, Listens, _, _, _, var bound] && bound == path)
+                .Where(fields => fields is [_, _, _, Listeners.UnixListens, _, _, _, var bound] && bound == path)
                 .Select(fields => $"socket:[{fields[6]}]").ToHashSet(StringComparer.Ordinal);
             return OpenFile.Descriptors(pid).Where(open => sockets.Contains(open.Target)).Select(open => (int?)open.Number).FirstOrDefault();
         }

@@ -10,7 +10,7 @@ namespace AkkaHa.Devices.Tests.Hypervisors;
 /// <summary>Guests run by an own script.</summary>
 public sealed class CommandHypervisorTests : IAsyncLifetime
 {
-    // A guest is a sleep with a pidfile; 'slow' makes its start wait, 'served' leave it to a process of another session, 'orphan' leave a launcher without environment, session and parent and then do what that file says, 'shared' bring up a server for all guests, 'hanging' one stop hang, 'stubborn' its stop fail, 'stuck' its kill hang, 'mute' its status; 'wrong' makes that say no once.
+    // A guest is a sleep with a pidfile; 'slow' makes its start wait, 'served' leave it to a process of another session, 'orphan' leave a launcher without environment, session and parent and then do what that file says, 'launcher' do what that file says, 'shared' bring up a server for all guests, 'hanging' one stop hang, 'stubborn' its stop fail, 'stuck' its kill hang, 'mute' its status; 'wrong' makes that say no once.
     private const string Script = """
         #!/bin/sh
         here=$(dirname "$0"); pid="$here/$2.pid"
@@ -21,6 +21,7 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
             [ -f "$here/served" ] && { setsid sh -c 'echo $$ >"$0.server"; sleep 30; exec sleep 1000' "$here/$2" & sleep 40; }
             [ -f "$here/orphan" ] && { env -i setsid --fork /bin/sh -c 'echo $$ >"$0.server"; exec /bin/sleep 1000' "$here/$2" >/dev/null 2>&1; until [ -s "$here/$2.server" ]; do sleep 0.02; done; . "$here/orphan"; }
             rm "$here/shared" 2>/dev/null && { setsid sleep 100 </dev/null >/dev/null 2>&1 & echo $! >"$here/server.pid"; }
+            [ -f "$here/launcher" ] && . "$here/launcher"
             [ -f "$here/broken" ] && { echo "no room for $2 ($AKKAHA_MEMORY_MIB MiB)" >&2; exit 1; }
             setsid sleep 1000 </dev/null >/dev/null 2>&1 & echo $! >"$pid" ;;
           stop) alive && touch "$here/was-shut-down"
@@ -301,6 +302,35 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_guest_whose_stop_takes_too_long_is_killed()
+    {
+        await StartAsync();
+        _folder.Write("hanging", "");
+
+        var stopped = await _hypervisor.StopAsync(Id, TimeSpan.FromSeconds(2));
+
+        Assert.Equal(StopVerdict.Killed, stopped.Verdict);
+        Assert.Contains("did not shut down within 2 s", stopped.Detail, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_script_that_a_start_has_left_ends_with_a_guest_that_crashes_unless_a_server_runs_it(bool isServed)
+    {
+        const string Server = "perl -MIO::Socket::UNIX -e '$socket = IO::Socket::UNIX->new(Local => shift, Listen => 1) or die; system @ARGV' \"$here/socket\"";
+        _folder.Write("launcher", $"""setsid {(isServed ? Server : "")} sh -c 'echo $$ >"$0.new"; mv "$0.new" "$0"; while sleep 1; do :; done' "$here/loop.pid" </dev/null >/dev/null 2>&1 &""");
+        await StartAsync();
+        await Real.EventuallyAsync(() => File.Exists(_folder["loop.pid"]), isThere => isThere, "the loop");
+        var loop = WatchedProcess.Open(int.Parse(File.ReadAllText(_folder["loop.pid"])))!;
+
+        WatchedProcess.Open(int.Parse(File.ReadAllText(_folder["vm-101.pid"])))!.Kill();
+
+        Assert.Equal(GuestExitReason.Crashed, (await NextExit()).Reason);
+        Assert.Equal(isServed, !loop.HasExited && loop.Kill());
+    }
+
+    [Fact]
     public async Task A_guest_that_does_not_stop_is_killed()
     {
         await StartAsync();
@@ -309,7 +339,7 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
         var stopped = await _hypervisor.StopAsync(Id, TimeSpan.FromSeconds(2));
 
         Assert.Equal(StopVerdict.Killed, stopped.Verdict);
-        Assert.Contains("did not shut down within 2 s", stopped.Detail, StringComparison.Ordinal);
+        Assert.Contains("was switched off, since its stop failed", stopped.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

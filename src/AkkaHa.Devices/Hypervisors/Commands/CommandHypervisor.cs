@@ -134,13 +134,12 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         if (IsInherited(record, turn))
             record = await NoteStartedAsync(record, turn, (await StatusAsync(record, cancellationToken).ConfigureAwait(false)).Status).ConfigureAwait(false);
         var wasRunning = turn.Runs;
+        var began = _time.GetTimestamp();
         var stopped = await EndAsync(record, GuestAction.Stop, timeout).ConfigureAwait(false);
-        var outcome = stopped.IsGone
-            ? stopped
-            : await KillAsync(record).ConfigureAwait(false) is { IsGone: true } killed
-                ? killed.After(id, timeout)
-                : stopped;
-        return Ended(record, turn, wasRunning, outcome);
+        var isLate = _time.GetElapsedTime(began) >= timeout;
+        if (!stopped.IsGone && await KillAsync(record).ConfigureAwait(false) is { IsGone: true } killed)
+            stopped = isLate ? killed.After(id, timeout) : killed with { Detail = $"{id} was switched off, since its stop failed: {stopped.Detail}" };
+        return Ended(record, turn, wasRunning, stopped);
     }
 
     /// <inheritdoc />
@@ -342,6 +341,9 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
             return StartGoesOn(record.Definition.Id);
         var (result, problem) = await CallAsync(action, record, timeout, CancellationToken.None).ConfigureAwait(false);
         var hasEnded = result is { Succeeded: true };
+        // Before the question: none may start the guest after the answer.
+        if (!await Launchers.EndAsync(record, _settings.RunDirectory, _settings.KillTimeout, _time).ConfigureAwait(false))
+            return StartGoesOn(record.Definition.Id);
         // What a call that failed has done is not known; an own command may call it a failure that nothing runs.
         var (status, doubt) = await (hasEnded ? StatusAsync(record, CancellationToken.None) : SureStatusAsync(record, CancellationToken.None)).ConfigureAwait(false);
         if (hasEnded ? status is GuestStatus.Running or GuestStatus.Unknown : status != GuestStatus.NotRunning || _commands.StopsWhatDoesNotRun)

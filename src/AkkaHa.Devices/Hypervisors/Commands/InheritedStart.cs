@@ -28,12 +28,11 @@ internal static class InheritedStart
     /// <returns>False if something cannot be ended.</returns>
     public static async Task<bool> KillAllAsync(GuestRecord record, string runDirectory, TimeSpan patience, TimeProvider time, bool ofAnyStart = false)
     {
-        bool IsMeant(string? mark) => mark == MarkOf(record) || (ofAnyStart && mark?.StartsWith(record.Name + " ", StringComparison.Ordinal) == true);
         var started = time.GetTimestamp();
         // One that ends while the table is read may have started another one just before.
         for (var isClean = false; ;)
         {
-            var left = ProcessStat.ReadAll().Where(p => !p.IsDead && ProcessStat.VariableOf(p.Id, PlaceVariable) == runDirectory && IsMeant(ProcessStat.VariableOf(p.Id, Variable))).ToList();
+            var left = Left(record, runDirectory, ofAnyStart);
             if (left.Count == 0 && isClean)
                 return true;
             isClean = left.Count == 0;
@@ -64,6 +63,13 @@ internal static class InheritedStart
             ? new ToolCommand(start.Program, arguments, start.Timeout) { Environment = new Dictionary<string, string?> { [Variable] = MarkOf(record) } }
             : start;
         return [.. ProcessStat.ReadAll().Where(p => !p.IsDead && IsCallOf(p.Id, wanted))];
+    }
+
+    /// <summary>The processes that bear the mark of a guest's start.</summary>
+    public static List<ProcessStat> Left(GuestRecord record, string runDirectory, bool ofAnyStart)
+    {
+        bool IsMeant(string? mark) => mark == MarkOf(record) || (ofAnyStart && mark?.StartsWith(record.Name + " ", StringComparison.Ordinal) == true);
+        return [.. ProcessStat.ReadAll().Where(p => !p.IsDead && ProcessStat.VariableOf(p.Id, PlaceVariable) == runDirectory && IsMeant(ProcessStat.VariableOf(p.Id, Variable)))];
     }
 
     private static async Task<bool> KillTreesAsync(List<ProcessStat> roots, TimeSpan patience, TimeProvider time)
