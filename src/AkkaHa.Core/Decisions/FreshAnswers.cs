@@ -15,7 +15,7 @@ public static class FreshAnswers
 
     /// <summary>
     /// How long a member that does not answer holds a guest up: one command that hangs must not keep all guests of a lost node from running. A node that is no member at the
-    /// moment holds it up until it is back or lost: somebody may have started the guest there by hand.
+    /// moment holds it up until it is back or lost: somebody may have started the guest there by hand. So does one that <see cref="MustAnswer"/>.
     /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
@@ -51,23 +51,47 @@ public static class FreshAnswers
     public static IEnumerable<ResourceRecord> Unanswered(ClusterState state, Observations seen, IEnumerable<ResourceRecord> sought)
     {
         var provenAt = NewestProof(state);
-        return sought.Where(resource => state.Nodes.Values.Any(node => node.IsOnline && (seen.ReportOf(node) is not { } report || IsMissing(report, resource, seen, provenAt))));
+        return sought.Where(resource => state.Nodes.Values.Any(node => node.IsOnline && IsSilent(seen.ReportOf(node), resource, seen, provenAt)));
     }
 
     /// <summary>Tells whether a guest may be started as far as the answers go.</summary>
     internal static Func<ResourceId, bool> Allow(ClusterState state, Observations seen)
     {
         // A node that has not reported to this CRM yet has not answered either, nor has one whose daemon is away for a moment.
-        ImmutableArray<NodeRecord> online = [.. state.Nodes.Values.Where(n => n.IsOnline)];
-        ImmutableArray<NodeReport?> reports = [.. online.Select(seen.ReportOf)];
-        var isOneAway = online.Any(n => !seen.Members.Contains(n.Name));
+        ImmutableArray<(NodeRecord Node, NodeReport? Report)> online = [.. from node in state.Nodes.Values where node.IsOnline select (node, seen.ReportOf(node))];
+        var isOneAway = online.Any(asked => !seen.Members.Contains(asked.Node.Name));
         var provenAt = NewestProof(state);
-        return id => !isOneAway && !reports.Any(report => report?.Of(id)?.DiskWriter is not null)
-            && ((seen.SoughtSince.TryGetValue(id, out var since) && seen.Now - since >= Patience) || !reports.Any(report => report is null || IsMissing(report, state.Resources[id], seen, provenAt)));
+        return id => !isOneAway && !online.Any(asked => asked.Report?.Of(id)?.DiskWriter is not null
+            || (IsSilent(asked.Report, state.Resources[id], seen, provenAt) && (!IsOverdue(id, seen) || MustAnswer(state, asked.Node, state.Resources[id]))));
     }
 
-    /// <summary>Why a guest waits whose disk another guest writes; null where it does not.</summary>
-    public static string? WaitOf(ResourceRecord resource, Observations seen) => resource.Actual != ActualState.Recovery ? null : (
+    /// <summary>Why a guest waits whose disk another guest writes, or for which an answer is overdue; null where it does not.</summary>
+    public static string? WaitOf(ClusterState state, ResourceRecord resource, Observations seen) =>
+        resource.Actual != ActualState.Recovery ? null : WaitForWriter(resource, seen) ?? WaitForAnswer(state, resource, seen);
+
+    /// <summary>
+    /// Whether a guest waits for a node's answer however long. <see cref="Patience"/> is for guests that a failure has taken down. One that an operator has just asked for may run
+    /// anywhere, and that operator sees what it waits for. And a guest that has waited for a host's daemon to come does not start without its answer.
+    /// </summary>
+    private static bool MustAnswer(ClusterState state, NodeRecord node, ResourceRecord resource)
+    {
+        if (resource is { UnseenSince: not null, AwaySince: null } && resource.ChangedIndex > resource.Token.Index)
+            return true;
+        var former = resource.LastNode is { } last ? state.Nodes.GetValueOrDefault(last) : null;
+        var isAdmittedSince = node.AdmittedIndex > Math.Max(Math.Max(resource.Token.Index, resource.UnheardSince), former?.DenialIndex ?? former?.Proof?.DenialIndex ?? 0);
+        return isAdmittedSince && (node.EarlierBoots.IsEmpty || resource.MayHaveMoved);
+    }
+
+    private static bool IsSilent(NodeReport? report, ResourceRecord resource, Observations seen, long provenAt) => report is null || IsMissing(report, resource, seen, provenAt);
+
+    private static bool IsOverdue(ResourceId id, Observations seen) => seen.SoughtSince.TryGetValue(id, out var since) && seen.Now - since >= Patience;
+
+    private static string? WaitForAnswer(ClusterState state, ResourceRecord resource, Observations seen) => !IsOverdue(resource.Id, seen) ? null : (
+        from node in state.Nodes.Values
+        where node.IsOnline && MustAnswer(state, node, resource) && IsSilent(seen.ReportOf(node), resource, seen, NewestProof(state))
+        select $"waits for {node.Name} to say whether it runs there: mend what runs the guests on {node.Name}, or switch it off: akkaha fence off {node.Name}").FirstOrDefault();
+
+    private static string? WaitForWriter(ResourceRecord resource, Observations seen) => (
         from report in seen.Reports.Values
         let writer = report.Of(resource.Id)?.DiskWriter
         where writer is not null

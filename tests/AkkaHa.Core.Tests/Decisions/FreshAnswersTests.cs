@@ -132,9 +132,7 @@ public sealed class FreshAnswersTests
     [Fact]
     public void A_node_whose_daemon_is_away_holds_up_longer_what_may_have_been_started_there_by_hand()
     {
-        _cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Stopped));
-        _cluster.Run();
-        _cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Started));
+        _cluster.Kill(1);
         var asked = Seen(TimeSpan.Zero).WithSought([_cluster[1]], TimeSpan.FromHours(1));
         var late = asked with { Now = asked.Now + FreshAnswers.Patience };
 
@@ -170,6 +168,31 @@ public sealed class FreshAnswersTests
 
         Assert.Empty(Starts(asked with { Now = asked.Now + FreshAnswers.Patience - _moment }));
         Assert.Single(Starts(asked with { Now = asked.Now + FreshAnswers.Patience }));
+    }
+
+    [Fact]
+    public void A_guest_that_an_operator_asks_for_waits_for_every_answer_and_says_for_whose()
+    {
+        _cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Stopped));
+        _cluster.Run();
+        _cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Started));
+        var asked = Seen(TimeSpan.Zero).WithSought([_cluster[1]], TimeSpan.FromHours(1));
+        var late = asked with { Now = asked.Now + FreshAnswers.Patience };
+
+        Assert.Empty(Starts(late));
+        Assert.StartsWith("waits for pve1 to say whether it runs there", WaitingGuests.HeldUpBy(_cluster.State, _cluster[1], late), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_node_that_has_first_joined_since_a_guest_went_is_waited_for_however_long()
+    {
+        _cluster.Kill(1);
+        var asked = Seen(TimeSpan.Zero).WithSought([_cluster[1]], TimeSpan.FromHours(1));
+        var late = asked with { Now = asked.Now + FreshAnswers.Patience };
+        var joined = _cluster.State.With(_cluster.State.Nodes[Cluster.Node(3)] with { AdmittedIndex = _cluster.State.AppliedIndex });
+
+        Assert.Single(Starts(late));
+        Assert.Empty(Manager.Decide(joined, late, _cluster.Manager).OfType<PlaceStart>());
     }
 
     [Fact]

@@ -59,7 +59,7 @@ public sealed record WaitingGuests
 
     /// <summary>What keeps a guest from starting that has a node to go to, and of which the log does not tell; null where nothing does.</summary>
     public static string? HeldUpBy(ClusterState committed, ResourceRecord resource, Observations seen) =>
-        FreshAnswers.WaitOf(resource, seen) ?? seen.OffHosts.WaitOf(committed, resource, seen) ?? seen.UnaskedHosts.WaitOf(committed, resource, seen);
+        FreshAnswers.WaitOf(committed, resource, seen) ?? seen.OffHosts.WaitOf(committed, resource, seen) ?? seen.UnaskedHosts.WaitOf(committed, resource, seen);
 
     private static TimeSpan LimitOf(ResourceRecord resource) => resource.Actual == ActualState.Frozen ? FrozenLimit : Limit;
 
