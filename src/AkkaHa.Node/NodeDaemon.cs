@@ -87,7 +87,8 @@ public sealed class NodeDaemon
         var ownership = new DiskOwnership(boot, probes.Select(p => p.Storage), _settings.StorageProbing.Deadline, _time);
         var volumes = _devices.SharedVolumes(_settings);
         using var released = hypervisor.Watch(exit => _ = exit.Id is { } id ? volumes.EndedAsync(id) : Task.CompletedTask);
-        var vmHost = new VmHost(hypervisor, _time, ownership: ownership, known: new TraitFile(_settings.Hypervisor.RunDirectory, (bootFolder, _time)), volumes: volumes);
+        var departures = DepartureFile.Open(_settings.Hypervisor.RunDirectory, (bootFolder, _time));
+        var vmHost = new VmHost(hypervisor, _time, ownership: ownership, known: new TraitFile(_settings.Hypervisor.RunDirectory, (bootFolder, _time)), volumes: volumes, departures: departures);
         vmHost.Recall();
         // Its programs take their time on a busy host, and the guests that live here wait for their lease.
         var asked = vmHost.CapabilitiesAsync(stop);

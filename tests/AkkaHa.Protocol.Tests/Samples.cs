@@ -106,6 +106,7 @@ internal static class Samples
         LeaseFreeSince = 39,
         ArmedAt = 38,
         KilledUnjoined = [_vm],
+        MovedByHand = [_vm],
         SecondCopies = [new SecondCopy(_vm, 4711)],
         IsLeaving = true,
         Cpus = 16,

@@ -293,6 +293,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
             Concerns = _node.Concerns?.Now ?? [],
             SecondCopies = _manager.SecondCopies,
             KilledUnjoined = _killedUnjoined,
+            MovedByHand = [.. _node.VmHost.MovedByHand],
         };
         _crm.Tell(report);
         // The same again, which the CRM takes once: where it is has to be found out for the first way, and that may fail.

@@ -26,7 +26,7 @@ public sealed record GuestSearch(Session Session, ImmutableList<ResourceDefiniti
         [.. from report in seen.Reports.Values
             where seen.Members.Contains(report.Session.Node)
             let provenAt = starting.Count == 0 ? 0 : FreshAnswers.NewestProof(committed)
-            let unwatched = NotLookedFor(committed, report).Concat(starting.Where(r => FreshAnswers.IsMissing(report, r, seen, provenAt))).Distinct()
+            let unwatched = NotLookedFor(committed, report).Concat(starting.Where(r => r.Owner?.Boot != report.Session.Boot && FreshAnswers.IsMissing(report, r, seen, provenAt))).Distinct()
             let search = new GuestSearch(report.Session, Definitions(Missing(committed, report)), Definitions(unwatched), committed.AppliedIndex) { Round = FreshAnswers.Round(seen) }
             where !search.Placed.IsEmpty || !search.Unwatched.IsEmpty
             select search];

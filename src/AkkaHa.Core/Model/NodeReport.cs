@@ -178,8 +178,8 @@ public sealed record NodeReport(
 
     /// <summary>Whether the other report of the node says the same, whatever number it has.</summary>
     public bool SaysTheSameAs(NodeReport other) =>
-        this with { Sequence = other.Sequence, Storages = other.Storages, Guests = other.Guests, Concerns = other.Concerns, SecondCopies = other.SecondCopies, KilledUnjoined = other.KilledUnjoined } == other
-        && KilledUnjoined.SequenceEqual(other.KilledUnjoined)
+        this with { Sequence = other.Sequence, Storages = other.Storages, Guests = other.Guests, Concerns = other.Concerns, SecondCopies = other.SecondCopies, KilledUnjoined = other.KilledUnjoined, MovedByHand = other.MovedByHand } == other
+        && KilledUnjoined.SequenceEqual(other.KilledUnjoined) && MovedByHand.SequenceEqual(other.MovedByHand)
         && SecondCopies.SequenceEqual(other.SecondCopies) && Concerns.SequenceEqual(other.Concerns) && Storages.SequenceEqual(other.Storages) && Guests.Values.SequenceEqual(other.Guests.Values);
 
     /// <summary>What the node says of its self-fence.</summary>
@@ -201,6 +201,9 @@ public sealed record NodeReport(
 
     /// <summary>The guests that the node has killed since they ran there before its boot had a lease.</summary>
     public ImmutableList<ResourceId> KilledUnjoined { get; init; } = [];
+
+    /// <summary>The guests that somebody has migrated away from this boot, also before this session. One is named until it is back, or a CRM asks for it as one that is not placed there.</summary>
+    public ImmutableList<ResourceId> MovedByHand { get; init; } = [];
 
     /// <summary>The last second copies that this session has found.</summary>
     public ImmutableList<SecondCopy> SecondCopies { get; init; } = [];

@@ -297,6 +297,7 @@ internal static class MayRunTransitions
                 state = state.With(moved with { IsMovedByHand = false });
         }
 
+        state = NoteEarlierMoves(state, report);
         foreach (var (_, resource) in state.Resources)
         {
             var guest = report.Of(resource.Id);
@@ -358,9 +359,14 @@ internal static class MayRunTransitions
         return state;
     }
 
+    // An earlier session of the boot has seen them leave, and no CRM has heard of it.
+    private static ClusterState NoteEarlierMoves(ClusterState state, NodeReport report) => report.MovedByHand.Aggregate(state, (next, id) =>
+        next.Resources.GetValueOrDefault(id) is { Migration: null } resource && resource.Owner?.Boot == report.Session.Boot ? next.With(resource with { IsMovedByHand = true }) : next);
+
     /// <summary>The last report of a session: what somebody has migrated away from there is not taken for ended.</summary>
     public static ClusterState TakeMoves(ClusterState state, LogEntry entry, NodeReport report)
     {
+        state = NoteEarlierMoves(state, report);
         foreach (var guest in report.Guests.Values.Where(guest => guest.IsMovedByHand))
         {
             if (state.Resources.GetValueOrDefault(guest.Id) is { Migration: null } resource && resource.Owner == report.Session)

@@ -17,6 +17,9 @@ public interface IVmHost
     /// <summary>Whether guests may be started: it was opened, and the time it was opened for has not passed.</summary>
     bool IsGateOpen { get; }
 
+    /// <summary>The guests that somebody has migrated away from this boot: <see cref="ByHand.Departures"/>.</summary>
+    IEnumerable<ResourceId> MovedByHand => [];
+
     /// <summary>What the hypervisor can do.</summary>
     Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default);
 

@@ -39,6 +39,8 @@ public sealed partial class VmHost
         // The daemon that saw it live here may have lost its files.
         if (isPlaced)
             NoteWriters([TraitsOf(definition)]);
+        else
+            _departures.Forget(definition.Id);
         if (hypervisor is IGuestSearch search && await search.SearchAsync(definition, isPlaced, cancellationToken).ConfigureAwait(false) is { } found)
             return found;
         while (true)

@@ -10,7 +10,9 @@ public sealed partial class VmHost
 
     private async Task<IReadOnlyList<RunningGuest>> ListAsync(IReadOnlyList<(int Process, GuestTraits Guest)> copies, CancellationToken cancellationToken)
     {
+        var found = _departures.Look();
         var guests = Strays.Join(await hypervisor.ListAsync(cancellationToken).ConfigureAwait(false), copies);
+        found(guests);
         if (guests.Count > 0)
         {
             var living = guests.Select(guest => guest.Id).ToHashSet();

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host;
@@ -10,7 +11,8 @@ namespace AkkaHa.Devices.Hypervisors;
 /// <inheritdoc cref="IVmHost" />
 /// <remarks>What is let through the gate takes the records beside its disks first, which may wait for a storage, and is spawned under the gate's lock then.</remarks>
 [SuppressMessage("Design", "CA1001", Justification = "The token sources have no timer and no wait handle: nothing to release.")]
-public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Func<TimeSpan>? bootTime = null, IDiskOwnership? ownership = null, TraitFile? known = null, SharedVolumes? volumes = null) : IVmHost, IMigrationHost, IGuestHost, IGuestSearch, ICopyFinder, IGuestFinder, IGuestRepair, IAsyncDisposable
+public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Func<TimeSpan>? bootTime = null, IDiskOwnership? ownership = null, TraitFile? known = null, SharedVolumes? volumes = null, Departures? departures = null)
+    : IVmHost, IMigrationHost, IGuestHost, IGuestSearch, ICopyFinder, IGuestFinder, IGuestRepair, IAsyncDisposable
 {
     private static readonly TimeSpan SweepPause = TimeSpan.FromMilliseconds(50);
 
@@ -18,6 +20,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     private readonly HashSet<Task> _starting = [];
     private CancellationTokenSource _closed = new();
     private readonly Func<TimeSpan> _bootTime = bootTime ?? HostClock.BootTime;
+    private readonly Departures _departures = Watched(hypervisor, departures ?? new Departures(ImmutableSortedDictionary<ResourceId, Leaving>.Empty, _ => { }));
     private bool _open;
     private TimeSpan _until;
     private int _closings;
@@ -32,6 +35,9 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
                 return IsOpen();
         }
     }
+
+    /// <inheritdoc />
+    public IEnumerable<ResourceId> MovedByHand => _departures.ByHand;
 
     /// <inheritdoc />
     public Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default) =>
@@ -90,6 +96,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
         using var admission = Admit(cancellationToken);
         if (admission is null)
             return new StartOutcome(StartVerdict.GateClosed, $"{definition.Id} was not started: the gate of this node's VM host is closed.");
+        _departures.Forget(definition.Id);
         try
         {
             if (await NotOwnedAsync(definition, token, arrives: false, admission.Abort).ConfigureAwait(false) is { } refused)
@@ -166,7 +173,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     }
 
     /// <inheritdoc />
-    public ILiveMigration? Migration => hypervisor is ILiveMigration driver ? new StrayMigration(driver, Strays) : null;
+    public ILiveMigration? Migration => hypervisor is ILiveMigration driver ? new HostMigration(driver, Strays, _departures) : null;
 
     /// <inheritdoc />
     public IGuestControl? Control => hypervisor as IGuestControl;
@@ -186,14 +193,14 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     /// <inheritdoc />
     public async Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         await hypervisor.StopAsync(id, timeout, cancellationToken).ConfigureAwait(false) is { Verdict: not StopVerdict.NotRunning } stopped
-            ? stopped
+            ? _departures.Note(id, stopped)
             : await EndStraysAsync(id, timeout, cancellationToken).ConfigureAwait(false);
 
     /// <inheritdoc />
     public async Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default)
     {
         var killed = await hypervisor.KillAsync(id, cancellationToken).ConfigureAwait(false) is { Verdict: not StopVerdict.NotRunning } ended
-            ? ended
+            ? _departures.Note(id, ended)
             : await EndStraysAsync(id, TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
         // One that was awaited and never came has no process whose end would tell.
         if (killed.IsGone && volumes is not null)
@@ -210,6 +217,13 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
 
     /// <summary>Lets go of the driver; the guests live on.</summary>
     public ValueTask DisposeAsync() => hypervisor.DisposeAsync();
+
+    // The watch ends with the driver.
+    private static Departures Watched(IHypervisor hypervisor, Departures departures)
+    {
+        _ = hypervisor.Watch(departures.Note);
+        return departures;
+    }
 
     // Counted as under way before it does anything: who closes the gate, and who settles, waits for its end.
     private Admission? Admit(CancellationToken cancellationToken)

@@ -133,6 +133,7 @@ internal static class ModelMapping
             wire.SystemUuid = machineUuid.ToString();
         wire.Concerns.AddRange(report.Concerns);
         wire.KilledUnjoined.AddRange(report.KilledUnjoined.Select(id => id.ToString()));
+        wire.MovedByHand.AddRange(report.MovedByHand.Select(id => id.ToString()));
         wire.SecondCopies.AddRange(report.SecondCopies.Select(copy => new SecondCopyPb { Id = copy.Id.ToString(), ProcessId = copy.ProcessId }));
         if (report.Machine is { } machine)
             wire.Machine = machine;
@@ -193,6 +194,7 @@ internal static class ModelMapping
                 TakesMovedGuests = wire.TakesMovedGuests,
                 Concerns = [.. wire.Concerns],
                 KilledUnjoined = [.. wire.KilledUnjoined.Select(ResourceId.Parse)],
+                MovedByHand = [.. wire.MovedByHand.Select(ResourceId.Parse)],
                 SecondCopies = [.. wire.SecondCopies.Select(copy => new SecondCopy(ResourceId.Parse(copy.Id), copy.ProcessId))],
                 Machine = wire.HasMachine ? wire.Machine : null,
                 Cpu = wire.HasCpu ? wire.Cpu : null,

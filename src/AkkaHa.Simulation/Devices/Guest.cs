@@ -40,6 +40,9 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     /// <summary>Whether libvirt keeps it paused since the client of a migration by hand has died: the destination may run.</summary>
     public bool IsLeftPaused { get; set; }
 
+    /// <summary>Whether it is only the source of a migration, and may run on the other host.</summary>
+    public bool HasLeft => IsLeftPaused || (State, Stage) is (RunState.Stopped, MigrationStage.Completed);
+
     /// <summary>Whether it got a signal to end that has not taken effect yet.</summary>
     public bool IsKilled { get; set; }
 }

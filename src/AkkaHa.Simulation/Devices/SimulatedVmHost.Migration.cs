@@ -26,6 +26,7 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, ILiveMigration
         {
             var opening = _opening;
             _departed.Remove(definition.Id);
+            _departures.Forget(definition.Id);
             var guest = machine.Spawn(definition, token);
             guest.State = RunState.Incoming;
             await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(400)));
@@ -63,6 +64,7 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, ILiveMigration
             return Task.FromResult(guest is { IsLeftPaused: true } ? new MigrationOutcome(MigrationStage.Failed, $"a migration by hand has left {id} paused") : StageOf(id));
         if (limits.Disks?.Select(disk => disk.Path).SequenceEqual(guest.Definition.Disks.Select(disk => disk.Path)) == false)
             return Task.FromResult(new MigrationOutcome(MigrationStage.Failed, $"{id} was started with other disks, and runs on here."));
+        _departures.Sending(id);
         guest.Stage = MigrationStage.Copying;
         guest.SendsTo = address;
         var length = machine.Chance.Span(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(5));
@@ -197,6 +199,6 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, ILiveMigration
     private MigrationOutcome StageOf(ResourceId id)
     {
         var stage = machine.Guests.TryGetValue(id, out var guest) ? guest.Stage : _departed.Contains(id) ? MigrationStage.Completed : MigrationStage.Unknown;
-        return new MigrationOutcome(stage, $"the migration of {id} is {stage}");
+        return _departures.Note(id, new MigrationOutcome(stage, $"the migration of {id} is {stage}"));
     }
 }

@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Devices;
@@ -15,6 +16,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
 
     private readonly List<Action<GuestExit>> _watchers = [];
     private readonly List<Task> _starting = [];
+    private readonly Departures _departures = new(machine.Departures, list => machine.Departures = list);
     private bool _open;
     private TimeSpan _until;
     private int _opening;
@@ -22,6 +24,8 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     private bool _leftAlive;
 
     public bool IsGateOpen => _open && machine.BootTime < _until;
+
+    public IEnumerable<ResourceId> MovedByHand => _departures.ByHand;
 
     private SimulatedWorld World => machine.World;
 
@@ -51,6 +55,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         World.Oracles.StartBegins(machine, definition, token);
         if (!IsGateOpen)
             return Task.FromResult(new StartOutcome(StartVerdict.GateClosed, $"{definition.Id} was not started: the gate of this node's VM host is closed."));
+        _departures.Forget(definition.Id);
         if (machine.Guests.TryGetValue(definition.Id, out var known) && World.Settings.StartsByCommand && known.State == RunState.Prelaunch && !_calledHere.Contains(known))
         {
             machine.EndGuest(known, GuestExitReason.Killed, "an earlier daemon had called its start");
@@ -102,7 +107,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             return new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here any more.");
         var asked = shutdown < timeout;
         machine.EndGuest(guest, asked ? GuestExitReason.Stopped : GuestExitReason.Killed, asked ? "it shut down" : "it was killed after the timeout");
-        return new StopOutcome(asked ? StopVerdict.Stopped : StopVerdict.Killed, $"{id} is gone.") { WasLeaving = guest.IsLeftPaused };
+        return _departures.Note(id, new StopOutcome(asked ? StopVerdict.Stopped : StopVerdict.Killed, $"{id} is gone.") { WasLeaving = guest.HasLeft });
     });
 
     public Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default) => process.Run(async () =>
@@ -114,13 +119,16 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             return new StopOutcome(StopVerdict.Failed, $"{id} cannot be killed: its process does not end.");
         if (IsStill(guest))
             machine.EndGuest(guest, GuestExitReason.Killed, "it was killed");
-        return new StopOutcome(StopVerdict.Killed, $"{id} is gone.") { WasLeaving = guest.IsLeftPaused };
+        return _departures.Note(id, new StopOutcome(StopVerdict.Killed, $"{id} is gone.") { WasLeaving = guest.HasLeft });
     });
 
     public Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default) => process.Run(async () =>
     {
+        var found = _departures.Look();
         await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(20)));
-        return (IReadOnlyList<RunningGuest>)[.. machine.Guests.Values.Where(g => !g.IsForgotten).Select(Seen)];
+        IReadOnlyList<RunningGuest> guests = [.. machine.Guests.Values.Where(g => !g.IsForgotten).Select(Seen)];
+        found(guests);
+        return guests;
     });
 
     // As every node's says: see VmHost.
@@ -128,6 +136,8 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
 
     public Task<RunningGuest?> SearchAsync(VmDefinition definition, bool isPlaced, CancellationToken cancellationToken = default) => process.Run(async () =>
     {
+        if (!isPlaced)
+            _departures.Forget(definition.Id);
         await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(300)));
         if (machine.IsHypervisorSilent)
             throw new IOException($"whether {definition.Id} runs on {machine.Name} cannot be told: its hypervisor does not answer");
@@ -163,6 +173,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     public void Tell(GuestExit exit) => process.Post(
         _ =>
         {
+            _departures.Note(exit);
             foreach (var watcher in _watchers.ToList())
                 watcher(exit);
         },

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.Persistence;
 
@@ -132,6 +133,9 @@ internal sealed class Machine
     /// <summary>The disarming under which this boot's guests need no lease; survives its daemon, too.</summary>
     public long? LeaseFreeSince { get; set; }
 
+    /// <summary>What its daemons have kept of the migrations away from this boot.</summary>
+    public ImmutableSortedDictionary<ResourceId, Leaving> Departures { get; set; } = ImmutableSortedDictionary<ResourceId, Leaving>.Empty;
+
     /// <summary>CLOCK_BOOTTIME, which runs a little faster or slower on each machine.</summary>
     public TimeSpan BootTime => (World.Elapsed - _bootedAt) * _clockRate;
 
@@ -153,6 +157,7 @@ internal sealed class Machine
         _lastBoottime = 0;
         LeaseUntil = TimeSpan.Zero;
         LeaseFreeSince = null;
+        Departures = Departures.Clear();
         IsRestarting = false;
         World.Network.PowerOn(Name.Value);
         World.Oracles.TopologyChanged();
@@ -372,7 +377,7 @@ internal sealed class Machine
             return;
         World.Trace.Add(Name.Value, $"{guest.Id} ended: {detail}");
         World.Oracles.GuestEnds(this, guest);
-        Daemon?.VmHost.Tell(new GuestExit(guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId, guest.IsLeftPaused ? GuestExitReason.MigratedAway : reason, $"{guest.Id}: {detail}"));
+        Daemon?.VmHost.Tell(new GuestExit(guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId, guest.HasLeft ? GuestExitReason.MigratedAway : reason, $"{guest.Id}: {detail}"));
     }
 
     /// <summary>All that works on the start is ended, not the command alone.</summary>

@@ -174,6 +174,16 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_source_that_was_left_paused_since_the_last_look_is_not_reset_and_its_kill_says_that_it_was_leaving()
+    {
+        await RunsAsync(LargeMib);
+        await LeavePausedAsync();
+
+        Assert.Contains("a migration by hand has paused it", await _source.ResetAsync(Id), StringComparison.Ordinal);
+        Assert.True((await _source.KillAsync(Id)).WasLeaving);
+    }
+
+    [Fact]
     public async Task One_that_comes_back_is_not_taken_for_the_one_that_an_earlier_daemon_was_sending()
     {
         await RunsAsync();

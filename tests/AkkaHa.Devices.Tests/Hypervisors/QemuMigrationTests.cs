@@ -254,6 +254,25 @@ public sealed class QemuMigrationTests : IAsyncLifetime
         Assert.Equal(GuestExitReason.MigratedAway, (await exit.Task.WaitAsync(Real.Patience)).Reason);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_source_that_the_end_of_a_lease_kills_is_remembered_as_migrated_by_hand(bool isDaemonAway)
+    {
+        var source = Node("pve1");
+        await StartAsync(source);
+        if (isDaemonAway)
+            await source.DisposeAsync();
+        using var monitor = await ByHandAsync("pve1");
+        await TellAsync(monitor, "migrate", $$"""{"uri":"{{await PrepareAsync(Node("pve2"), Definition, "tcp:127.0.0.1:0")}}"}""");
+        await Real.EventuallyAsync(() => TellAsync(monitor, "query-status", "{}"), info => info?["status"]?.GetValue<string>() == "postmigrate", "the end of the migration");
+        var host = new VmHost(isDaemonAway ? Node("pve1") : source, Real.Time);
+
+        Assert.True((await host.CloseGateAsync("the lease has ended", Real.Patience)).AllDead);
+
+        Assert.Equal([Id], host.MovedByHand);
+    }
+
     [Fact]
     public async Task A_guest_that_somebody_moves_by_post_copy_does_not_go_on_at_the_source()
     {
@@ -277,6 +296,8 @@ public sealed class QemuMigrationTests : IAsyncLifetime
         Assert.Equal(MigrationStage.Unknown, (await source.MigrationAsync(Id)).Stage);
         Assert.Equal(MigrationStage.Unknown, (await source.CancelMigrationAsync(Id)).Stage);
         Assert.Equal(RunState.Paused, Assert.Single(await source.ListAsync()).State);
+        Assert.NotNull(await source.ResetAsync(Id));
+        Assert.True((await source.KillAsync(Id)).WasLeaving);
     }
 
     [NamespacesFact]

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Host;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;
 
@@ -10,70 +10,34 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 /// <param name="copy">A folder of this boot that service managers do not empty, and the clock; null where no copy is kept.</param>
 public sealed partial class TraitFile(string runDirectory, (string Folder, TimeProvider Time)? copy = null)
 {
-    private const string Name = "known-guests.json";
-
-    private volatile string _text = "";
-
-    private string File => Path.Combine(runDirectory, Name);
-
-    private CopyRounds<bool> Copies => LazyInitializer.EnsureInitialized(ref field, () => new("the copy of " + Name, Copy, copy!.Value.Time));
+    private readonly BootFile _file = new("known-guests.json", runDirectory, copy);
 
     /// <summary>When it was written last; null where there is none.</summary>
-    public DateTime? WrittenAt => System.IO.File.Exists(File) ? System.IO.File.GetLastWriteTimeUtc(File) : null;
+    public DateTime? WrittenAt => File.Exists(_file.Path) ? File.GetLastWriteTimeUtc(_file.Path) : null;
 
     /// <summary>Replaces it as a whole. The copy follows when its disk answers.</summary>
-    /// <exception cref="IOException">It cannot be written; it is left empty, which nobody can read.</exception>
-    public void Write(IEnumerable<GuestTraits> guests)
-    {
-        _text = JsonSerializer.Serialize([.. guests.Select(guest => new Entry(guest.Id.ToString(), guest.Uuid, guest.Disks, guest.Aliases, guest.Processes, guest.WrittenOnShares))], Json.Default.EntryArray);
-        if (copy is not null)
-            _ = Copies.UpdateAsync();
-        Directory.CreateDirectory(runDirectory);
-        try
-        {
-            WholeFile.Write(File, _text);
-        }
-        catch (IOException)
-        {
-            // The old list would pass for complete. An empty file needs no room, and tells the feeder that it is behind.
-            System.IO.File.WriteAllBytes(File, []);
-            throw;
-        }
-    }
+    /// <exception cref="IOException">It cannot be written; it is left empty, which tells the feeder that it is behind.</exception>
+    public void Write(IEnumerable<GuestTraits> guests) => _file.Write(
+        JsonSerializer.Serialize([.. guests.Select(guest => new Entry(guest.Id.ToString(), guest.Uuid, guest.Disks, guest.Aliases, guest.Processes, guest.WrittenOnShares))], Json.Default.EntryArray));
 
     /// <summary>Reads it.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
-    public IReadOnlyList<GuestTraits> Read() => Read(File);
+    public IReadOnlyList<GuestTraits> Read() => Read(_file.Path);
 
     /// <summary>What the daemon before has left, also where the run directory was emptied; null where it has left nothing.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
-    public IReadOnlyList<GuestTraits>? Recall() =>
-        ((string?[])[runDirectory, copy?.Folder]).OfType<string>().Select(folder => Path.Combine(folder, Name)).FirstOrDefault(file => new FileInfo(file) is { Exists: true, Length: > 0 }) is { } found ? Read(found) : null;
+    public IReadOnlyList<GuestTraits>? Recall() => _file.Left is { } left ? Read(left) : null;
 
     private static IReadOnlyList<GuestTraits> Read(string file)
     {
         try
         {
-            return [.. JsonSerializer.Deserialize(System.IO.File.ReadAllText(file), Json.Default.EntryArray)!
+            return [.. JsonSerializer.Deserialize(File.ReadAllText(file), Json.Default.EntryArray)!
                 .Select(entry => new GuestTraits(ResourceId.Parse(entry.Id), entry.Uuid, entry.Disks) { Aliases = entry.Aliases ?? [], Processes = entry.Processes ?? [], WrittenOnShares = entry.WrittenOnShares ?? [] })];
         }
         catch (Exception e) when (e is JsonException or FormatException)
         {
             throw new IOException($"{file} cannot be read: {e.Message}", e);
-        }
-    }
-
-    private bool Copy()
-    {
-        try
-        {
-            WholeFile.Write(Path.Combine(copy!.Value.Folder, Name), _text);
-            return true;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The next change tries it again.
-            return false;
         }
     }
 

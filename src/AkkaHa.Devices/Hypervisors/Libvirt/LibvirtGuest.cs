@@ -11,6 +11,9 @@ internal sealed class LibvirtGuest(string name, string domain, Guid uuid, Watche
     /// <summary>Whether it is known to be no leftover of a start: it has run, or is about to be let run.</summary>
     public bool IsClaimed { get; set; }
 
+    /// <summary>Whether this daemon knows that it has run here: a migration that pauses it is one away from here.</summary>
+    public bool WasSeenRunning { get; set; }
+
     /// <summary>Whether it was reported while libvirt could not tell if it had begun.</summary>
     public bool WasInDoubt { get; set; }
 

@@ -9,6 +9,9 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt;
 /// </content>
 public sealed partial class LibvirtHypervisor : ILiveMigration
 {
+    // A kill waits for libvirt no longer: the end of a lease has no time for one that hangs.
+    private static readonly TimeSpan LastLook = TimeSpan.FromMilliseconds(300);
+
     private readonly LibvirtMigration _migration;
     private readonly ConcurrentDictionary<string, Token> _refused = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, bool> _departed = new(StringComparer.Ordinal);
@@ -108,7 +111,7 @@ public sealed partial class LibvirtHypervisor : ILiveMigration
     private RunState HasRun(LibvirtGuest guest)
     {
         Forget(ArrivalOf(guest.Name));
-        guest.Standstill = Standstill.None;
+        (guest.Standstill, guest.WasSeenRunning) = (Standstill.None, true);
         return RunState.Running;
     }
 
@@ -128,6 +131,19 @@ public sealed partial class LibvirtHypervisor : ILiveMigration
 
         guest.Standstill = isSource ? Standstill.Leaving : guest.Standstill;
         return isSource ? RunState.Paused : RunState.Incoming;
+    }
+
+    /// <summary>Whether a migration by hand has paused a guest. No event tells that, and the last look may be 10 s old.</summary>
+    private async Task<bool> IsLeavingAsync(LibvirtGuest guest, TimeSpan patience)
+    {
+        if (guest is { WasSeenRunning: true, Standstill: not Standstill.Leaving, Process.HasExited: false } && !File.Exists(SendingOf(guest.Name)))
+        {
+            var stats = await _virsh.RunAsync(patience, CancellationToken.None, "domstats", "--state", guest.Domain).ConfigureAwait(false);
+            if (DomainStates.Of(stats.Output).GetValueOrDefault(guest.Domain) == RunState.Incoming)
+                guest.Standstill = Standstill.Leaving;
+        }
+
+        return guest.Standstill == Standstill.Leaving;
     }
 
     /// <summary>What is awaited is not wanted any more. The source's libvirt may send it all the same; it is ended then as soon as it is seen.</summary>

@@ -129,10 +129,7 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
         {
             var resumed = await _virsh.RunAsync(_settings.Timeouts.Spawn, cancellationToken, "resume", guest.Domain).ConfigureAwait(false);
             if (resumed.Problem is null)
-            {
-                Forget(ArrivalOf(guest.Name));
-                return new StartOutcome(StartVerdict.Started, $"{id} runs (process {guest.Process.Id}).", guest.Report(RunState.Running));
-            }
+                return new StartOutcome(StartVerdict.Started, $"{id} runs (process {guest.Process.Id}).", guest.Report(HasRun(guest)));
 
             // Whether it runs is not known, and a start that failed must leave nothing: the caller may go elsewhere with it.
             var killed = await KillAsync(guest, CancellationToken.None).ConfigureAwait(false);
@@ -174,6 +171,8 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
     /// <inheritdoc />
     public async Task<string?> ResetAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         Find(id) is not { } guest ? $"{id} does not live on this node"
+        // A reset would hide that from the next daemon.
+        : await IsLeavingAsync(guest, _settings.Timeouts.Command).ConfigureAwait(false) ? $"{id} is not reset: a migration by hand has paused it"
         : (await _virsh.RunAsync(_settings.Timeouts.Command, cancellationToken, "reset", guest.Domain).ConfigureAwait(false)).Problem is { } problem ? $"{id} cannot be reset: {problem}"
         : null;
 
@@ -266,6 +265,7 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
 
     private async Task<StopOutcome> KillAsync(LibvirtGuest guest, CancellationToken cancellationToken)
     {
+        await IsLeavingAsync(guest, LastLook).ConfigureAwait(false);
         if (!guest.Process.HasExited)
             guest.KillSent = true;
         if (!await guest.Process.KillAndWaitAsync(_settings.Timeouts.Death, _time).ConfigureAwait(false))

@@ -17,6 +17,7 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     private volatile bool _guestPanicked;
     private volatile bool _wasStopped;
     private volatile bool _wasSent;
+    private volatile bool _isPostCopy;
 
     public GuestFiles Files => files;
 
@@ -44,11 +45,13 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     /// <summary>Its content runs elsewhere now.</summary>
     public bool MovedAway { get; set; }
 
+    /// <summary>Whether it is only the source of a migration, whoever has begun that: the guest runs on the other host, or may.</summary>
+    public bool HasLeft => _wasSent || (_wasStopped && _isPostCopy);
+
     /// <summary>Why the process ended, told by what was seen before.</summary>
     public GuestExitReason ExitReason =>
-        MovedAway ? GuestExitReason.MigratedAway
+        MovedAway || HasLeft ? GuestExitReason.MigratedAway
         : KillSent ? GuestExitReason.Killed
-        : _wasSent ? GuestExitReason.MigratedAway
         : StopAsked ? GuestExitReason.Stopped
         : _guestPanicked ? GuestExitReason.Panicked
         : _guestShutDown ? GuestExitReason.GuestShutdown
@@ -91,6 +94,13 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
         {
             var status = await ExecuteAsync("query-status", null, timeout, cancellationToken).ConfigureAwait(false);
             (var state, Standstill) = QemuStatus.Of(status?["status"]?.GetValue<string>());
+            // No event tells of a migration that was begun while no daemon listened.
+            if (!HasLeft && (Standstill == Standstill.MovedAway || (state, Standstill) is (RunState.Paused, Standstill.Unsaid)))
+            {
+                _wasStopped = true;
+                NoteMigration((await ExecuteAsync("query-migrate", null, timeout, cancellationToken).ConfigureAwait(false))?["status"]?.GetValue<string>());
+            }
+
             return state switch
             {
                 RunState.Running => HasRun(),
@@ -160,8 +170,16 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
         // A migration also completes where a guest arrives, but only its source stops for it.
         if (happening.Name is "STOP" or "RESUME")
             (_wasStopped, _wasSent) = (happening.Name == "STOP", false);
-        if (happening.Name == "MIGRATION" && happening.Data["status"]?.GetValue<string>() == "completed")
-            _wasSent = _wasStopped;
+        if (happening.Name == "MIGRATION")
+            NoteMigration(happening.Data["status"]?.GetValue<string>());
         Happened?.Invoke(happening);
+    }
+
+    // With post-copy the destination runs long before the migration is complete.
+    private void NoteMigration(string? status)
+    {
+        _isPostCopy = status?.StartsWith("postcopy", StringComparison.Ordinal) == true;
+        if (status == "completed")
+            _wasSent = _wasStopped;
     }
 }

@@ -116,7 +116,7 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
         if (Find(id) is not { } guest)
             return new StopOutcome(StopVerdict.NotRunning, $"{id} does not live on this node.");
         if (await guest.ShutDownAsync(timeout, _timeouts, PressAsync, _time, cancellationToken).ConfigureAwait(false))
-            return new StopOutcome(StopVerdict.Stopped, $"{id} shut down by itself.");
+            return new StopOutcome(StopVerdict.Stopped, $"{id} shut down by itself.") { WasLeaving = guest.HasLeft };
         var killed = await KillAsync(guest, cancellationToken).ConfigureAwait(false);
         return killed.After(id, timeout);
 
@@ -144,6 +144,9 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
     {
         if (Find(id) is not { } guest)
             return $"{id} does not live on this node";
+        // A reset would hide that from the next daemon.
+        if (guest.HasLeft)
+            return $"{id} is not reset: somebody has migrated it away";
         try
         {
             await guest.ExecuteAsync("system_reset", null, _timeouts.Command, cancellationToken).ConfigureAwait(false);
@@ -260,7 +263,7 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
             guest.KillSent = true;
         guest.Process.Kill();
         return await guest.Process.Exited.IsCompletedWithinAsync(_timeouts.Death, _time, cancellationToken).ConfigureAwait(false)
-            ? new StopOutcome(StopVerdict.Killed, $"The process {guest.Process.Id} of {id} is gone.")
+            ? new StopOutcome(StopVerdict.Killed, $"The process {guest.Process.Id} of {id} is gone.") { WasLeaving = guest.HasLeft }
             : new StopOutcome(StopVerdict.Failed, $"The process {guest.Process.Id} of {id} was sent SIGKILL and is still there after "
                 + FormattableString.Invariant($"{_timeouts.Death.TotalSeconds:0.#} s (kernel state {ProcessStat.Read(guest.Process.Id)?.State}): its storage may hang. It must be taken for running."));
     }

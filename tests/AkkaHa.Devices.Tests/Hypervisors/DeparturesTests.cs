@@ -1,0 +1,70 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.ByHand;
+
+namespace AkkaHa.Devices.Tests.Hypervisors;
+
+public sealed class DeparturesTests : IDisposable
+{
+    private static readonly ResourceId Id = ResourceId.Vm(101);
+    private static readonly GuestExit Migrated = new("vm-101", Guid.Empty, 7, GuestExitReason.MigratedAway, "it has left");
+    private static readonly RunningGuest Running = new("vm-101", Guid.Empty, 8, RunState.Running);
+
+    private readonly TempFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public void A_later_daemon_knows_that_somebody_has_migrated_a_guest_away_until_it_is_forgotten()
+    {
+        Open().Note(Migrated);
+        Assert.Equal([Id], Open().ByHand);
+
+        Open().Forget(Id);
+        Assert.Empty(Open().ByHand);
+    }
+
+    [Fact]
+    public void A_migration_of_HA_is_none_by_hand_though_its_daemon_has_ended_meanwhile()
+    {
+        Open().Sending(Id);
+        var later = Open();
+
+        later.Note(Migrated);
+        later.Note(Id, new StopOutcome(StopVerdict.Killed, "it is gone") { WasLeaving = true });
+
+        Assert.Empty(later.ByHand);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void After_a_migration_of_HA_has_failed_or_the_guest_has_come_back_the_next_one_is_by_hand(bool hasLeft)
+    {
+        var departures = Open();
+        departures.Sending(Id);
+        if (hasLeft)
+            departures.Look()([]);
+        else
+            departures.Note(Id, new MigrationOutcome(MigrationStage.Failed, "it runs on here"));
+        departures.Look()([Running]);
+
+        departures.Note(Migrated);
+
+        Assert.Equal([Id], departures.ByHand);
+    }
+
+    [Fact]
+    public void Only_a_look_that_began_after_it_had_left_finds_it_back()
+    {
+        var departures = Open();
+        var earlier = departures.Look();
+        departures.Note(Migrated);
+
+        earlier([Running]);
+        Assert.Equal([Id], departures.ByHand);
+        departures.Look()([Running]);
+        Assert.Empty(departures.ByHand);
+    }
+
+    private Departures Open() => DepartureFile.Open(_folder["run"]);
+}

@@ -1,0 +1,66 @@
+using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Simulation.Tests.Processes;
+
+namespace AkkaHa.Simulation.Tests.World;
+
+/// <summary>Somebody migrates a guest to a host that is no node, and no CRM hears of it at once.</summary>
+public sealed class DepartureTests
+{
+    [SimulatedTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_node_that_was_cut_off_still_knows_that_its_guest_has_left(bool isDaemonRestarted)
+    {
+        var cluster = new OneGuestCluster(hasBmcs: false);
+        cluster.CutOff(cluster.Home.Name);
+        cluster.Home.EndGuest(cluster.Guest, GuestExitReason.MigratedAway, "somebody has migrated it");
+        cluster.World.RunFor(TimeSpan.FromSeconds(14));
+        if (isDaemonRestarted)
+            cluster.Home.CrashDaemon(TimeSpan.FromSeconds(1));
+
+        cluster.Reconnect(cluster.Home.Name);
+
+        AssertParked(cluster);
+    }
+
+    [SimulatedFact]
+    public void A_source_that_the_end_of_a_lease_kills_is_not_taken_for_the_guest()
+    {
+        var cluster = new OneGuestCluster(hasBmcs: false);
+        cluster.CutOff(cluster.Home.Name);
+        (cluster.Guest.State, cluster.Guest.IsLeftPaused) = (RunState.Paused, true);
+        Assert.True(cluster.World.RunUntil(() => !cluster.Runs, TimeSpan.FromSeconds(20)));
+        cluster.World.RunFor(TimeSpan.FromSeconds(14));
+        cluster.Home.CrashDaemon(TimeSpan.FromSeconds(1));
+
+        cluster.Reconnect(cluster.Home.Name);
+
+        AssertParked(cluster);
+    }
+
+    [SimulatedFact]
+    public void A_guest_that_was_cleared_and_runs_there_again_is_started_anew_when_the_end_of_a_lease_has_killed_it()
+    {
+        var cluster = new OneGuestCluster(hasBmcs: false);
+        cluster.Home.EndGuest(cluster.Guest, GuestExitReason.MigratedAway, "somebody has migrated it");
+        AssertParked(cluster);
+        cluster.Client.Submit(cluster.Other, new ClearError(OneGuestCluster.Vm));
+        Assert.True(cluster.World.RunUntil(() => cluster.Home.Guests.ContainsKey(OneGuestCluster.Vm), TimeSpan.FromSeconds(20)));
+        cluster.World.RunFor(TimeSpan.FromSeconds(5));
+
+        cluster.CutOff(cluster.Home.Name);
+        cluster.World.RunFor(TimeSpan.FromSeconds(20));
+        Assert.False(cluster.Runs);
+        cluster.Reconnect(cluster.Home.Name);
+
+        Assert.True(cluster.World.RunUntil(() => cluster.Runs, TimeSpan.FromSeconds(60)));
+    }
+
+    private static void AssertParked(OneGuestCluster cluster)
+    {
+        Assert.False(cluster.World.RunUntil(() => cluster.Runs, TimeSpan.FromSeconds(60)));
+        Assert.True(MovedGuests.IsReason(cluster.Resource.Reason!));
+    }
+}

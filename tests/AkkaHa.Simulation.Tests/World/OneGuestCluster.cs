@@ -1,0 +1,50 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Simulation.Devices;
+using AkkaHa.Simulation.Runs;
+using AkkaHa.Simulation.World;
+
+namespace AkkaHa.Simulation.Tests.World;
+
+/// <summary>Three nodes that are online, and one guest that runs.</summary>
+internal sealed class OneGuestCluster
+{
+    public static readonly ResourceId Vm = ResourceId.Vm(101);
+
+    private static readonly NodeName[] _nodes = [new("n1"), new("n2"), new("n3")];
+
+    public OneGuestCluster(bool hasBmcs)
+    {
+        World = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes], HasBmcs = hasBmcs });
+        Client = new OperatorClient(World);
+        World.PowerOn();
+        Assert.True(World.RunUntil(() => Client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == 3, TimeSpan.FromSeconds(60)));
+        Client.Submit(_nodes[0], new AddResource(OperatorClient.Definition(Vm, 512), RequestedState.Started));
+        World.RunFor(TimeSpan.FromSeconds(10));
+        Home = World.Machines.Values.Single(machine => machine.Guests.ContainsKey(Vm));
+        Guest = Home.Guests[Vm];
+    }
+
+    public SimulatedWorld World { get; }
+
+    public OperatorClient Client { get; }
+
+    /// <summary>Where the guest was started first.</summary>
+    public Machine Home { get; }
+
+    /// <summary>Its first process.</summary>
+    public Guest Guest { get; }
+
+    public NodeName Other => _nodes.First(node => node != Home.Name);
+
+    public ResourceRecord Resource => World.Oracles.State.Resources[Vm];
+
+    public bool Runs => World.Machines.Values.Any(machine => machine.Guests.ContainsKey(Vm));
+
+    public void CutOff(NodeName node) => LinksOf(node).ForEach(link => World.Links.Cut(link.From, link.To));
+
+    public void Reconnect(NodeName node) => LinksOf(node).ForEach(link => World.Links.Mend(link.From, link.To));
+
+    private static List<(NodeName From, NodeName To)> LinksOf(NodeName node) =>
+        [.. from one in _nodes from other in _nodes where one != other && (one == node || other == node) select (one, other)];
+}
