@@ -34,6 +34,13 @@ internal sealed class PowerSwitch(
         if (answer.IsUnchanged && wanted == PowerState.Off)
             answer = await SettledAsync(node, answer, started, cancellationToken).ConfigureAwait(false);
         var reading = await device.StatusAsync(node, cancellationToken).ConfigureAwait(false);
+        // Nobody has said that it switched anything, and what made the order fail may make the reading wrong.
+        if (!answer.Taken && wanted == PowerState.Off && reading.State == PowerState.Off)
+        {
+            answer = await SettledAsync(node, answer, started, cancellationToken).ConfigureAwait(false);
+            reading = await device.StatusAsync(node, cancellationToken).ConfigureAwait(false);
+        }
+
         while (answer.Taken && reading.State != wanted && Left(started) > timing.PollInterval)
         {
             await Task.Delay(timing.PollInterval, time, cancellationToken).ConfigureAwait(false);
@@ -59,7 +66,7 @@ internal sealed class PowerSwitch(
         return new FenceOutcome(wanted, FenceVerdict.Failed, false, detail, elapsed) { IsOn = reading.State == PowerState.On };
     }
 
-    /// <summary>Nothing was switched, since the node read off. It is watched for a while, and switched if it reads on after all.</summary>
+    /// <summary>The node reads off, and nothing may have been switched. It is watched for a while, and switched if it reads on after all.</summary>
     private async Task<PowerReply> SettledAsync(NodeName node, PowerReply answer, long started, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();

@@ -143,9 +143,11 @@ public sealed class AgentDeviceTests
     public void Agents_that_cut_conclude_or_delegate_prove_nothing(string agent) =>
         Assert.False(new AgentDevice(new AgentSettings("d", agent, new Dictionary<string, string>()), Real.Tools, Real.Time).ProvesOff);
 
-    [Fact]
-    public void An_agent_that_takes_a_missing_plug_for_off_proves_nothing() =>
-        Assert.False(new AgentDevice(new AgentSettings("d", "fence_hpblade", new Dictionary<string, string> { ["missing_as_off"] = "1" }), Real.Tools, Real.Time).ProvesOff);
+    [Theory]
+    [InlineData("missing_as_off")]
+    [InlineData("missing-as-off")]
+    public void An_agent_that_takes_a_missing_plug_for_off_proves_nothing(string parameter) =>
+        Assert.False(new AgentDevice(new AgentSettings("d", "fence_hpblade", new Dictionary<string, string> { [parameter] = "1" }), Real.Tools, Real.Time).ProvesOff);
 
     [Fact]
     public async Task An_unknown_agent_that_says_itself_that_it_is_for_a_fabric_proves_nothing()

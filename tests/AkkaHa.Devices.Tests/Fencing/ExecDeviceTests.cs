@@ -35,6 +35,7 @@ public sealed class ExecDeviceTests : IDisposable
     [Theory]
     [InlineData("exec sh /nowhere/power.sh")]
     [InlineData("grep -q off /nowhere/state; exit $?")]
+    [InlineData("echo 'Error: Unable to establish IPMI v2 / RMCP+ session' >&2; exit 2")]
     [InlineData("echo 'usage: power on|off' >&2; exit 2")]
     public async Task A_status_that_fails_with_the_exit_code_for_off_is_not_believed(string script) =>
         Assert.Equal(PowerState.Unknown, (await Device(script).StatusAsync(Real.Pve1)).State);
@@ -75,6 +76,10 @@ public sealed class ExecDeviceTests : IDisposable
     [Fact]
     public async Task An_order_whose_answer_failed_but_whose_state_reads_off_has_worked() =>
         Assert.True((await Device("[ $1 = status ] && exit 2; exit 1").OffAsync(Real.Pve1)).IsProof);
+
+    [Fact]
+    public async Task After_an_order_that_failed_one_reading_of_off_is_no_proof() =>
+        Assert.False((await Device($"[ $1 = status ] || exit 1; mkdir {_folder["asked"]} 2>/dev/null && exit 2; exit 0").OffAsync(Real.Pve1)).IsProof);
 
     [Fact]
     public async Task A_shell_without_its_script_proves_nothing()

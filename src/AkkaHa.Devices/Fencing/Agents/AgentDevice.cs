@@ -53,7 +53,7 @@ public sealed class AgentDevice : IFenceDevice
                 .Select(node => Told($"no plug is configured for {node}")));
         // SNMP before version 3 knows no password, and agents then try the community "private".
         if (metadata.Parameters.ContainsKey("community") && !given.Contains("community") && given.Contains("password")
-            && _settings.Parameters.GetValueOrDefault("snmp_version") != "3")
+            && !_settings.Parameters.Any(parameter => (AgentMetadata.NameOf(parameter.Key), parameter.Value) is ("snmp_version", "3")))
             problems.Add(Told("it needs its SNMP community: name the file that holds it under secret-files.community (a password is for snmp_version = 3 alone)"));
         problems.AddRange(_settings.SecretFiles.Values.Select(SecretFile.Problem).OfType<string>().Select(Told));
         return problems;

@@ -20,6 +20,9 @@ public sealed record AgentMetadata(IReadOnlyDictionary<string, AgentParameter> P
     /// <summary>Whether it cuts nodes from a fabric, such as a storage network, and leaves their power alone.</summary>
     public bool IsForFabric { get; init; }
 
+    /// <summary>The name of a parameter as metadata writes it. Agents also take it with hyphens, as their help does.</summary>
+    internal static string NameOf(string parameter) => parameter.Trim().Replace('-', '_');
+
     /// <summary>Reads the agent's XML.</summary>
     /// <exception cref="FormatException">The text is no agent metadata.</exception>
     public static AgentMetadata Parse(string xml)
@@ -53,6 +56,7 @@ public sealed record AgentMetadata(IReadOnlyDictionary<string, AgentParameter> P
     public IReadOnlyList<string> Problems(IReadOnlyCollection<string> given)
     {
         var problems = new List<string>();
+        given = [.. given.Select(name => Parameters.ContainsKey(NameOf(name)) ? NameOf(name) : name)];
         foreach (var unknown in given.Where(name => !Parameters.ContainsKey(name)).Order(StringComparer.Ordinal))
             problems.Add($"the agent knows no parameter '{unknown}'");
         foreach (var missing in Parameters.Values.Where(parameter => parameter.IsRequired && parameter.Name is not ("action" or "plug" or "port")

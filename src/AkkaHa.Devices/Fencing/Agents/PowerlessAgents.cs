@@ -28,5 +28,5 @@ internal static class PowerlessAgents
     /// <summary>Whether the agent, called with these parameters, does not read power.</summary>
     public static bool Contains(string agent, IReadOnlyDictionary<string, string> parameters) =>
         _names.Contains(Path.GetFileNameWithoutExtension(agent).ToLowerInvariant())
-        || (parameters.TryGetValue(MissingAsOff, out var value) && !_nos.Contains(value.Trim(), StringComparer.OrdinalIgnoreCase));
+        || parameters.Any(parameter => AgentMetadata.NameOf(parameter.Key) == MissingAsOff && !_nos.Contains(parameter.Value.Trim(), StringComparer.OrdinalIgnoreCase));
 }

@@ -9,9 +9,12 @@ public sealed class ExecDevice : IFenceDevice
 {
     private const int StatusOff = 2;
 
-    // What shells, interpreters and tools say when they end with 2 since a script or file is missing, or they were called wrongly.
+    // What shells, interpreters and tools say when they end with 2 since a script or file is missing, they were called wrongly, or they do not reach their device.
     private static readonly string[] _complaints =
-        ["usage:", "no such file", "not found", "can't open", "cannot open", "can't read", "syntax error", "permission denied", "unrecognized"];
+    [
+        "usage:", "no such file", "not found", "can't open", "cannot open", "can't read", "permission denied", "unrecognized",
+        "error", "unable to", "failed", "timed out", "timeout", "refused", "unreachable", "no route", "could not",
+    ];
 
     private readonly ExecSettings _settings;
     private readonly IToolRunner _tools;
