@@ -68,6 +68,12 @@ internal static class StateCommand
                     + "Then start them one at a time, and give each its vote: akkaha voter add NODE").ConfigureAwait(false);
             }
 
+            if (content.State.Resources.Values.Where(resource => resource.IsWanted).Select(resource => resource.Id).ToList() is { Count: > 0 } wanted)
+            {
+                await Console.Out.WriteLineAsync($"If the cluster goes on with this backup, it starts what no node runs of {string.Join(", ", wanted)}, whatever was ordered since. "
+                    + $"If one of them was moved to a host that is no node, shut it down there before you start {settings.Node}.").ConfigureAwait(false);
+            }
+
             if (kept is not null)
                 await Console.Out.WriteLineAsync($"what was there before is kept as {kept}").ConfigureAwait(false);
             return ExitCodes.Ok;
