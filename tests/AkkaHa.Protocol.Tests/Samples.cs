@@ -293,6 +293,7 @@ internal static class Samples
         new BeginWait(_vm, _time),
         new SeekGuest(_vm),
         new NoteCopy(_vm, _session),
+        new NoteDeparture(_vm, _session),
         new MarkPausedSource(_vm, _session, IsPaused: true),
         new PutGroup(_group) { MustBeNew = true, AllowOffline = true },
         new RemoveGroup(_group.Name),

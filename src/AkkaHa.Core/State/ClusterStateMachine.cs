@@ -61,6 +61,7 @@ public static class ClusterStateMachine
             BeginWait c => ResourceTransitions.Apply(state, c),
             SeekGuest c => ResourceTransitions.Apply(state, entry, c),
             MarkPausedSource c => ResourceTransitions.Apply(state, c),
+            NoteDeparture c => ResourceTransitions.Apply(state, c),
             NoteCopy c => ResourceTransitions.Apply(state, entry, c),
             PutGroup c => RuleTransitions.Apply(state, c),
             RemoveGroup c => RuleTransitions.Apply(state, c),

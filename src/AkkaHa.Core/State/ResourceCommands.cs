@@ -127,3 +127,8 @@ public sealed record MarkPausedSource(ResourceId Id, Session Session, bool IsPau
 /// <param name="Id">The resource.</param>
 /// <param name="Session">Who reports it.</param>
 public sealed record NoteCopy(ResourceId Id, Session Session) : LogCommand;
+
+/// <summary>A node says that somebody has migrated a guest away that the log does not place there, as one that was started by hand while HA left it alone.</summary>
+/// <param name="Id">The resource.</param>
+/// <param name="Session">Who says so.</param>
+public sealed record NoteDeparture(ResourceId Id, Session Session) : LogCommand;

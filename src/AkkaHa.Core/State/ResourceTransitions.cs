@@ -221,6 +221,15 @@ internal static class ResourceTransitions
             : new Applied(state, $"{command.Id}: a copy on {command.Session.Node} is no news.");
     }
 
+    public static Applied Apply(ClusterState state, NoteDeparture command)
+    {
+        if (Find(state, command.Id, out var resource) is { } refusal)
+            return new Applied(state, refusal);
+        return resource is { IsMovedByHand: false, Migration: null, Actual: not ActualState.Starting } && resource.Owner != command.Session && IsOpen(state, command.Session)
+            ? state.With(resource with { IsMovedByHand = true, LastNode = resource.Owner is null ? command.Session.Node : resource.LastNode })
+            : new Applied(state, $"{command.Id}: that it has left {command.Session.Node} is no news.");
+    }
+
     public static Applied Apply(ClusterState state, BeginWait command)
     {
         if (Find(state, command.Id, out var resource) is { } refusal)

@@ -13,6 +13,7 @@ public sealed partial class VmHost
         var found = _departures.Look();
         var guests = Strays.Join(await hypervisor.ListAsync(cancellationToken).ConfigureAwait(false), copies);
         found(guests);
+        guests = Sender is { } sender ? await sender.JudgeAsync(guests, cancellationToken).ConfigureAwait(false) : guests;
         if (guests.Count > 0)
         {
             var living = guests.Select(guest => guest.Id).ToHashSet();

@@ -15,6 +15,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     : IVmHost, IMigrationHost, IGuestHost, IGuestSearch, ICopyFinder, IGuestFinder, IGuestRepair, IAsyncDisposable
 {
     private static readonly TimeSpan SweepPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan FailedKillPause = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _gate = new();
     private readonly HashSet<Task> _starting = [];
@@ -173,7 +174,9 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     }
 
     /// <inheritdoc />
-    public ILiveMigration? Migration => hypervisor is ILiveMigration driver ? new HostMigration(driver, Strays, _departures) : null;
+    public ILiveMigration? Migration => Sender;
+
+    private HostMigration? Sender => hypervisor is ILiveMigration driver ? LazyInitializer.EnsureInitialized(ref field, () => new HostMigration(driver, Strays, _departures)) : null;
 
     /// <inheritdoc />
     public IGuestControl? Control => hypervisor as IGuestControl;
@@ -191,21 +194,22 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     }
 
     /// <inheritdoc />
-    public async Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
+    public async Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) => _departures.Note(
+        id,
         await hypervisor.StopAsync(id, timeout, cancellationToken).ConfigureAwait(false) is { Verdict: not StopVerdict.NotRunning } stopped
-            ? _departures.Note(id, stopped)
-            : await EndStraysAsync(id, timeout, cancellationToken).ConfigureAwait(false);
+            ? stopped
+            : await EndStraysAsync(id, timeout, cancellationToken).ConfigureAwait(false));
 
     /// <inheritdoc />
     public async Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default)
     {
         var killed = await hypervisor.KillAsync(id, cancellationToken).ConfigureAwait(false) is { Verdict: not StopVerdict.NotRunning } ended
-            ? _departures.Note(id, ended)
+            ? ended
             : await EndStraysAsync(id, TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
         // One that was awaited and never came has no process whose end would tell.
         if (killed.IsGone && volumes is not null)
             _ = volumes.EndedAsync(id);
-        return killed;
+        return _departures.Note(id, killed);
     }
 
     /// <inheritdoc />
@@ -347,7 +351,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
                     + FormattableString.Invariant($"{timeout.TotalSeconds:0.#} s: ")
                     + (left.Count > 0 ? string.Join(" ", left) : starting.Length > 0 ? "a start is still under way." : "the kernel still holds writes of a guest for its storage."));
             }
-            await Task.Delay(SweepPause, time).ConfigureAwait(false);
+            await Task.Delay(outcomes.All(outcome => outcome.IsGone) ? SweepPause : FailedKillPause, time).ConfigureAwait(false);
         }
     }
 

@@ -68,6 +68,7 @@ internal static class CommandMapping
         EndRequest c => new LogCommandPb { EndRequest = new EndRequestPb { Id = c.Id.ToString(), UntilTicks = c.Until.UtcTicks } },
         BeginWait c => new LogCommandPb { BeginWait = new BeginWaitPb { Id = c.Id.ToString(), AtTicks = c.At.UtcTicks } },
         MarkPausedSource c => new LogCommandPb { MarkPausedSource = new MarkPausedSourcePb { Id = c.Id.ToString(), Session = c.Session.ToWire(), Paused = c.IsPaused } },
+        NoteDeparture c => new LogCommandPb { NoteDeparture = new NoteDeparturePb { Id = c.Id.ToString(), Session = c.Session.ToWire() } },
         NoteCopy c => new LogCommandPb { NoteCopy = new NoteCopyPb { Id = c.Id.ToString(), Session = c.Session.ToWire() } },
         SeekGuest c => new LogCommandPb { SeekGuest = new SeekGuestPb { Id = c.Id.ToString() } },
         ClearError c => new LogCommandPb { ClearError = new ClearErrorPb { Id = c.Id.ToString() } },
@@ -147,6 +148,7 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.EndRequest => new EndRequest(ResourceId.Parse(wire.EndRequest.Id), TimeMapping.Time(wire.EndRequest.UntilTicks)),
         LogCommandPb.CommandOneofCase.MarkPausedSource => new MarkPausedSource(
             ResourceId.Parse(wire.MarkPausedSource.Id), wire.MarkPausedSource.Session.FromWire(), wire.MarkPausedSource.Paused),
+        LogCommandPb.CommandOneofCase.NoteDeparture => new NoteDeparture(ResourceId.Parse(wire.NoteDeparture.Id), wire.NoteDeparture.Session.FromWire()),
         LogCommandPb.CommandOneofCase.NoteCopy => new NoteCopy(ResourceId.Parse(wire.NoteCopy.Id), wire.NoteCopy.Session.FromWire()),
         LogCommandPb.CommandOneofCase.SeekGuest => new SeekGuest(ResourceId.Parse(wire.SeekGuest.Id)),
         LogCommandPb.CommandOneofCase.BeginWait => new BeginWait(ResourceId.Parse(wire.BeginWait.Id), TimeMapping.Time(wire.BeginWait.AtTicks)),

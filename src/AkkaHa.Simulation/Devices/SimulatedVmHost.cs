@@ -96,7 +96,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     public Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) => process.Run(async () =>
     {
         if (!machine.Guests.TryGetValue(id, out var guest))
-            return new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here.");
+            return _departures.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here."));
         var shutdown = machine.StopsHang ? TimeSpan.MaxValue : machine.Chance.Span(World.Settings.GuestStopMin, World.Settings.GuestStopMax);
         // One that somebody moves away meanwhile ends sooner.
         for (var left = shutdown < timeout ? shutdown : timeout; left > TimeSpan.Zero && IsStill(guest); left -= SweepPause)
@@ -104,7 +104,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         if (!Ends(guest))
             return new StopOutcome(StopVerdict.Failed, $"{id} cannot be stopped: its process does not end.");
         if (!IsStill(guest))
-            return new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here any more.");
+            return _departures.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here any more."));
         var asked = shutdown < timeout;
         machine.EndGuest(guest, asked ? GuestExitReason.Stopped : GuestExitReason.Killed, asked ? "it shut down" : "it was killed after the timeout");
         return _departures.Note(id, new StopOutcome(asked ? StopVerdict.Stopped : StopVerdict.Killed, $"{id} is gone.") { WasLeaving = guest.HasLeft });
@@ -113,7 +113,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     public Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default) => process.Run(async () =>
     {
         if (!machine.Guests.TryGetValue(id, out var guest))
-            return new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here.");
+            return _departures.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here."));
         await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(5), TimeSpan.FromMilliseconds(60)));
         if (!Ends(guest))
             return new StopOutcome(StopVerdict.Failed, $"{id} cannot be killed: its process does not end.");

@@ -141,6 +141,32 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task One_that_somebody_migrates_while_its_shutdown_is_awaited_was_leaving_though_the_folder_of_the_logs_was_made_anew()
+    {
+        await RunsAsync();
+        await Real.RunAsync("sh", "-c", $"cd /proc/{_daemons.ProcessOf("pve1")}/root/var/log/libvirt && rm -r qemu && mkdir qemu");
+        // One that stands still hears no power button.
+        await VirshAsync("suspend", "vm-103");
+        var stopping = _source.StopAsync(Id, Real.Patience);
+
+        await VirshAsync("migrate", "--live", "--migrateuri", "tcp://127.0.0.1", "--listen-address", "127.0.0.1", "vm-103", _daemons.UriOf("pve2"));
+
+        Assert.True((await stopping).WasLeaving);
+    }
+
+    [Fact]
+    public async Task The_mark_of_a_migration_that_has_ended_unseen_goes_when_the_guest_is_found_running()
+    {
+        await RunsAsync();
+        await File.WriteAllTextAsync(_folder["pve1/vm-103.sending"], Elsewhere());
+        Assert.Equal(MigrationStage.Copying, (await _source.MigrationAsync(Id)).Stage);
+
+        await _source.ListAsync();
+
+        Assert.Equal(MigrationStage.None, (await _source.MigrationAsync(Id)).Stage);
+    }
+
+    [Fact]
     public async Task One_that_somebody_is_migrating_by_hand_is_not_sent_and_that_migration_goes_on()
     {
         await RunsAsync(LargeMib);
@@ -180,6 +206,19 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         await LeavePausedAsync();
 
         Assert.Contains("a migration by hand has paused it", await _source.ResetAsync(Id), StringComparison.Ordinal);
+        Assert.True((await _source.KillAsync(Id)).WasLeaving);
+    }
+
+    [Fact]
+    public async Task A_source_that_was_suspended_before_its_migration_is_known_as_a_source_all_the_same()
+    {
+        await RunsAsync(LargeMib);
+        await VirshAsync("suspend", "vm-103");
+        await LeavePausedAsync();
+
+        var left = Assert.Single(await _source.ListAsync());
+
+        Assert.Equal((RunState.Paused, Standstill.Leaving), (left.State, left.Standstill));
         Assert.True((await _source.KillAsync(Id)).WasLeaving);
     }
 

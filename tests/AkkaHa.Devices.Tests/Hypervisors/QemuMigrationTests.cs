@@ -274,6 +274,44 @@ public sealed class QemuMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_guest_that_stood_paused_before_its_daemon_began_is_told_as_migrated_too()
+    {
+        var earlier = Node("pve1");
+        await StartAsync(earlier);
+        await earlier.DisposeAsync();
+        using var monitor = await ByHandAsync("pve1");
+        await TellAsync(monitor, "stop", "{}");
+        var source = Node("pve1");
+        var exit = new TaskCompletionSource<GuestExit>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var watch = source.Watch(told => exit.TrySetResult(told));
+        await source.ListAsync();
+
+        await TellAsync(monitor, "migrate", $$"""{"uri":"{{await PrepareAsync(Node("pve2"), Definition, "tcp:127.0.0.1:0")}}"}""");
+        await Real.EventuallyAsync(() => TellAsync(monitor, "query-status", "{}"), info => info?["status"]?.GetValue<string>() == "postmigrate", "the end of the migration");
+        WatchedProcess.Open(monitor.PeerId)!.Signal(LibC.SigTerm);
+
+        Assert.Equal(GuestExitReason.MigratedAway, (await exit.Task.WaitAsync(Real.Patience)).Reason);
+    }
+
+    [Fact]
+    public async Task A_migration_by_hand_is_neither_cancelled_nor_taken_for_one_of_HA()
+    {
+        var source = Node("pve1");
+        await StartAsync(source);
+        using var monitor = await ByHandAsync("pve1");
+        var address = await PrepareAsync(Node("pve2"), Definition, "tcp:127.0.0.1:0");
+        await TellAsync(monitor, "migrate-set-parameters", """{"max-bandwidth":4096}""");
+        await TellAsync(monitor, "migrate", $$"""{"uri":"{{address}}"}""");
+        var migration = new VmHost(source, Real.Time).Migration!;
+
+        Assert.Equal(MigrationStage.Failed, (await migration.CopyToSwitchOverAsync(Id, address, Limits, _ => { })).Stage);
+        await migration.CancelMigrationAsync(Id);
+
+        Assert.Equal(MigrationStage.Copying, (await source.MigrationAsync(Id)).Stage);
+        Assert.True((await TellAsync(monitor, "query-migrate", "{}"))?["status"]?.GetValue<string>() is "setup" or "active");
+    }
+
+    [Fact]
     public async Task A_guest_that_somebody_moves_by_post_copy_does_not_go_on_at_the_source()
     {
         var (source, target) = (Node("pve1"), Node("pve2"));

@@ -58,6 +58,41 @@ public sealed class DepartureTests
         Assert.True(cluster.World.RunUntil(() => cluster.Runs, TimeSpan.FromSeconds(60)));
     }
 
+    [SimulatedTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_guest_that_was_started_by_hand_while_HA_left_it_alone_and_migrated_away_is_started_only_on_an_operators_word(bool isDisarmed)
+    {
+        var cluster = new OneGuestCluster(hasBmcs: false);
+        var host = cluster.World.Machine(cluster.Other);
+        cluster.Client.Submit(cluster.Other, isDisarmed ? new SetArmed(false, "somebody moves guests") : new SetRequested(OneGuestCluster.Vm, RequestedState.Ignored));
+        cluster.World.RunFor(TimeSpan.FromSeconds(5));
+        cluster.Home.EndGuest(cluster.Guest, GuestExitReason.Crashed, "somebody has destroyed it");
+        host.Continue(host.Spawn(cluster.Guest.Definition, Token.None));
+        cluster.World.RunFor(TimeSpan.FromSeconds(12));
+        host.EndGuest(host.Guests[OneGuestCluster.Vm], GuestExitReason.MigratedAway, "somebody has migrated it");
+        cluster.World.RunFor(TimeSpan.FromSeconds(5));
+
+        cluster.Client.Submit(cluster.Other, isDisarmed ? new SetArmed(true, "") : new SetRequested(OneGuestCluster.Vm, RequestedState.Started));
+
+        AssertParked(cluster);
+        cluster.Client.Submit(cluster.Other, new ClearError(OneGuestCluster.Vm));
+        Assert.True(cluster.World.RunUntil(() => cluster.Runs, TimeSpan.FromSeconds(20)));
+    }
+
+    [SimulatedFact]
+    public void A_guest_that_is_migrated_away_while_HA_waits_for_its_shutdown_is_not_taken_for_stopped()
+    {
+        var cluster = new OneGuestCluster(hasBmcs: false);
+        cluster.Home.StopsHang = true;
+        cluster.Client.Submit(cluster.Other, new MoveResource(OneGuestCluster.Vm, cluster.Other, MoveKind.Relocate, "an operator wants it"));
+        cluster.World.RunFor(TimeSpan.FromSeconds(3));
+
+        cluster.Home.EndGuest(cluster.Guest, GuestExitReason.MigratedAway, "somebody has migrated it");
+
+        AssertParked(cluster);
+    }
+
     private static void AssertParked(OneGuestCluster cluster)
     {
         Assert.False(cluster.World.RunUntil(() => cluster.Runs, TimeSpan.FromSeconds(60)));

@@ -4,7 +4,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Audit;
 
-/// <summary>Migrations by hand whose source has not ended. It may stand still for hours while the guest runs elsewhere, and either node may be lost meanwhile.</summary>
+/// <summary>Migrations by hand that no owner's end tells of. A source may stand still for hours while the guest runs elsewhere, and either node may be lost meanwhile.</summary>
 public static class MigrationsByHand
 {
     /// <summary>The log keeps what the two nodes say of them.</summary>
@@ -12,6 +12,8 @@ public static class MigrationsByHand
     {
         foreach (var report in Reports(state, seen))
         {
+            foreach (var id in report.MovedByHand.Where(id => Reports(state, seen).All(other => other.Of(id) is not { IsReleased: false })))
+                yield return new NoteDeparture(id, report.Session);
             foreach (var (id, guest) in report.Guests)
             {
                 if (guest.State is not (GuestState.Running or GuestState.Incoming) || !state.Resources.TryGetValue(id, out var resource))

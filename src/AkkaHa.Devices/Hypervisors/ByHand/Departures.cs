@@ -30,6 +30,9 @@ public sealed class Departures(ImmutableSortedDictionary<ResourceId, Leaving> re
     /// <summary>The guests that have left by a migration which HA did not order.</summary>
     public IEnumerable<ResourceId> ByHand => _guests.Where(guest => guest.Value == Leaving.ByHand).Select(guest => guest.Key);
 
+    /// <summary>The guests that HA is sending, as far as it is known.</summary>
+    public IEnumerable<ResourceId> BeingSent => _guests.Where(guest => guest.Value == Leaving.Sending).Select(guest => guest.Key);
+
     /// <summary>HA begins to send a guest.</summary>
     public void Sending(ResourceId id) => Change(id, _ => Leaving.Sending);
 
@@ -41,12 +44,14 @@ public sealed class Departures(ImmutableSortedDictionary<ResourceId, Leaving> re
         return outcome;
     }
 
-    /// <summary>This node has ended a guest. The word of its exit may come later, after a report.</summary>
+    /// <summary>This node has ended a guest, or has found it ended. The word of its exit may come later, after a report, or may have come just before.</summary>
+    /// <returns>The outcome, with whether the guest has left by hand.</returns>
     public StopOutcome Note(ResourceId id, StopOutcome outcome)
     {
-        if (outcome.IsGone)
-            Ended(id, outcome.WasLeaving);
-        return outcome;
+        if (!outcome.IsGone)
+            return outcome;
+        Ended(id, outcome.WasLeaving);
+        return ByHand.Contains(id) ? outcome with { WasLeaving = true } : outcome;
     }
 
     /// <summary>A guest's process has ended.</summary>

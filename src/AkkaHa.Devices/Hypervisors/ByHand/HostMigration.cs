@@ -1,13 +1,17 @@
+using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;
 
 /// <summary>
-/// The live migration of a driver, as the VM host offers it. It notes which migrations are HA's own, and answers for the guests that were started past the driver. HA has no
-/// monitor of those and cannot send them. The driver would say that it does not know where their migration stands, and that is asked again without end.
+/// The live migration of a driver, as the VM host offers it. It notes which migrations are HA's own, and cancels no other: that destination may run already.
+/// It also answers for the guests that were started past the driver. HA has no monitor of those and cannot send them. The driver would say
+/// that it does not know where their migration stands, and that is asked again without end.
 /// </summary>
 internal sealed class HostMigration(ILiveMigration driver, StrayGuests strays, Departures departures) : ILiveMigration
 {
+    private readonly ConcurrentDictionary<ResourceId, bool> _copying = new();
+
     public Task<IncomingOutcome> PrepareIncomingAsync(VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default)
     {
         departures.Forget(definition.Id);
@@ -17,18 +21,52 @@ internal sealed class HostMigration(ILiveMigration driver, StrayGuests strays, D
     public async Task<MigrationOutcome> CopyToSwitchOverAsync(
         ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress, CancellationToken cancellationToken = default)
     {
-        departures.Sending(id);
-        return Told(id, await driver.CopyToSwitchOverAsync(id, address, limits, onProgress, cancellationToken).ConfigureAwait(false), MigrationStage.Failed);
+        var before = (await driver.MigrationAsync(id, cancellationToken).ConfigureAwait(false)).Stage;
+        if (before == MigrationStage.Copying && !IsOwn(id))
+            return LeftAlone(id);
+        _copying[id] = true;
+        try
+        {
+            if (before != MigrationStage.Unknown)
+                departures.Sending(id);
+            return Told(id, await driver.CopyToSwitchOverAsync(id, address, limits, onProgress, cancellationToken).ConfigureAwait(false), MigrationStage.Failed);
+        }
+        finally
+        {
+            _copying.TryRemove(id, out _);
+        }
     }
 
     public async Task<MigrationOutcome> CompleteAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         departures.Note(id, await driver.CompleteAsync(id, cancellationToken).ConfigureAwait(false));
 
     public async Task<MigrationOutcome> CancelMigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
-        departures.Note(id, await driver.CancelMigrationAsync(id, cancellationToken).ConfigureAwait(false));
+        !IsOwn(id) && (await driver.MigrationAsync(id, cancellationToken).ConfigureAwait(false)).Stage == MigrationStage.Copying
+            ? LeftAlone(id)
+            : departures.Note(id, await driver.CancelMigrationAsync(id, cancellationToken).ConfigureAwait(false));
 
     public async Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         Told(id, await driver.MigrationAsync(id, cancellationToken).ConfigureAwait(false), MigrationStage.None);
+
+    /// <summary>
+    /// The guests of a look, as HA's own migrations make them. One that HA sends is not leaving by hand. And a migration may have ended while nobody asked: the next one would
+    /// pass for HA's.
+    /// </summary>
+    public async Task<IReadOnlyList<RunningGuest>> JudgeAsync(IReadOnlyList<RunningGuest> guests, CancellationToken cancellationToken)
+    {
+        foreach (var id in departures.BeingSent.Where(id => !_copying.ContainsKey(id) && guests.Any(guest => guest.Id == id && guest.State == RunState.Running)))
+        {
+            var outcome = await driver.MigrationAsync(id, cancellationToken).ConfigureAwait(false);
+            if (!_copying.ContainsKey(id))
+                departures.Note(id, outcome);
+        }
+
+        return [.. guests.Select(guest => guest is { Standstill: Standstill.Leaving, Id: { } id } && IsOwn(id) ? guest with { Standstill = Standstill.Unsaid } : guest)];
+    }
+
+    private bool IsOwn(ResourceId id) => departures.BeingSent.Contains(id);
+
+    private static MigrationOutcome LeftAlone(ResourceId id) => new(MigrationStage.Failed, $"somebody is migrating {id} by hand, and HA leaves that migration alone.");
 
     private MigrationOutcome Told(ResourceId id, MigrationOutcome outcome, MigrationStage ofStray) => departures.Note(id, outcome.Stage == MigrationStage.Unknown && strays.Of(id) is not null
         ? new MigrationOutcome(ofStray, $"{id} was started by hand, so HA has no monitor of it and cannot migrate it. It runs on here. To stop it and start it on another node: akkaha relocate {id} NODE")

@@ -13,20 +13,34 @@ internal sealed partial class DomainLog : IDisposable
 {
     private const int TailBytes = 16 * 1024;
 
-    private readonly SafeFileHandle? _folder;
-    private readonly string _file;
+    // The log's folder and those above it: who cleans up may make them anew.
+    private const int HeldFolders = 3;
 
-    private DomainLog(SafeFileHandle? folder, string file) => (_folder, _file) = (folder, file);
+    private readonly List<SafeFileHandle> _held = [];
+    private readonly List<string> _ways = [];
+    private readonly string _name;
+    private readonly bool _wasThere;
 
     /// <summary>Finds the log while the guest lives. Libvirt may run in a container, so the folder is looked up as the guest's process sees it, and held.</summary>
-    public static DomainLog Of(LibvirtProcess guest, string uri)
+    public DomainLog(LibvirtProcess guest, string uri)
     {
         var folder = new Uri(uri).AbsolutePath == "/session" ? Path.Combine(CacheOfUser, "libvirt/qemu/log") : "/var/log/libvirt/qemu";
-        var held = LibC.Open(FormattableString.Invariant($"/proc/{guest.Id}/root{folder}"), LibC.OReadOnly | LibC.OCloseOnExec, 0);
-        return held < 0
-            ? new DomainLog(null, $"{folder}/{guest.Domain}.log")
-            : new DomainLog(new SafeFileHandle(held, ownsHandle: true), FormattableString.Invariant($"/proc/self/fd/{held}/{guest.Domain}.log"));
+        for (var above = folder; above is not null && _held.Count < HeldFolders; above = Path.GetDirectoryName(above))
+        {
+            if (LibC.Open(FormattableString.Invariant($"/proc/{guest.Id}/root{above}"), LibC.OReadOnly | LibC.OCloseOnExec, 0) is not (>= 0 and var held))
+                continue;
+            _held.Add(new SafeFileHandle(held, ownsHandle: true));
+            _ways.Add(FormattableString.Invariant($"/proc/self/fd/{held}/{Path.GetRelativePath(above, folder)}"));
+        }
+
+        if (_ways.Count == 0)
+            _ways.Add(folder);
+        _name = guest.Domain + ".log";
+        _wasThere = Directory.Exists(_ways[^1]);
     }
+
+    /// <summary>Whether the folder was removed since, so that libvirt cannot write why the guest has ended.</summary>
+    public bool IsLost => _wasThere && !Directory.Exists(_ways[^1]) && Find() is null;
 
     /// <summary>Whether the newest run that a log tells of has ended by a migration.</summary>
     public static bool EndsWithMigration(string text) => StartOrEnd().Matches(text) is [.., var last] && last.Groups["reason"].Value == "migrated";
@@ -34,9 +48,11 @@ internal sealed partial class DomainLog : IDisposable
     /// <summary>Whether the guest has left by a migration; false also where the log cannot be read.</summary>
     public bool TellsOfMigration()
     {
+        if (Find() is not { } path)
+            return false;
         try
         {
-            using var file = File.OpenHandle(_file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             var tail = new byte[TailBytes];
             var length = RandomAccess.Read(file, tail, Math.Max(0, RandomAccess.GetLength(file) - TailBytes));
             return EndsWithMigration(Encoding.UTF8.GetString(tail, 0, length));
@@ -48,7 +64,10 @@ internal sealed partial class DomainLog : IDisposable
     }
 
     /// <inheritdoc />
-    public void Dispose() => _folder?.Dispose();
+    public void Dispose() => _held.ForEach(folder => folder.Dispose());
+
+    // From the top: a folder that was renamed still has the old log.
+    private string? Find() => _ways.Select(way => Path.Combine(way, _name)).LastOrDefault(File.Exists);
 
     private static string CacheOfUser =>
         Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { Length: > 0 } cache ? cache : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");

@@ -1,3 +1,4 @@
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
@@ -24,5 +25,5 @@ internal sealed class LibvirtGuest(string name, string domain, Guid uuid, Watche
     public Task<bool> Departure { get; set; } = Task.FromResult(false);
 
     /// <summary>Ends when everybody who watches was told of its end.</summary>
-    public TaskCompletionSource EndTold { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    public TaskCompletionSource<GuestExitReason> EndTold { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

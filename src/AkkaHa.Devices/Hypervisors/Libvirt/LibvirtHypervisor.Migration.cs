@@ -108,6 +108,15 @@ public sealed partial class LibvirtHypervisor : ILiveMigration
     /// <summary>Whether a guest that stands still has come by a migration and was never let run here.</summary>
     private bool IsArrival(LibvirtGuest guest) => AwaitedAs(guest.Name) is { } token && GuestToken.OfProcess(guest.Process.Id) == token;
 
+    /// <summary>A migration of HA's may have ended while libvirt was away. Its mark would have HA resume the source of the next one, which may be anybody's.</summary>
+    private async Task<RunState> RunsAsync(LibvirtGuest guest)
+    {
+        var departure = guest.Departure;
+        if (departure.IsCompleted && File.Exists(SendingOf(guest.Name)) && await _migration.HasEndedAsync(guest).ConfigureAwait(false) && departure == guest.Departure)
+            Forget(SendingOf(guest.Name));
+        return HasRun(guest);
+    }
+
     private RunState HasRun(LibvirtGuest guest)
     {
         Forget(ArrivalOf(guest.Name));
@@ -125,8 +134,8 @@ public sealed partial class LibvirtHypervisor : ILiveMigration
         var isSource = job == DomainJob.Sending || guest.Standstill == Standstill.Leaving;
         if (!isSource && job == DomainJob.None)
         {
-            var state = await AskQemuAsync(guest, cancellationToken).ConfigureAwait(false);
-            isSource = guest.Standstill == Standstill.MovedAway || (state, guest.Standstill) is (RunState.Paused, Standstill.Unsaid);
+            var state = await AskQemuAsync(guest, _settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
+            isSource = guest.Standstill == Standstill.Leaving || (state, guest.Standstill) is (RunState.Paused, Standstill.Unsaid);
         }
 
         guest.Standstill = isSource ? Standstill.Leaving : guest.Standstill;
@@ -139,8 +148,11 @@ public sealed partial class LibvirtHypervisor : ILiveMigration
         if (guest is { WasSeenRunning: true, Standstill: not Standstill.Leaving, Process.HasExited: false } && !File.Exists(SendingOf(guest.Name)))
         {
             var stats = await _virsh.RunAsync(patience, CancellationToken.None, "domstats", "--state", guest.Domain).ConfigureAwait(false);
-            if (DomainStates.Of(stats.Output).GetValueOrDefault(guest.Domain) == RunState.Incoming)
+            var state = DomainStates.Of(stats.Output).GetValueOrDefault(guest.Domain);
+            if (state == RunState.Incoming)
                 guest.Standstill = Standstill.Leaving;
+            else if (state == RunState.Paused)
+                await AskQemuAsync(guest, patience, CancellationToken.None).ConfigureAwait(false);
         }
 
         return guest.Standstill == Standstill.Leaving;

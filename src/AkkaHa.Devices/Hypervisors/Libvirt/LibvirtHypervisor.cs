@@ -152,7 +152,7 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
             timeout, _settings.Timeouts, patience => _virsh.RunAsync(patience, cancellationToken, "shutdown", guest.Domain, "--mode", "acpi"), _time, cancellationToken).ConfigureAwait(false))
         {
             await ForgottenAsync(guest, cancellationToken).ConfigureAwait(false);
-            return new StopOutcome(StopVerdict.Stopped, $"{id} shut down by itself.") { WasLeaving = guest.Standstill == Standstill.Leaving };
+            return new StopOutcome(StopVerdict.Stopped, $"{id} shut down by itself.") { WasLeaving = await WasMovedAsync(guest).ConfigureAwait(false) };
         }
 
         var killed = await KillAsync(guest, cancellationToken).ConfigureAwait(false);
@@ -202,11 +202,11 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
         {
             // Libvirt tells what it heard last; a process that stands still says nothing.
             _ when ProcessStat.IsStopped(guest.Process.Id) => RunState.Unknown,
-            RunState.Paused or RunState.Stopped => await AskQemuAsync(guest, cancellationToken).ConfigureAwait(false),
+            RunState.Paused or RunState.Stopped => await AskQemuAsync(guest, _settings.Timeouts.Command, cancellationToken).ConfigureAwait(false),
             // It stands still on its way out.
             RunState.Incoming when File.Exists(SendingOf(guest.Name)) => RunState.Paused,
             RunState.Incoming => await AskWhichEndAsync(guest, cancellationToken).ConfigureAwait(false),
-            RunState.Running => HasRun(guest),
+            RunState.Running => await RunsAsync(guest).ConfigureAwait(false),
             var told => told,
         })))).ConfigureAwait(false);
         return [.. reports.Where(report => _guests.TryGetValue(report.Name, out var guest) && !guest.Process.HasExited).OrderBy(report => report.Name, StringComparer.Ordinal)];
@@ -224,12 +224,16 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
     }
 
     /// <summary>Libvirt calls a guest paused that was never continued, and one that panicked stopped; QEMU knows better.</summary>
-    private async Task<RunState> AskQemuAsync(LibvirtGuest guest, CancellationToken cancellationToken)
+    private async Task<RunState> AskQemuAsync(LibvirtGuest guest, TimeSpan patience, CancellationToken cancellationToken)
     {
-        var answer = await _virsh.RunAsync(_settings.Timeouts.Command, cancellationToken, "qemu-monitor-command", guest.Domain, """{"execute":"query-status"}""").ConfigureAwait(false);
+        var answer = await _virsh.RunAsync(patience, cancellationToken, "qemu-monitor-command", guest.Domain, """{"execute":"query-status"}""").ConfigureAwait(false);
         try
         {
-            (var state, guest.Standstill) = QemuStatus.Of(answer.Problem is null ? (string?)JsonNode.Parse(answer.Output)?["return"]?["status"] : null);
+            var (state, standstill) = QemuStatus.Of(answer.Problem is null ? (string?)JsonNode.Parse(answer.Output)?["return"]?["status"] : null);
+            // Of one that was paused before its migration, libvirt keeps the earlier reason. It stays a source until it runs again, whatever is done to it.
+            if (guest.Standstill == Standstill.Leaving || (standstill == Standstill.MovedAway && !File.Exists(SendingOf(guest.Name))))
+                (state, standstill) = (RunState.Paused, Standstill.Leaving);
+            guest.Standstill = standstill;
             return state == RunState.Paused && IsArrival(guest) ? RunState.Arrived : state;
         }
         catch (JsonException)
@@ -275,8 +279,12 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
         }
 
         await ForgottenAsync(guest, cancellationToken).ConfigureAwait(false);
-        return new StopOutcome(StopVerdict.Killed, $"The process {guest.Process.Id} of {guest.Name} is gone.") { WasLeaving = guest.Standstill == Standstill.Leaving };
+        return new StopOutcome(StopVerdict.Killed, $"The process {guest.Process.Id} of {guest.Name} is gone.") { WasLeaving = await WasMovedAsync(guest).ConfigureAwait(false) };
     }
+
+    /// <summary>Whether a guest that has ended was migrated by hand, perhaps while this node waited for its end.</summary>
+    private static async Task<bool> WasMovedAsync(LibvirtGuest guest) =>
+        guest.Departure.IsCompleted ? !await guest.Departure.ConfigureAwait(false) && await guest.EndTold.Task.ConfigureAwait(false) == GuestExitReason.MigratedAway : guest.Standstill == Standstill.Leaving;
 
     /// <summary>Waits a moment for libvirt to take note of an end, so that the next start finds its books in order.</summary>
     private async Task ForgottenAsync(LibvirtGuest guest, CancellationToken cancellationToken)
@@ -331,7 +339,7 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
 
     private async Task ReportExitAsync(LibvirtGuest guest, LibvirtProcess found)
     {
-        using var log = DomainLog.Of(found, _settings.Uri);
+        using var log = new DomainLog(found, _settings.Uri);
         var exit = await guest.Process.Exited.ConfigureAwait(false);
         _guests.TryRemove(KeyValuePair.Create(guest.Name, guest));
         // Libvirt ends the process before it says that the guest has left.
@@ -346,10 +354,11 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
             { Standstill: Standstill.Leaving } => (GuestExitReason.MigratedAway, "it stood still for a migration that somebody had begun"),
             { KillSent: true } => (GuestExitReason.Killed, "this node killed it"),
             { StopAsked: true } => (GuestExitReason.Stopped, "it was asked to shut down"),
+            _ when log.IsLost => (GuestExitReason.MigratedAway, "the folder of libvirt's logs is gone, so nothing tells a crash from a migration"),
             _ => (GuestExitReason.Crashed, "it crashed, was ended by hand or switched itself off; libvirt's log of the domain tells which"),
         };
         Forget(SendingOf(guest.Name));
         _watchers.Tell(new GuestExit(guest.Name, guest.Uuid, guest.Process.Id, reason, $"The process {guest.Process.Id} of {guest.Name} {exit}: {why}."));
-        guest.EndTold.TrySetResult();
+        guest.EndTold.TrySetResult(reason);
     }
 }

@@ -34,7 +34,7 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
         {
             Problem = described.Problem
                 ?? (await JobAsync(guest).ConfigureAwait(false) != DomainJob.None ? $"libvirt does not say that it is idle; 'virsh domjobinfo {guest.Domain}' tells what it does" : null)
-                ?? (await StateAsync(guest).ConfigureAwait(false) is null or RunState.Incoming ? "a migration that HA has not ordered may have left it paused, and it may run on another host" : null)
+                ?? (guest.Standstill == Standstill.Leaving || await StateAsync(guest).ConfigureAwait(false) is null or RunState.Incoming ? "a migration that HA has not ordered may have left it paused, and it may run on another host" : null)
                 ?? (await AskAsync("migrate-setmaxdowntime", guest.Domain, downtime).ConfigureAwait(false)).Problem,
         };
     }
@@ -48,6 +48,10 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
             : Number(job.Output, "operation") == MigrationOut ? DomainJob.Sending
             : DomainJob.Other;
     }
+
+    /// <summary>Whether libvirt has no job for the guest, and it runs after that.</summary>
+    public async Task<bool> HasEndedAsync(LibvirtGuest guest) =>
+        await JobAsync(guest).ConfigureAwait(false) == DomainJob.None && await StateAsync(guest).ConfigureAwait(false) == RunState.Running;
 
     /// <summary>Sends the guest as <see cref="PrepareAsync"/> has described it; ends when it has left or runs on here.</summary>
     public async Task<MigrationOutcome> SendAsync(

@@ -17,7 +17,8 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     private volatile bool _guestPanicked;
     private volatile bool _wasStopped;
     private volatile bool _wasSent;
-    private volatile bool _isPostCopy;
+    private volatile bool _isSending;
+    private int _resumes;
 
     public GuestFiles Files => files;
 
@@ -46,7 +47,7 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     public bool MovedAway { get; set; }
 
     /// <summary>Whether it is only the source of a migration, whoever has begun that: the guest runs on the other host, or may.</summary>
-    public bool HasLeft => _wasSent || (_wasStopped && _isPostCopy);
+    public bool HasLeft => _wasSent || (_wasStopped && _isSending);
 
     /// <summary>Why the process ended, told by what was seen before.</summary>
     public GuestExitReason ExitReason =>
@@ -92,15 +93,16 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     {
         try
         {
+            var resumes = Volatile.Read(ref _resumes);
             var status = await ExecuteAsync("query-status", null, timeout, cancellationToken).ConfigureAwait(false);
             (var state, Standstill) = QemuStatus.Of(status?["status"]?.GetValue<string>());
-            // No event tells of a migration that was begun while no daemon listened.
-            if (!HasLeft && (Standstill == Standstill.MovedAway || (state, Standstill) is (RunState.Paused, Standstill.Unsaid)))
-            {
+            // No event tells of what began while no daemon listened.
+            if (state is not (RunState.Running or RunState.Incoming or RunState.Unknown) && resumes == Volatile.Read(ref _resumes))
                 _wasStopped = true;
+            var isInMigration = (state, Standstill) is (RunState.Paused, Standstill.Unsaid);
+            if (!HasLeft && (isInMigration || Standstill == Standstill.MovedAway))
                 NoteMigration((await ExecuteAsync("query-migrate", null, timeout, cancellationToken).ConfigureAwait(false))?["status"]?.GetValue<string>());
-            }
-
+            Standstill = isInMigration && HasLeft ? Standstill.Leaving : Standstill;
             return state switch
             {
                 RunState.Running => HasRun(),
@@ -170,15 +172,17 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
         // A migration also completes where a guest arrives, but only its source stops for it.
         if (happening.Name is "STOP" or "RESUME")
             (_wasStopped, _wasSent) = (happening.Name == "STOP", false);
+        if (happening.Name == "RESUME")
+            Interlocked.Increment(ref _resumes);
         if (happening.Name == "MIGRATION")
             NoteMigration(happening.Data["status"]?.GetValue<string>());
         Happened?.Invoke(happening);
     }
 
-    // With post-copy the destination runs long before the migration is complete.
+    // The destination may run before the source knows that the migration is complete; with post-copy long before.
     private void NoteMigration(string? status)
     {
-        _isPostCopy = status?.StartsWith("postcopy", StringComparison.Ordinal) == true;
+        _isSending = status is "active" or "device" || status?.StartsWith("postcopy", StringComparison.Ordinal) == true;
         if (status == "completed")
             _wasSent = _wasStopped;
     }
