@@ -111,6 +111,17 @@ public sealed class AgentDeviceTests
     }
 
     [Fact]
+    public async Task An_action_among_the_parameters_does_not_turn_a_reading_into_an_order()
+    {
+        using var folder = new TempFolder();
+        var settings = new AgentSettings("own", folder.Script("fence_own", $"cat >> {folder["told"]}"), new Dictionary<string, string> { ["action"] = "off" });
+
+        await new AgentDevice(settings, Real.Tools, Real.Time).StatusAsync(Real.Pve1);
+
+        Assert.Equal(["action=metadata", "action=status"], File.ReadLines(folder["told"]));
+    }
+
+    [Fact]
     public async Task What_reads_off_before_anything_was_switched_is_switched_if_it_reads_on_after_all()
     {
         // As the agents of ClusterLabs do: they look first, and a controller that has just started over reads off for some seconds.

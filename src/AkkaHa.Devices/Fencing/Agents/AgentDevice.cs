@@ -137,14 +137,16 @@ public sealed class AgentDevice : IFenceDevice
 
     private string Input(NodeName node, string action, AgentMetadata? metadata)
     {
-        var lines = new StringBuilder().Append("action=").Append(action).Append('\n');
-        foreach (var (name, value) in _settings.Parameters)
+        var lines = new StringBuilder();
+        // Settings that were taken over from Pacemaker may name an action: it would switch the node off at every reading.
+        foreach (var (name, value) in _settings.Parameters.Where(parameter => AgentMetadata.NameOf(parameter.Key) != "action"))
             lines.Append(name).Append('=').Append(value).Append('\n');
         foreach (var (name, path) in _settings.SecretFiles)
             lines.Append(name).Append('=').Append(SecretFile.Read(path)).Append('\n');
         if (_settings.Plugs.TryGetValue(node, out var plug))
             lines.Append(metadata?.Plug?.Name ?? "plug").Append('=').Append(plug).Append('\n');
-        return lines.ToString();
+        // Agents take the last line that names one.
+        return lines.Append("action=").Append(action).Append('\n').ToString();
     }
 
     private string Failure(NodeName node, string action, ToolResult result) =>
