@@ -88,6 +88,9 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
         while (!guest.Process.HasExited && time.GetElapsedTime(started) < LongestEnd)
         {
             var job = await JobAsync(guest).ConfigureAwait(false);
+            // A new daemon reports nothing before this has ended, and would be fenced for a libvirt that stays away.
+            if (job == DomainJob.Unknown && time.GetElapsedTime(started) >= settings.Timeouts.Command)
+                break;
             if (job is DomainJob.Sending or DomainJob.Other)
                 await AskAsync("domjobabort", guest.Domain).ConfigureAwait(false);
             else if (job == DomainJob.None && await StateAsync(guest).ConfigureAwait(false) is { } state)
