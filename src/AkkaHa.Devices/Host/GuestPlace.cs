@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Watchdog;
 
@@ -25,7 +26,7 @@ public sealed class GuestPlace(string dataDirectory)
     {
         if (Problem(boot, hypervisor, runDirectory, node) is { } problem)
             throw new InvalidOperationException(problem);
-        string[] now = [boot.Value, hypervisor, runDirectory];
+        string[] now = [boot.Value, hypervisor, runDirectory, node?.Value ?? ""];
         Keep(dataDirectory, now);
         try
         {
@@ -43,7 +44,7 @@ public sealed class GuestPlace(string dataDirectory)
         NotedIn(boot, runDirectory) is (var type, var folder) && (type, folder) != (hypervisor, runDirectory) && MayAnyLive(boot, type, folder, hypervisor, node)
             ? $"Guests of an earlier daemon still live with akkaha.hypervisor.type = {type} and run-directory = {folder}, but {hypervisor} and {runDirectory} are configured now: "
                 + "this daemon would not find them, and they would run twice. Set both back, move or stop the guests, and change them then."
-        : node is { } own && GuestProcess.OtherDirectory(runDirectory, own) is { } other
+        : node is { } own && (GuestProcess.OtherDirectory(runDirectory, own) ?? OtherDirectoryOfCommands(boot, runDirectory, own)) is { } other
             ? $"Guests of an earlier daemon still live with akkaha.hypervisor.run-directory = {other}, but {runDirectory} is configured now: "
                 + "this daemon would not find them, and they would run twice. Set it back, move or stop the guests, and change it then."
         : null;
@@ -56,7 +57,11 @@ public sealed class GuestPlace(string dataDirectory)
             : null;
 
     private (string Hypervisor, string RunDirectory)? NotedIn(BootId boot, string runDirectory) =>
-        (Noted(dataDirectory) is [var noted, ..] kept && noted == boot.Value ? kept : Noted(runDirectory)) is [var earlier, var type, var folder] && earlier == boot.Value ? (type, folder) : null;
+        (Noted(dataDirectory) is [var noted, ..] kept && noted == boot.Value ? kept : Noted(runDirectory)) is [var earlier, var type, var folder, ..] && earlier == boot.Value ? (type, folder) : null;
+
+    // With both directories new, only what the starts have left running tells of the old ones.
+    private static string? OtherDirectoryOfCommands(BootId boot, string runDirectory, NodeName node) => InheritedStart.RunDirectories().FirstOrDefault(other =>
+        other != runDirectory && Noted(other) is [var earlier, _, _, var noted] && (earlier, noted) == (boot.Value, node.Value) && LivingGuests.AnyRecorded(other));
 
     private static string[] Noted(string directory) => Path.Combine(directory, Note) is var note && File.Exists(note) ? File.ReadAllLines(note) : [];
 

@@ -52,6 +52,25 @@ public sealed class GuestPlaceTests : IDisposable
     }
 
     [Fact]
+    public async Task With_both_directories_new_what_a_command_has_started_tells_where_guests_live()
+    {
+        var node = new NodeName("pve3");
+        _place.Enter(Boot, "exec", _folder["run"], node);
+        await File.WriteAllTextAsync(_folder["run/vm-101.guest.json"], "{}");
+        using var guest = ChildProcess.Start(new ChildOptions("sleep", ["1000"]) { Environment = new Dictionary<string, string?> { ["AKKAHA_RUN_DIRECTORY"] = _folder["run"] } });
+        var fresh = new GuestPlace(_folder["new"]);
+        try
+        {
+            await Real.EventuallyAsync(() => fresh.Problem(Boot, "qemu", _folder["other"], node), problem => problem?.Contains(_folder["run"], StringComparison.Ordinal) == true, "the refusal");
+            Assert.Null(fresh.Problem(Boot, "qemu", _folder["other"], new NodeName("another")));
+        }
+        finally
+        {
+            guest.Process.Kill();
+        }
+    }
+
+    [Fact]
     public async Task With_a_new_data_directory_the_processes_tell_where_guests_live()
     {
         var node = new NodeName($"n{Environment.ProcessId}");

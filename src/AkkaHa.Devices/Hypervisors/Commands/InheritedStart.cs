@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Commands;
@@ -64,6 +65,14 @@ internal static class InheritedStart
             : start;
         return [.. ProcessStat.ReadAll().Where(p => !p.IsDead && IsCallOf(p.Id, wanted))];
     }
+
+    /// <summary>The run directories of all starts on this machine that have left something running.</summary>
+    public static IEnumerable<string> RunDirectories() => (
+        from process in ProcessStat.ReadAll()
+        where !process.IsDead
+        let folder = ProcessStat.VariableOf(process.Id, PlaceVariable)
+        where folder is not null && !MachineMark.IsOfAnother(process.Id)
+        select folder).Distinct();
 
     /// <summary>The processes that bear the mark of a guest's start.</summary>
     public static List<ProcessStat> Left(GuestRecord record, string runDirectory, bool ofAnyStart)
