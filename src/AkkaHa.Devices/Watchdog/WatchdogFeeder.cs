@@ -199,8 +199,9 @@ public sealed class WatchdogFeeder : IDisposable
     {
         try
         {
-            return !LivingGuests.AnyIn(_settings.RunDirectory, _settings.LibvirtNode)
-                && !_records.MayAnyLive()
+            // The records first: they must remember a guest for which the node starves, since its folders may go before the next look.
+            return !_records.MayAnyLive()
+                && !LivingGuests.AnyIn(_settings.RunDirectory, _settings.LibvirtNode)
                 && !GuestGroup.AnyLivesIn(_settings.Cgroups)
                 && !_copies.AnyLives()
                 && !LivingGuests.AnyUntold()
