@@ -5,8 +5,8 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 
 /// <summary>
 /// The live migration of a driver, as the VM host offers it. It notes which migrations are HA's own, and cancels no other: that destination may run already.
-/// It also answers for the guests that were started past the driver. HA has no monitor of those and cannot send them. The driver would say
-/// that it does not know where their migration stands, and that is asked again without end.
+/// It also answers for the guests that were started past the driver. HA has no monitor of those and cannot send them. The driver would say that it does not know
+/// where their migration stands, and that is asked again without end.
 /// </summary>
 internal sealed class HostMigration(ILiveMigration driver, StrayGuests strays, Departures departures) : ILiveMigration
 {

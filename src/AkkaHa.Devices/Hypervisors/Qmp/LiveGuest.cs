@@ -12,13 +12,15 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     private static readonly TimeSpan ConnectPause = TimeSpan.FromMilliseconds(10);
 
     private readonly SemaphoreSlim _connecting = new(1);
+    private readonly Lock _stopping = new();
     private QmpClient? _qmp;
     private volatile bool _guestShutDown;
     private volatile bool _guestPanicked;
     private volatile bool _wasStopped;
     private volatile bool _wasSent;
     private volatile bool _isSending;
-    private int _resumes;
+    private volatile bool _wasHeld;
+    private volatile int _stopsAndResumes;
 
     public GuestFiles Files => files;
 
@@ -93,12 +95,16 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     {
         try
         {
-            var resumes = Volatile.Read(ref _resumes);
+            var told = _stopsAndResumes;
             var status = await ExecuteAsync("query-status", null, timeout, cancellationToken).ConfigureAwait(false);
             (var state, Standstill) = QemuStatus.Of(status?["status"]?.GetValue<string>());
             // No event tells of what began while no daemon listened.
-            if (state is not (RunState.Running or RunState.Incoming or RunState.Unknown) && resumes == Volatile.Read(ref _resumes))
-                _wasStopped = true;
+            lock (_stopping)
+            {
+                if (state is not (RunState.Incoming or RunState.Unknown) && told == _stopsAndResumes)
+                    (_wasStopped, _wasSent) = (state != RunState.Running, _wasSent && state != RunState.Running);
+            }
+
             var isInMigration = (state, Standstill) is (RunState.Paused, Standstill.Unsaid);
             if (!HasLeft && (isInMigration || Standstill == Standstill.MovedAway))
                 NoteMigration((await ExecuteAsync("query-migrate", null, timeout, cancellationToken).ConfigureAwait(false))?["status"]?.GetValue<string>());
@@ -171,9 +177,11 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
             _guestPanicked = true;
         // A migration also completes where a guest arrives, but only its source stops for it.
         if (happening.Name is "STOP" or "RESUME")
-            (_wasStopped, _wasSent) = (happening.Name == "STOP", false);
-        if (happening.Name == "RESUME")
-            Interlocked.Increment(ref _resumes);
+        {
+            lock (_stopping)
+                (_wasStopped, _wasSent, _stopsAndResumes) = (happening.Name == "STOP", false, _stopsAndResumes + 1);
+        }
+
         if (happening.Name == "MIGRATION")
             NoteMigration(happening.Data["status"]?.GetValue<string>());
         Happened?.Invoke(happening);
@@ -182,7 +190,9 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     // The destination may run before the source knows that the migration is complete; with post-copy long before.
     private void NoteMigration(string? status)
     {
-        _isSending = status is "active" or "device" || status?.StartsWith("postcopy", StringComparison.Ordinal) == true;
+        // HA's own is held before its switch-over, and its destination waits to be let run: that source has left only when QEMU says so.
+        _wasHeld = status == "pre-switchover" || (_wasHeld && status is "device" or "active");
+        _isSending = (status is "active" or "device" && !_wasHeld) || status?.StartsWith("postcopy", StringComparison.Ordinal) == true;
         if (status == "completed")
             _wasSent = _wasStopped;
     }
