@@ -21,10 +21,12 @@ static int status(int result) { return result < 0 ? -errno : result; }
 static const char *real(const char *path, char *buffer, size_t size)
 {
     struct timespec pause = {0, 10000000};
-    if (!access(hang, F_OK))
+    /* One look decides both: else a call could begin to hang without saying so. */
+    if (!access(hang, F_OK)) {
         close(creat(held, 0600));
-    while (!access(hang, F_OK))
-        nanosleep(&pause, NULL);
+        while (!access(hang, F_OK))
+            nanosleep(&pause, NULL);
+    }
     snprintf(buffer, size, "%s%s", folder, path);
     return buffer;
 }
