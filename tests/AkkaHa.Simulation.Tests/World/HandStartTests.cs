@@ -104,8 +104,11 @@ public sealed class HandStartTests
     {
         Assert.True(world.RunUntil(() => client.Status(_nodes[0])?.Resources is [{ Actual: "stopped" }], TimeSpan.FromSeconds(30)));
         world.RunFor(TimeSpan.FromSeconds(5));
-        home.IsHypervisorSilent = true;
         Want(client);
+        // Its hypervisor answers the question before the start, and not the start itself.
+        for (var left = 5000; left > 0 && world.Oracles.State.Resources[_vm].Actual != ActualState.Starting; left--)
+            world.RunFor(TimeSpan.FromMilliseconds(0.5));
+        home.IsHypervisorSilent = true;
         Assert.True(world.RunUntil(() => client.Status(_nodes[0])?.Resources is [{ Actual: "starting" } start] && start.Node == home.Name, TimeSpan.FromSeconds(60)));
     });
 
