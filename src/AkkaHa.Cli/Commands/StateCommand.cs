@@ -70,7 +70,7 @@ internal static class StateCommand
 
             if (content.State.Resources.Values.Where(resource => resource.IsWanted).Select(resource => resource.Id).ToList() is { Count: > 0 } wanted)
             {
-                await Console.Out.WriteLineAsync($"If the cluster goes on with this backup, it starts what no node runs of {string.Join(", ", wanted)}, whatever was ordered since. "
+                await Console.Out.WriteLineAsync($"If the cluster goes on with this backup, it starts these guests unless a node runs them, also those that were stopped or removed since: {string.Join(", ", wanted)}. "
                     + $"If one of them was moved to a host that is no node, shut it down there before you start {settings.Node}.").ConfigureAwait(false);
             }
 

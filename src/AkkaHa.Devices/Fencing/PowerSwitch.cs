@@ -66,7 +66,7 @@ internal sealed class PowerSwitch(
         return new FenceOutcome(wanted, FenceVerdict.Failed, false, detail, elapsed) { IsOn = reading.State == PowerState.On };
     }
 
-    /// <summary>The node reads off, and nothing may have been switched. It is watched for a while, and switched if it reads on after all.</summary>
+    /// <summary>The node reads off, though the device has not said that it switched it. It is watched for a while, and switched if it reads on after all.</summary>
     private async Task<PowerReply> SettledAsync(NodeName node, PowerReply answer, long started, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();

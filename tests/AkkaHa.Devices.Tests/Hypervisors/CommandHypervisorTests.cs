@@ -301,18 +301,6 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
         Assert.Empty(await _hypervisor.ListAsync());
     }
 
-    [Fact]
-    public async Task A_guest_whose_stop_takes_too_long_is_killed()
-    {
-        await StartAsync();
-        _folder.Write("hanging", "");
-
-        var stopped = await _hypervisor.StopAsync(Id, TimeSpan.FromSeconds(2));
-
-        Assert.Equal(StopVerdict.Killed, stopped.Verdict);
-        Assert.Contains("did not shut down within 2 s", stopped.Detail, StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -330,16 +318,18 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
         Assert.Equal(isServed, !loop.HasExited && loop.Kill());
     }
 
-    [Fact]
-    public async Task A_guest_that_does_not_stop_is_killed()
+    [Theory]
+    [InlineData("hanging", "did not shut down within 2 s")]
+    [InlineData("stubborn", "was switched off, since its stop failed")]
+    public async Task A_guest_that_does_not_stop_is_killed(string trouble, string told)
     {
         await StartAsync();
-        _folder.Write("stubborn", "");
+        _folder.Write(trouble, "");
 
         var stopped = await _hypervisor.StopAsync(Id, TimeSpan.FromSeconds(2));
 
         Assert.Equal(StopVerdict.Killed, stopped.Verdict);
-        Assert.Contains("was switched off, since its stop failed", stopped.Detail, StringComparison.Ordinal);
+        Assert.Contains(told, stopped.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -137,7 +137,7 @@ public sealed class AgentDevice : IFenceDevice
 
     private string Input(NodeName node, string action, AgentMetadata? metadata)
     {
-        var lines = new StringBuilder();
+        var lines = new StringBuilder().Append("action=").Append(action).Append('\n');
         // Settings that were taken over from Pacemaker may name an action: it would switch the node off at every reading.
         foreach (var (name, value) in _settings.Parameters.Where(parameter => AgentMetadata.NameOf(parameter.Key) != "action"))
             lines.Append(name).Append('=').Append(value).Append('\n');
@@ -145,8 +145,7 @@ public sealed class AgentDevice : IFenceDevice
             lines.Append(name).Append('=').Append(SecretFile.Read(path)).Append('\n');
         if (_settings.Plugs.TryGetValue(node, out var plug))
             lines.Append(metadata?.Plug?.Name ?? "plug").Append('=').Append(plug).Append('\n');
-        // Agents take the last line that names one.
-        return lines.Append("action=").Append(action).Append('\n').ToString();
+        return lines.ToString();
     }
 
     private string Failure(NodeName node, string action, ToolResult result) =>
