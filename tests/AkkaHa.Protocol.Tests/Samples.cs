@@ -366,7 +366,7 @@ internal static class Samples
         new SnapshotInstalled(_epoch, _snapshot),
         new ConfigurationHeard(_configuration),
         new ReplicaPardoned(3),
-        new ReplicaDemoted(_acknowledged[_pve1]),
+        new ReplicaDemoted(_acknowledged[_pve1]) { Disarms = true },
         new ReplicaImage([new ReplicaCreated(_uuid), new SnapshotInstalled(_epoch, _snapshot), new EntriesAppended(_epoch, Entries, 3, _acknowledged)]),
         _report,
         new ReportRequest(41) { IsAfresh = true },

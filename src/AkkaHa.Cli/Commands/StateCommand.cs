@@ -46,7 +46,11 @@ internal static class StateCommand
         {
             Description = "You know that no voter holds a newer state any more. What was committed after the backup is gone; while others hold it, a node that lost its journal is given its vote and all entries by itself.",
         };
-        var command = new Command("restore", "DANGEROUS: put a backup in the place of the state log of a node that is stopped.") { file, config, lost };
+        var disarm = new Option<bool>("--disarm")
+        {
+            Description = "A cluster that goes on with the backup begins disarmed. HA starts and stops nothing until you have corrected what has changed since, and typed 'akkaha arm'.",
+        };
+        var command = new Command("restore", "DANGEROUS: put a backup in the place of the state log of a node that is stopped.") { file, config, lost, disarm };
         command.SetAction((parsed, _) => CommandRunner.Run(async () =>
         {
             DotNetNeededException.ThrowIfNative();
@@ -54,7 +58,8 @@ internal static class StateCommand
                 throw new FormatException("A restored replica has forgotten what it acknowledged since the backup. If other voters live, remove the journal of this node instead: it is given its vote back. Only if all newer replicas are lost: --all-newer-are-lost.");
             var settings = SettingsReader.ReadFile(parsed.GetValue(config)!.FullName);
             var (content, kept) = await StateStore.Restore(
-                parsed.GetValue(file)!.FullName, settings.DataDirectory, settings.Node, SystemClock.Instance.GetUtcNow(), mayOthersVote: settings.Voters.Any(voter => voter != settings.Node)).ConfigureAwait(false);
+                parsed.GetValue(file)!.FullName, settings.DataDirectory, settings.Node, SystemClock.Instance.GetUtcNow(),
+                mayOthersVote: settings.Voters.Any(voter => voter != settings.Node), disarms: parsed.GetValue(disarm)).ConfigureAwait(false);
             await Console.Out.WriteLineAsync(content.Describe()).ConfigureAwait(false);
             if (content.Replica is { Learns: not null, Configuration: { } configuration })
             {
@@ -70,8 +75,11 @@ internal static class StateCommand
 
             if (content.State.Resources.Values.Where(resource => resource.IsWanted).Select(resource => resource.Id).ToList() is { Count: > 0 } wanted)
             {
-                await Console.Out.WriteLineAsync($"If the cluster goes on with this backup, it starts these guests unless a node runs them, also those that were stopped or removed since: {string.Join(", ", wanted)}. "
-                    + $"If one of them was moved to a host that is no node, shut it down there before you start {settings.Node}.").ConfigureAwait(false);
+                var advice = parsed.GetValue(disarm)
+                    ? "It is disarmed at first: 'akkaha remove' those that run on a host that is no node, then 'akkaha arm'."
+                    : $"One that was moved to a host that is no node would run twice. To look first, restore again with --disarm before you start {settings.Node}.";
+                await Console.Out.WriteLineAsync(
+                    $"If the cluster goes on with this backup, it starts these guests unless a node runs them, also those that were stopped or removed since: {string.Join(", ", wanted)}. {advice}").ConfigureAwait(false);
             }
 
             if (kept is not null)

@@ -21,12 +21,14 @@ internal static class Steps
             new("All nodes have lost it", [
                 ("", "switch all nodes off but one; here it is pve1"),
                 ("systemctl stop akkaha", "on pve1, as all that follows"),
-                ("akkaha state restore FILE --all-newer-are-lost", "with the newest backup"),
+                ("akkaha state restore FILE --all-newer-are-lost --disarm", "newest backup"),
                 ("systemctl start akkaha", ""),
                 ("akkaha quorum expected 1 --dead pve2,pve3", "go on without the others"),
                 ("", "keep the others off, or unplugged, until pve1 can be reached from there"),
                 ("", "start them one at a time"),
                 ("akkaha voter add pve2", "for each that is back"),
+                ("akkaha status", "remove or stop again what you have since the backup"),
+                ("akkaha arm", "HA starts the others"),
             ]),
         ],
         ["node replace"] =

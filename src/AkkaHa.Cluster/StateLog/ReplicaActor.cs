@@ -41,7 +41,7 @@ public sealed class ReplicaActor : ReceivePersistentActor
         Command<ReplicaRequest>(request => Take(_replica.Step(request)));
         Command<RollRequest>(_ => TellRoll());
         Command<ReplicaStatusRequest>(_ =>
-            Sender.Tell(new ReplicaStatus(_replica.PromisedEpoch, _replica.Configuration, _replica.Learns, _state.Committed)));
+            Sender.Tell(new ReplicaStatus(_replica.PromisedEpoch, _replica.Configuration, _replica.Learns, _state.Committed) { Disarms = _replica.Disarms }));
         Command<HearConfiguration>(OnHear);
         Command<PardonReplica>(m => Take(_replica.Pardon(m.Generation)));
         Command<ReplicaIdentityRequest>(_ =>

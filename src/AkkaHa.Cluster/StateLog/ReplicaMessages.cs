@@ -18,7 +18,11 @@ public sealed record ReplicaStatusRequest
 /// <param name="Configuration">The newest configuration in its log; null before genesis.</param>
 /// <param name="Learns">Why it has no vote; null if it has one.</param>
 /// <param name="Committed">The state that its committed entries make: what a node without a CRM can still tell, marked stale.</param>
-public sealed record ReplicaStatus(Epoch PromisedEpoch, Configuration? Configuration, LearnerReason? Learns, ClusterState Committed);
+public sealed record ReplicaStatus(Epoch PromisedEpoch, Configuration? Configuration, LearnerReason? Learns, ClusterState Committed)
+{
+    /// <inheritdoc cref="Replica.Disarms" />
+    public bool Disarms { get; init; }
+}
 
 /// <summary>Asks this node's replica for its <see cref="ReplicaConfiguration"/>.</summary>
 public sealed record ReplicaConfigurationRequest

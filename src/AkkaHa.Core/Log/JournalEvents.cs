@@ -51,4 +51,8 @@ public sealed record ConfigurationHeard(Configuration Configuration) : JournalEv
 public sealed record ReplicaPardoned(long Generation) : JournalEvent;
 
 /// <summary>The replica was found to have forgotten what it acknowledged; it learns only until it is created anew.</summary>
-public sealed record ReplicaDemoted(Acknowledgement Remembered) : JournalEvent;
+public sealed record ReplicaDemoted(Acknowledgement Remembered) : JournalEvent
+{
+    /// <inheritdoc cref="Replica.Disarms" />
+    public bool Disarms { get; init; }
+}

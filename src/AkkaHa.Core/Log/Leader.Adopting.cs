@@ -87,6 +87,8 @@ public sealed partial class Leader
         {
             var voters = forced.Voters.ToImmutableSortedDictionary(n => n, n => _known!.VoterOn(n)!);
             AppendOwn(new SetConfiguration(forced.Generation, voters) { Dead = forced.Dead, VoidsOrders = true });
+            if (forced.Disarms)
+                AppendOwn(Restoration.Disarming);
         }
         Confirm(last);
     }

@@ -44,6 +44,9 @@ public sealed record ForcedGeneration(long Generation, ImmutableSortedSet<NodeNa
     /// <summary>The nodes that are named as dead.</summary>
     public ImmutableSortedSet<NodeName> Dead { get; init; } = [];
 
+    /// <summary>Whether the cluster begins it disarmed.</summary>
+    public bool Disarms { get; init; }
+
     /// <summary>The one that follows a configuration without the voters that are dead.</summary>
     public static ForcedGeneration Of(Configuration current, ImmutableSortedSet<NodeName> dead, DateTimeOffset clock) =>
         new(NewGeneration.Number(current.Generation, clock), [.. current.Voters.Keys.Except(dead)]) { Dead = dead };

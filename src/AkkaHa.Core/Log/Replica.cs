@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Log;
 
@@ -48,6 +49,9 @@ public sealed partial record Replica
 
     /// <summary>The generation from which on it votes though it has forgotten; null if no operator has said so.</summary>
     public long? PardonedFrom { get; private init; }
+
+    /// <summary>Whether a cluster that goes on with this restored log begins disarmed (<c>state restore --disarm</c>).</summary>
+    public bool Disarms { get; private init; }
 
     /// <summary>Whether its vote counts: it answers, and is no learner.</summary>
     public bool IsSound => IsStarted && Learns is null;
@@ -157,7 +161,7 @@ public sealed partial record Replica
         if (AcceptedEpoch > Epoch.None)
             events.Add(new EntriesAppended(AcceptedEpoch, [.. Log.Entries], CommitIndex, Remembered));
         if (Forgot is { } forgotten)
-            events.Add(new ReplicaDemoted(forgotten));
+            events.Add(new ReplicaDemoted(forgotten) { Disarms = Disarms });
         if (PardonedFrom is { } generation)
             events.Add(new ReplicaPardoned(generation));
         return events.ToImmutable();
@@ -179,7 +183,7 @@ public sealed partial record Replica
         SnapshotTaken e => this with { Log = Log.CutAt(e.Snapshot), CommitIndex = Math.Max(CommitIndex, e.Snapshot.Index) },
         SnapshotInstalled e => this with { AcceptedEpoch = e.Epoch, Log = Log.CutAt(e.Snapshot), CommitIndex = Math.Max(CommitIndex, e.Snapshot.Index) },
         ConfigurationHeard e => this with { Heard = e.Configuration },
-        ReplicaDemoted e => this with { Forgot = e.Remembered, PardonedFrom = null },
+        ReplicaDemoted e => this with { Forgot = e.Remembered, PardonedFrom = null, Disarms = Disarms || e.Disarms },
         ReplicaPardoned e => this with { PardonedFrom = e.Generation },
         _ => throw new InvariantViolation($"{journalEvent.GetType().Name} is no known event of a replica's journal."),
     };
@@ -193,6 +197,7 @@ public sealed partial record Replica
             Log = log,
             CommitIndex = Math.Max(CommitIndex, Math.Min(e.CommitIndex, log.LastIndex)),
             Remembered = e.Acknowledged,
+            Disarms = Disarms && !e.Entries.Any(entry => entry.Command is SetArmed),
         };
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Log;
 
@@ -10,11 +11,15 @@ namespace AkkaHa.Core.Log;
 /// </summary>
 public static class Restoration
 {
+    /// <summary>Holds HA back until an operator has looked at what the backup wants: a guest that was removed since may run where HA cannot see it.</summary>
+    public static LogCommand Disarming { get; } = new SetArmed(false, "the state log was restored");
+
     /// <summary>The events that come behind those of the backup.</summary>
     /// <param name="backup">The replica as the backup has it.</param>
     /// <param name="before">The one whose place it takes; null if there is none, or none that can be read.</param>
     /// <param name="mayOthersVote">Whether the settings let another node vote.</param>
-    public static ImmutableArray<JournalEvent> Of(Replica backup, Replica? before, bool mayOthersVote = true)
+    /// <param name="disarms">Whether a cluster that goes on with the backup begins disarmed.</param>
+    public static ImmutableArray<JournalEvent> Of(Replica backup, Replica? before, bool mayOthersVote = true, bool disarms = false)
     {
         var events = ImmutableArray.CreateBuilder<JournalEvent>();
         var voters = backup.Configuration;
@@ -43,9 +48,9 @@ public static class Restoration
         // Only the journal that is replaced tells that nobody has got a vote since the backup, and not one that has forgotten something itself.
         var replaced = before?.Configuration?.ClusterId == voters.ClusterId ? before : null;
         if (hadOnlyVote && (replaced is { Learns: null } || !mayOthersVote))
-            events.AddRange(Marked(backup, replaced?.PromisedEpoch ?? Epoch.None));
+            events.AddRange(Marked(backup, replaced?.PromisedEpoch ?? Epoch.None, disarms));
         else
-            events.Add(new ReplicaDemoted(new Acknowledgement(backup.Id, backup.AcceptedEpoch, backup.Log.LastIndex)));
+            events.Add(new ReplicaDemoted(new Acknowledgement(backup.Id, backup.AcceptedEpoch, backup.Log.LastIndex)) { Disarms = disarms });
         return events.ToImmutable();
     }
 
@@ -55,9 +60,11 @@ public static class Restoration
     /// </summary>
     /// <param name="backup">The replica as the backup has it.</param>
     /// <param name="led">The last epoch that it has led since; the owner records beside the disks hold it.</param>
-    private static ImmutableArray<JournalEvent> Marked(Replica backup, Epoch led)
+    /// <param name="disarms">Whether the cluster is disarmed with it.</param>
+    private static ImmutableArray<JournalEvent> Marked(Replica backup, Epoch led, bool disarms)
     {
         var epoch = new Epoch(Math.Max(backup.PromisedEpoch.Number, led.Number) + 1, backup.Node, ProcessUid: 0);
-        return [new Promised(epoch), new EntriesAppended(epoch, [new LogEntry(backup.Log.LastIndex + 1, epoch, new MarkRestore { VoidsOrders = true })], backup.CommitIndex, backup.Remembered)];
+        var mark = new LogEntry(backup.Log.LastIndex + 1, epoch, new MarkRestore { VoidsOrders = true });
+        return [new Promised(epoch), new EntriesAppended(epoch, disarms ? [mark, new LogEntry(mark.Index + 1, epoch, Disarming)] : [mark], backup.CommitIndex, backup.Remembered)];
     }
 }

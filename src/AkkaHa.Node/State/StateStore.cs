@@ -76,14 +76,15 @@ public static class StateStore
     /// <remarks>The node has no vote by it where others could have newer entries: see <see cref="Restoration"/>.</remarks>
     /// <returns>What it holds, and where the old journal is; null if there was none.</returns>
     /// <exception cref="StateException">The backup is no state log, or damaged.</exception>
-    public static async Task<(StateContent Content, string? Kept)> Restore(string file, string dataDirectory, NodeName node, DateTimeOffset now, bool mayOthersVote = true)
+    public static async Task<(StateContent Content, string? Kept)> Restore(
+        string file, string dataDirectory, NodeName node, DateTimeOffset now, bool mayOthersVote = true, bool disarms = false)
     {
         using var daemonLock = DaemonLock.Take(dataDirectory);
         var journal = JournalIn(dataDirectory);
         var before = await ReadIfSound(journal, node).ConfigureAwait(false);
         return await StateFile.ReadCopyAsync(file, async copy =>
         {
-            var content = await Read(copy, file, node, backup => Restoration.Of(backup, before, mayOthersVote)).ConfigureAwait(false);
+            var content = await Read(copy, file, node, backup => Restoration.Of(backup, before, mayOthersVote, disarms)).ConfigureAwait(false);
             var kept = StateFile.PutAside(journal, string.Create(CultureInfo.InvariantCulture, $".before-{now:yyyyMMdd-HHmmss}"));
             StateFile.Copy(copy, journal);
             return (content, kept);

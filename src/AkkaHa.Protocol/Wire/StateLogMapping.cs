@@ -133,9 +133,9 @@ internal static class StateLogMapping
 
     public static SnapshotInstalled FromWire(this SnapshotInstalledPb m) => new(m.Epoch.FromWire(), m.Snapshot.FromWire());
 
-    public static ReplicaDemotedPb ToWire(this ReplicaDemoted m) => new() { Remembered = m.Remembered.ToWire(null) };
+    public static ReplicaDemotedPb ToWire(this ReplicaDemoted m) => new() { Remembered = m.Remembered.ToWire(null), Disarms = m.Disarms };
 
-    public static ReplicaDemoted FromWire(this ReplicaDemotedPb m) => new(Acknowledgement(m.Remembered));
+    public static ReplicaDemoted FromWire(this ReplicaDemotedPb m) => new(Acknowledgement(m.Remembered)) { Disarms = m.Disarms };
 
     public static SnapshotPb ToWire(this LogSnapshot snapshot) => new()
     {

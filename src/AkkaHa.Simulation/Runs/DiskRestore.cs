@@ -15,6 +15,9 @@ internal sealed class DiskRestore(SimulatedWorld world, Chance chance)
 {
     private (NodeName Node, Guid Replica)? _last;
 
+    /// <summary>Whether the operator restores with <c>--disarm</c>.</summary>
+    public bool Disarms { get; init; }
+
     /// <summary>Whether a restored node waits for its vote: as long as it does, no other one can be spared.</summary>
     public bool IsOpen => _last is { } last && world.Oracles.Log.Voters.TryGetValue(last.Node, out var voter) && voter.Replica == last.Replica;
 
@@ -54,7 +57,7 @@ internal sealed class DiskRestore(SimulatedWorld world, Chance chance)
     {
         var replica = Read(machine.Name, backup);
         world.Trace.Add("operator", FormattableString.Invariant($"{machine.Name} gets back the state log that it had at entry {replica.Log.LastIndex}"));
-        var then = Restoration.Of(replica, Read(machine.Name, machine.Disk.Copy(ReplicaActor.Id)));
+        var then = Restoration.Of(replica, Read(machine.Name, machine.Disk.Copy(ReplicaActor.Id)), disarms: Disarms);
         machine.Disk.Restore(ReplicaActor.Id, backup, [.. then]);
         world.Oracles.Restored(machine, [.. Events(backup), .. then]);
     }

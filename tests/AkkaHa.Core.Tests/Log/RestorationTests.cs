@@ -52,6 +52,28 @@ public sealed class RestorationTests
     }
 
     [Fact]
+    public void A_restore_that_disarms_is_remembered_until_a_generation_has_begun_disarmed()
+    {
+        var world = new LogWorld(LogSettings.Default, ["pve1"]);
+        var pve1 = world.Nodes[new NodeName("pve1")];
+        world.StartReplica(pve1);
+        Lead(world, pve1, epoch: 1);
+        var backup = Replica.Recover(pve1.Name, LogSettings.Default, pve1.Durable);
+        var restored = Restoration.Of(backup, before: null, disarms: true).Aggregate(backup, (replica, e) => replica.Apply(e));
+
+        var later = new LogWorld(LogSettings.Default, ["pve1"]);
+        var again = later.Nodes[pve1.Name];
+        again.Durable.AddRange(restored.Pardon(generation: 2).Next.Condense());
+        later.StartReplica(again);
+        Assert.True(again.Replica!.Disarms);
+
+        Lead(later, again, epoch: 20, new ForcedGeneration(2, [pve1.Name]) { Disarms = true });
+
+        Assert.Contains(again.Replica!.Log.Entries, entry => entry.Command == Restoration.Disarming);
+        Assert.False(again.Replica.Disarms);
+    }
+
+    [Fact]
     public void The_only_voter_keeps_its_vote_by_a_backup_that_says_so_and_uses_no_epoch_again()
     {
         var world = new LogWorld(LogSettings.Default, ["pve1"]);
