@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Hypervisors.Libvirt;
 
 namespace AkkaHa.Devices.Hypervisors;
 
@@ -24,7 +25,12 @@ public sealed partial class VmHost
     private List<GuestTraits>? _aliased;
     private volatile bool _isUntold;
 
-    private StrayGuests Strays => LazyInitializer.EnsureInitialized(ref field, () => new StrayGuests(time, TellTraits));
+    private StrayGuests Strays => LazyInitializer.EnsureInitialized(ref field, () =>
+    {
+        var strays = new StrayGuests(time, (hypervisor as LibvirtHypervisor)?.Uri ?? "qemu:///system", TellTraits);
+        _ = strays.Watch(_departures.Note);
+        return strays;
+    });
 
     /// <inheritdoc />
     /// <remarks>

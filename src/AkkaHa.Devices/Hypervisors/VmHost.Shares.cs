@@ -12,6 +12,7 @@ public sealed partial class VmHost
     {
         var found = _departures.Look();
         var guests = Strays.Join(await hypervisor.ListAsync(cancellationToken).ConfigureAwait(false), copies);
+        await Strays.EndsToldAsync().ConfigureAwait(false);
         found(guests);
         guests = Sender is { } sender ? await sender.JudgeAsync(guests, cancellationToken).ConfigureAwait(false) : guests;
         if (guests.Count > 0)

@@ -310,6 +310,27 @@ public sealed class CopiesByHandTests : IDisposable
         await Real.EventuallyAsync(() => host.ListAsync(), guests => guests[0].State == RunState.Paused, "the source that stands still");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task One_that_is_killed_has_left_only_if_it_had_sent_its_guest_away(bool isSent)
+    {
+        await using var host = Host();
+        Start("-drive", "format=raw,if=ide,file={disk}", "-monitor", $"unix:{_folder["monitor"]},server=on,wait=off");
+        await WritesAsync(_byHand[0], _folder["d.raw"]);
+        Assert.Single(await host.ListAsync());
+        if (isSent)
+        {
+            using var monitor = await MonitorAsync();
+            await monitor.SendAsync(Encoding.UTF8.GetBytes("migrate \"exec:cat >/dev/null\"\n"));
+            await Real.EventuallyAsync(() => TraitBook.WrittenBy(_byHand[0].Process.Id).Contains(_folder["d.raw"]), isWritten => !isWritten, "the end of the migration");
+        }
+
+        var killed = await host.KillAsync(Id);
+
+        Assert.Equal((isSent, isSent), (killed.WasLeaving, host.MovedByHand.Contains(Id)));
+    }
+
     [Fact]
     public async Task The_migration_of_one_fails_at_once_and_says_what_to_type()
     {

@@ -2,6 +2,7 @@ using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Libvirt;
 using AkkaHa.Devices.Processes;
 using AkkaHa.TestSupport;
@@ -138,6 +139,24 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         Assert.True(moved.Succeeded, moved.Error);
         Assert.Equal(GuestExitReason.MigratedAway, (await exit.Task.WaitAsync(Real.Patience)).Reason);
         Assert.Single(await _target.ListAsync());
+    }
+
+    [Fact]
+    public async Task A_domain_that_is_known_by_its_disk_alone_is_told_as_migrated_too()
+    {
+        await RunsAsync();
+        var other = ResourceId.Vm(104);
+        await using var host = new VmHost(new NoHypervisor(new NodeName("pve1")), Real.Time);
+        host.Know([new GuestTraits(other, Guid.NewGuid(), [_guest.Disks[0].Path])]);
+        var source = Assert.Single(await host.ListAsync());
+        var exit = new TaskCompletionSource<GuestExit>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var watch = host.Watch(told => exit.TrySetResult(told));
+
+        await VirshAsync("migrate", "--live", "--migrateuri", "tcp://127.0.0.1", "--listen-address", "127.0.0.1", "vm-103", _daemons.UriOf("pve2"));
+
+        var ended = await exit.Task.WaitAsync(Real.Patience);
+        Assert.Equal((source.ProcessId, GuestExitReason.MigratedAway), (ended.ProcessId, ended.Reason));
+        await Real.EventuallyAsync(() => host.MovedByHand.Contains(other), hasLeft => hasLeft, "the note of its departure");
     }
 
     [Fact]

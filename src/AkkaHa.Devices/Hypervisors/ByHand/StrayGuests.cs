@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Hypervisors.Libvirt;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;
@@ -10,8 +11,9 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 /// under any name and with any tool. They can be watched and ended like all others; nobody can press their power button.
 /// </summary>
 /// <param name="time">The clock.</param>
+/// <param name="libvirtUri">The libvirt whose logs tell why a domain has ended.</param>
 /// <param name="found">Called when another one is found.</param>
-internal sealed class StrayGuests(TimeProvider time, Action found)
+internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Action found)
 {
     private static readonly TimeSpan Death = TimeSpan.FromSeconds(5);
 
@@ -103,16 +105,22 @@ internal sealed class StrayGuests(TimeProvider time, Action found)
         {
             if (IsDrivers(pid, copied.Id) || _strays.ContainsKey((pid, copied.Id)) || WatchedProcess.Open(pid) is not { } process)
                 continue;
-            var stray = new Stray(copied, process);
+            var stray = new Stray(copied, process, LibvirtProcess.DomainOf(ProcessStat.Read(pid)?.Arguments() ?? []) is { } domain ? new DomainLog(pid, domain, libvirtUri) : null);
             if (!_strays.TryAdd((pid, copied.Id), stray))
+            {
+                stray.Dispose();
                 continue;
+            }
+
             _ = ReportExitAsync(stray);
             if (KnownProcess.Of(pid) is { } identity)
                 _remembered[identity] = copied.Id;
             found();
         }
 
-        var strays = _strays.Values.Where(stray => !stray.Process.HasExited && !IsDrivers(stray.Process.Id, stray.Id)).Select(Report).OrderByDescending(guest => guest.Uptime).ToList();
+        foreach (var stray in _strays.Values)
+            stray.IsDrivers |= known.Any(guest => guest.Id == stray.Id && guest.ProcessId == stray.Process.Id);
+        var strays = _strays.Values.Where(stray => !stray.Process.HasExited && !IsDrivers(stray.Process.Id, stray.Id)).Select(stray => stray.Look()).OrderByDescending(guest => guest.Uptime).ToList();
         var byGuest = copies.ToLookup(copy => copy.Guest.Id);
         return [.. known.Concat(strays.DistinctBy(guest => guest.Id)).Select(guest => guest.Id is { } id && byGuest[id].Count() > 1 ? guest with { SecondCopy = SecondCopy(guest, byGuest[id]) } : guest)];
     }
@@ -177,6 +185,8 @@ internal sealed class StrayGuests(TimeProvider time, Action found)
         StopOutcome? outcome = null;
         foreach (var stray in _strays.Values.Where(stray => stray.Id == id && !stray.Process.HasExited))
         {
+            // It may have been migrated since the last look.
+            stray.Look();
             stray.IsEnded = true;
             if (timeout > TimeSpan.Zero && stray.Process.Signal(LibC.SigTerm)
                 && await stray.Process.Exited.IsCompletedWithinAsync(timeout, time, cancellationToken).ConfigureAwait(false))
@@ -190,38 +200,25 @@ internal sealed class StrayGuests(TimeProvider time, Action found)
                 : new StopOutcome(StopVerdict.Failed, $"The process {stray.Process.Id}, a copy of {id} that was started by hand, was sent SIGKILL and is still there. It must be taken for running.");
         }
 
+        await EndsToldAsync().ConfigureAwait(false);
         return outcome;
     }
 
-    public IDisposable Watch(Action<GuestExit> onExit) => _watchers.Add(onExit);
+    /// <summary>Waits until the watchers have heard of all that have ended: who finds a guest gone must also know whether it has left.</summary>
+    public Task EndsToldAsync() => Task.WhenAll(_strays.Values.Where(stray => stray.Process.HasExited).Select(stray => stray.EndTold.Task));
 
-    // Nobody can ask it what it does. One that has sent its guest away must not count as a second copy, or the one that has arrived would be ended.
-    private static RunningGuest Report(Stray stray)
-    {
-        var process = ProcessStat.Read(stray.Process.Id);
-        var isStill = process?.Arguments() is { } arguments && TraitBook.HasLetGo(process.Id, arguments, stray.Copied);
-        return new RunningGuest(VmDefinition.NameOf(stray.Id), stray.Uuid, stray.Process.Id, isStill ? RunState.Paused : RunState.Running) { Uptime = process?.Uptime() ?? TimeSpan.Zero };
-    }
+    public IDisposable Watch(Action<GuestExit> onExit) => _watchers.Add(onExit);
 
     private async Task ReportExitAsync(Stray stray)
     {
-        var exit = await stray.Process.Exited.ConfigureAwait(false);
-        _strays.TryRemove((stray.Process.Id, stray.Id), out _);
-        _watchers.Tell(new GuestExit(
-            VmDefinition.NameOf(stray.Id), stray.Uuid, stray.Process.Id, stray.IsEnded ? GuestExitReason.Killed : GuestExitReason.Crashed,
-            $"The process {stray.Process.Id}, a copy of {stray.Id} that was started by hand, {exit}{(stray.IsEnded ? ": this node ended it" : "")}."));
-    }
-
-    private sealed class Stray(GuestTraits copied, WatchedProcess process)
-    {
-        public GuestTraits Copied => copied;
-
-        public ResourceId Id => copied.Id;
-
-        public Guid Uuid => copied.Uuid;
-
-        public WatchedProcess Process => process;
-
-        public bool IsEnded { get; set; }
+        using (stray)
+        {
+            var how = await stray.Process.Exited.ConfigureAwait(false);
+            if (!stray.IsDrivers)
+                _watchers.Tell(stray.Exit($"{how}"));
+            // Only now: a look that misses it must find its departure noted.
+            _strays.TryRemove((stray.Process.Id, stray.Id), out _);
+            stray.EndTold.SetResult();
+        }
     }
 }

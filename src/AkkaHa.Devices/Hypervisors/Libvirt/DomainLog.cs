@@ -22,12 +22,12 @@ internal sealed partial class DomainLog : IDisposable
     private readonly bool _wasThere;
 
     /// <summary>Finds the log while the guest lives. Libvirt may run in a container, so the folder is looked up as the guest's process sees it, and held.</summary>
-    public DomainLog(LibvirtProcess guest, string uri)
+    public DomainLog(int process, string domain, string uri)
     {
         var folder = new Uri(uri).AbsolutePath == "/session" ? Path.Combine(CacheOfUser, "libvirt/qemu/log") : "/var/log/libvirt/qemu";
         for (var above = folder; above is not null && _held.Count < HeldFolders; above = Path.GetDirectoryName(above))
         {
-            if (LibC.Open(FormattableString.Invariant($"/proc/{guest.Id}/root{above}"), LibC.OReadOnly | LibC.OCloseOnExec, 0) is not (>= 0 and var held))
+            if (LibC.Open(FormattableString.Invariant($"/proc/{process}/root{above}"), LibC.OReadOnly | LibC.OCloseOnExec, 0) is not (>= 0 and var held))
                 continue;
             _held.Add(new SafeFileHandle(held, ownsHandle: true));
             _ways.Add(FormattableString.Invariant($"/proc/self/fd/{held}/{Path.GetRelativePath(above, folder)}"));
@@ -35,7 +35,7 @@ internal sealed partial class DomainLog : IDisposable
 
         if (_ways.Count == 0)
             _ways.Add(folder);
-        _name = guest.Domain + ".log";
+        _name = domain + ".log";
         _wasThere = Directory.Exists(_ways[^1]);
     }
 

@@ -37,6 +37,8 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
     /// <inheritdoc />
     public string Kind => "libvirt";
 
+    internal string Uri => _settings.Uri;
+
     /// <inheritdoc />
     public async Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default)
     {
@@ -339,7 +341,7 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
 
     private async Task ReportExitAsync(LibvirtGuest guest, LibvirtProcess found)
     {
-        using var log = new DomainLog(found, _settings.Uri);
+        using var log = new DomainLog(found.Id, found.Domain, _settings.Uri);
         var exit = await guest.Process.Exited.ConfigureAwait(false);
         _guests.TryRemove(KeyValuePair.Create(guest.Name, guest));
         // Libvirt ends the process before it says that the guest has left.

@@ -28,6 +28,11 @@ internal sealed record LibvirtProcess(int Id, string Name, string Domain, Guid U
     public static IReadOnlyList<LibvirtProcess> FindAll(IReadOnlyDictionary<Guid, string>? known = null) =>
         [.. ProcessStat.ReadAll().Where(process => !process.IsDead).Select(process => Of(process, known)).OfType<LibvirtProcess>()];
 
+    /// <summary>What libvirt calls the guest with this command line; null if it is none of libvirt's. Libvirt's own monitor channel marks them.</summary>
+    public static string? DomainOf(string[] arguments) => arguments.Any(a => a.Contains("id=charmonitor", StringComparison.Ordinal))
+        ? ProcessStat.ValueOf(arguments, "-name")?.Split(',')[0].Replace("guest=", "", StringComparison.Ordinal) ?? ""
+        : null;
+
     /// <summary>Whether it may have come from another node.</summary>
     public bool IsFromElsewhere(NodeName node) => StartedOn is not null && StartedOn != node.Value;
 
@@ -51,12 +56,8 @@ internal sealed record LibvirtProcess(int Id, string Name, string Domain, Guid U
 
     private static LibvirtProcess? Of(ProcessStat process, IReadOnlyDictionary<Guid, string>? known)
     {
-        if (process.Arguments() is not { } arguments)
+        if (process.Arguments() is not { } arguments || DomainOf(arguments) is not { } domain || !Guid.TryParse(ProcessStat.ValueOf(arguments, "-uuid"), out var uuid))
             return null;
-        // Libvirt's own monitor channel marks its guests; the type qemu keeps its own by their pidfiles.
-        if (!arguments.Any(a => a.Contains("id=charmonitor", StringComparison.Ordinal)) || !Guid.TryParse(ProcessStat.ValueOf(arguments, "-uuid"), out var uuid))
-            return null;
-        var domain = ProcessStat.ValueOf(arguments, "-name")?.Split(',')[0].Replace("guest=", "", StringComparison.Ordinal) ?? "";
         var startedOn = arguments.FirstOrDefault(a => a.StartsWith(NodeKey, StringComparison.Ordinal))?[NodeKey.Length..];
         // Once it is known what HA cares for, a name alone makes nothing a guest of HA: an administrator may have a vm-100 of their own.
         var isNamed = (startedOn is not null || known is null) && ResourceId.TryParse(domain.Replace('-', ':'), out _);

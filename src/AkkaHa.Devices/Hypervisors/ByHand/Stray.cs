@@ -1,0 +1,61 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Hypervisors.ByHand;
+
+/// <summary>One of the <see cref="StrayGuests"/>. Nobody can ask it what it does: only its open files tell, and libvirt's log if libvirt has started it.</summary>
+internal sealed class Stray(GuestTraits copied, WatchedProcess process, DomainLog? log) : IDisposable
+{
+    private bool _hasHadDisks;
+    private bool _isLeaving;
+
+    public GuestTraits Copied => copied;
+
+    public ResourceId Id => copied.Id;
+
+    public WatchedProcess Process => process;
+
+    /// <summary>Whether this node has ended it.</summary>
+    public bool IsEnded { get; set; }
+
+    /// <summary>Whether the driver has come to know the process, and so tells of its end.</summary>
+    public bool IsDrivers { get; set; }
+
+    /// <summary>Ends when everybody who watches was told of its end.</summary>
+    public TaskCompletionSource EndTold { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Looks at it. One that has sent its guest away must not count as a second copy, or the one that has arrived would be ended.</summary>
+    public RunningGuest Look()
+    {
+        var stat = ProcessStat.Read(process.Id);
+        var isStill = false;
+        if (stat?.Arguments() is { } arguments)
+        {
+            isStill = TraitBook.HasLetGo(process.Id, arguments, copied);
+            // A process closes its files as it ends. That is not going on again.
+            if (!isStill && TraitBook.Writes(process.Id, arguments)(copied))
+                (_hasHadDisks, _isLeaving) = (true, false);
+            _isLeaving |= isStill && _hasHadDisks;
+        }
+
+        return new RunningGuest(VmDefinition.NameOf(Id), copied.Uuid, process.Id, isStill ? RunState.Paused : RunState.Running)
+        {
+            Uptime = stat?.Uptime() ?? TimeSpan.Zero,
+        };
+    }
+
+    /// <summary>Why it has ended.</summary>
+    public GuestExit Exit(string how)
+    {
+        var (reason, why) = log?.TellsOfMigration() == true ? (GuestExitReason.MigratedAway, ": somebody has migrated it")
+            : _isLeaving ? (GuestExitReason.MigratedAway, ": it had let go of its disks, as the source of a migration does")
+            : IsEnded ? (GuestExitReason.Killed, ": this node ended it")
+            : log?.IsLost == true ? (GuestExitReason.MigratedAway, ": the folder of libvirt's logs is gone, so nothing tells a crash from a migration")
+            : (GuestExitReason.Crashed, "");
+        return new GuestExit(VmDefinition.NameOf(Id), copied.Uuid, process.Id, reason, $"The process {process.Id}, a copy of {Id} that was started by hand, {how}{why}.");
+    }
+
+    /// <inheritdoc />
+    public void Dispose() => log?.Dispose();
+}
