@@ -17,6 +17,8 @@ public sealed class PowerOwners
     private ImmutableSortedDictionary<NodeName, Agreement> _told = ImmutableSortedDictionary<NodeName, Agreement>.Empty;
     private ImmutableSortedDictionary<NodeName, SystemUuid> _nodes = ImmutableSortedDictionary<NodeName, SystemUuid>.Empty;
     private ImmutableDictionary<(NodeName Node, string Device), NodeName> _foreign = ImmutableDictionary<(NodeName, string), NodeName>.Empty;
+    private ImmutableDictionary<(NodeName Node, string Device), string> _strange = ImmutableDictionary<(NodeName, string), string>.Empty;
+    private bool _doUuidsAgree;
     private ImmutableDictionary<(NodeName Node, string Device), AwayReadings> _apart = ImmutableDictionary<(NodeName, string), AwayReadings>.Empty;
 
     /// <summary>A node has told what its firmware calls it.</summary>
@@ -42,6 +44,8 @@ public sealed class PowerOwners
             if (told is null)
                 return null;
             _foreign = _foreign.Remove((node, device.Name));
+            _strange = _strange.Remove((node, device.Name));
+            _doUuidsAgree |= _nodes.Values.Any(told.IsSameMachine);
             if (Expected(node, device) is not { } expected || expected.IsSameMachine(told))
                 return null;
             if (_nodes.FirstOrDefault(n => n.Key != node && n.Value.IsSameMachine(told)) is { Value: not null } other)
@@ -50,8 +54,10 @@ public sealed class PowerOwners
                 return Foreign(node, device, other.Key);
             }
 
-            return $"{device.Kind} device '{device.Name}' calls its machine {told}, and {node} calls itself {expected}: it may switch another machine. Look which one it is; if it is {node}, "
+            var strange = $"{device.Kind} device '{device.Name}' calls its machine {told}, and {node} calls itself {expected}: it may switch another machine. Look which one it is; if it is {node}, "
                 + $"say so with akkaha.fencing.devices.{device.Name}.uuid = {told}.";
+            _strange = _strange.Add((node, device.Name), strange);
+            return strange;
         }
     }
 
@@ -102,6 +108,9 @@ public sealed class PowerOwners
         {
             if (_foreign.TryGetValue((node, device.Name), out var other))
                 return Foreign(node, device, other);
+            // Where no BMC tells the UUID of a node, their maker counts otherwise, and a strange one says nothing.
+            if (_strange.TryGetValue((node, device.Name), out var strange) && (_doUuidsAgree || device.ExpectedUuid is not null))
+                return $"{strange} It is not used for {node} until then.";
             return Agreement.CrossedWith(_told, self, node) is { } crossed
                 ? $"the file of {self} reaches {node} where other nodes reach {crossed}: addresses under akkaha.fencing are exchanged in one of the files. {self} does not switch {node} before they agree: akkaha fence test {node}"
                 : null;

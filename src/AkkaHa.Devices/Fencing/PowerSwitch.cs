@@ -19,8 +19,9 @@ internal sealed class PowerSwitch(
     TimeProvider time,
     Func<NodeName, PowerState, CancellationToken, Task<PowerReply>> order)
 {
-    // A controller that starts over reads off for some seconds, whatever its machine does.
-    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(8);
+    /// <summary>A controller that starts over reads off for some seconds, whatever its machine does.</summary>
+    public static readonly TimeSpan Settling = TimeSpan.FromSeconds(8);
+
     private static readonly TimeSpan SettlingPause = TimeSpan.FromSeconds(2);
 
     public async Task<FenceOutcome> ToAsync(NodeName node, PowerState wanted, CancellationToken cancellationToken)

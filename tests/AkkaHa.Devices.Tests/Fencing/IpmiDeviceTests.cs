@@ -52,6 +52,30 @@ public sealed class IpmiDeviceTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_BMC_that_was_silent_and_reads_off_at_first_is_watched_and_switches_the_node_after_all()
+    {
+        using var folder = new TempFolder();
+        folder.Write("silent", "");
+        folder.Write("ipmitool", $"""
+            #!/bin/sh
+            [ -e "{folder["silent"]}" ] && exit 1
+            echo >>"{folder["calls"]}"
+            [ "$(wc -l <"{folder["calls"]}")" -gt 4 ] && exec ipmitool "$@"
+            echo Chassis Power is off
+            """, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        var device = Device(s => s with { Program = folder["ipmitool"] });
+        await device.StatusAsync(Real.Pve1);
+        File.Delete(folder["silent"]);
+
+        var first = await device.StatusAsync(Real.Pve1);
+        var off = await device.OffAsync(Real.Pve1);
+
+        Assert.Equal(PowerState.Unknown, first.State);
+        Assert.True(off.IsProof, off.Detail);
+        Assert.Equal(PowerState.Off, await _lab.Machine.StatusAsync());
+    }
+
+    [Fact]
     public async Task A_BMC_that_lies_is_no_proof()
     {
         _lab.Bmc.SetFault(BmcFault.Lies);

@@ -11,6 +11,7 @@ public sealed class IpmiDevice : IFenceDevice
     private readonly IToolRunner _tools;
     private readonly PowerSwitch _switch;
     private readonly DeviceQuestions _questions;
+    private readonly BmcRestart _restart;
 
     /// <summary>Makes the device; nothing is called before the first use.</summary>
     public IpmiDevice(IpmiSettings settings, IToolRunner tools, TimeProvider time)
@@ -19,6 +20,7 @@ public sealed class IpmiDevice : IFenceDevice
         _tools = tools;
         _switch = new PowerSwitch(this, settings.Timing, time, OrderAsync);
         _questions = new DeviceQuestions(time);
+        _restart = new BmcRestart(time);
     }
 
     /// <inheritdoc />
@@ -53,12 +55,19 @@ public sealed class IpmiDevice : IFenceDevice
     {
         var (result, problem) = await AskAsync(node, "status", ["chassis", "power", "status"], cancellationToken).ConfigureAwait(false);
         if (result is null)
+        {
+            _restart.NoteSilence();
             return PowerReading.Unknown(problem);
+        }
+
         var text = result.Output.Trim();
         // "Chassis Power is off": the last word counts, and nothing but these two.
-        return text.EndsWith(" off", StringComparison.OrdinalIgnoreCase) ? new PowerReading(PowerState.Off, $"{node} is off, says the BMC at {Address}.")
-            : text.EndsWith(" on", StringComparison.OrdinalIgnoreCase) ? new PowerReading(PowerState.On, $"{node} is on, says the BMC at {Address}.")
-            : PowerReading.Unknown($"{node}: the BMC of device '{Name}' ({Address}) answered '{text}' when asked for the power state.");
+        var isOn = text.EndsWith(" on", StringComparison.OrdinalIgnoreCase);
+        _restart.NoteAnswer(isOn);
+        return isOn ? new PowerReading(PowerState.On, $"{node} is on, says the BMC at {Address}.")
+            : !text.EndsWith(" off", StringComparison.OrdinalIgnoreCase) ? PowerReading.Unknown($"{node}: the BMC of device '{Name}' ({Address}) answered '{text}' when asked for the power state.")
+            : _restart.IsPossible ? PowerReading.Unknown($"{node}: the BMC of device '{Name}' ({Address}) reads off, but was silent a moment ago and may have started over. It is believed in a few seconds.")
+            : new PowerReading(PowerState.Off, $"{node} is off, says the BMC at {Address}.");
     }
 
     /// <inheritdoc />
@@ -85,7 +94,11 @@ public sealed class IpmiDevice : IFenceDevice
     {
         var action = wanted == PowerState.Off ? "off" : "on";
         var (result, problem) = await RunAsync(node, action, ["chassis", "power", action], cancellationToken).ConfigureAwait(false);
-        return result is null ? new PowerReply(false, problem) : new PowerReply(true, result.Output.Trim());
+        if (result is null)
+            return new PowerReply(false, problem);
+        _restart.NoteAnswer(isOn: false);
+        // A BMC says OK also where it thinks that there is nothing to switch.
+        return new PowerReply(true, result.Output.Trim(), IsUnchanged: _restart.IsPossible && (await StatusAsync(node, cancellationToken).ConfigureAwait(false)).State != PowerState.On);
     }
 
     private Task<(ToolResult? Result, string Problem)> AskAsync(NodeName node, string question, string[] order, CancellationToken cancellationToken) =>

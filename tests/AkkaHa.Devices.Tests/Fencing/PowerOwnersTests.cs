@@ -1,0 +1,56 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Fencing.Ipmi;
+
+namespace AkkaHa.Devices.Tests.Fencing;
+
+/// <summary>The BMC that is named for pve2 calls its machine something that no node is called.</summary>
+public sealed class PowerOwnersTests
+{
+    private static readonly NodeName _pve2 = new("pve2");
+
+    private readonly PowerOwners _owners = new();
+
+    public PowerOwnersTests()
+    {
+        _owners.Know(Real.Pve1, Uuid(1));
+        _owners.Know(_pve2, Uuid(2));
+    }
+
+    [Fact]
+    public void It_is_not_used_where_another_BMC_names_its_node_until_it_names_its_own()
+    {
+        _owners.Note(_pve2, Bmc("bmc2"), Uuid(9));
+        _owners.Note(Real.Pve1, Bmc("bmc1"), Uuid(1));
+        Assert.Contains($"uuid = {Uuid(9)}", _owners.Refusal(Real.Pve1, _pve2, Bmc("bmc2")), StringComparison.Ordinal);
+
+        _owners.Note(_pve2, Bmc("bmc2"), Uuid(2));
+
+        Assert.Null(_owners.Refusal(Real.Pve1, _pve2, Bmc("bmc2")));
+    }
+
+    [Fact]
+    public void It_fails_the_test_and_is_used_where_no_BMC_names_its_node()
+    {
+        _owners.Note(Real.Pve1, Bmc("bmc1"), Uuid(8));
+
+        Assert.NotNull(_owners.Note(_pve2, Bmc("bmc2"), Uuid(9)));
+        Assert.Null(_owners.Refusal(Real.Pve1, _pve2, Bmc("bmc2")));
+    }
+
+    [Theory]
+    [InlineData(9, true)]
+    [InlineData(7, false)]
+    public void With_a_uuid_in_its_settings_it_is_used_only_if_it_tells_that_one(int set, bool isUsed)
+    {
+        var bmc = Bmc("bmc2", Uuid(set));
+
+        _owners.Note(_pve2, bmc, Uuid(9));
+
+        Assert.Equal(isUsed, _owners.Refusal(Real.Pve1, _pve2, bmc) is null);
+    }
+
+    private static SystemUuid Uuid(int last) => SystemUuid.Parse(FormattableString.Invariant($"4c4c4544-0042-3510-8053-b4c04f46513{last}"))!;
+
+    private static IpmiDevice Bmc(string name, SystemUuid? uuid = null) => new(new IpmiSettings(name, "127.0.0.1", "admin", "password") { Uuid = uuid }, Real.Tools, Real.Time);
+}
