@@ -78,6 +78,21 @@ public sealed class CopiesByHandTests : IDisposable
     }
 
     [Fact]
+    public async Task One_that_writes_an_overlay_on_the_disk_is_no_copy_and_is_named_before_a_start()
+    {
+        await using var host = Host();
+        await Real.RunAsync("qemu-img", "create", "-f", "qcow2", "-F", "raw", "-b", _folder["d.raw"], _folder["overlay.qcow2"]);
+        Start("-drive", $"format=qcow2,if=ide,file={_folder["overlay.qcow2"]}");
+        await WritesAsync(_byHand[0], _folder["overlay.qcow2"]);
+        await OpensAsync(_byHand[0], _folder["d.raw"]);
+
+        var found = await host.SearchAsync(Definition(Id, Uuid), isPlaced: false);
+
+        Assert.Equal((null, _byHand[0].Process.Id), (found?.Id, found?.ProcessId));
+        Assert.Empty(await host.ListAsync());
+    }
+
+    [Fact]
     public async Task One_on_a_logical_volume_is_found_by_the_device_that_the_volume_has_now()
     {
         Directory.CreateDirectory(Devices);

@@ -173,6 +173,25 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         Assert.True((await stopping).WasLeaving);
     }
 
+    [Theory]
+    [InlineData(true, GuestExitReason.MigratedAway)]
+    [InlineData(false, GuestExitReason.Crashed)]
+    public async Task One_that_ends_may_have_been_migrated_if_libvirt_cannot_write_why(bool isLogFull, GuestExitReason reason)
+    {
+        await RunsAsync();
+        var exit = new TaskCompletionSource<GuestExit>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var watch = _source.Watch(told => exit.TrySetResult(told));
+        var log = $"/proc/{_daemons.ProcessOf("pve1")}/root/var/log/libvirt/qemu/vm-103.log";
+        if (isLogFull)
+            await Real.RunAsync("ln", "-sf", "/dev/full", log);
+
+        await Real.RunAsync("kill", "-KILL", Assert.Single(await _source.ListAsync()).ProcessId.ToString(CultureInfo.InvariantCulture));
+
+        var ended = await exit.Task.WaitAsync(Real.Patience);
+        File.Delete(log);
+        Assert.Equal(reason, ended.Reason);
+    }
+
     [Fact]
     public async Task The_mark_of_a_migration_that_has_ended_unseen_goes_when_the_guest_is_found_running()
     {
@@ -254,11 +273,11 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("2026-01-01 10:00:00.000+0000: shutting down, reason=migrated\n2026-01-01T10:00:00.1Z qemu: terminating on signal 15\n", true)]
-    [InlineData("2026-01-01 10:00:00.000+0000: shutting down, reason=migrated\n2026-01-01 11:00:00.000+0000: starting up libvirt version: 9.0.0\n", false)]
-    [InlineData("2026-01-01 10:00:00.000+0000: initiating migration\n2026-01-01 10:00:01.000+0000: shutting down, reason=crashed\n", false)]
-    [InlineData("", false)]
-    public void Only_the_newest_run_in_the_log_of_a_domain_tells_how_it_ended(string log, bool isMigrated) => Assert.Equal(isMigrated, DomainLog.EndsWithMigration(log));
+    [InlineData("2026-01-01 10:00:00.000+0000: shutting down, reason=migrated\n2026-01-01T10:00:00.1Z qemu: terminating on signal 15\n", "migrated")]
+    [InlineData("2026-01-01 10:00:00.000+0000: shutting down, reason=migrated\n2026-01-01 11:00:00.000+0000: starting up libvirt version: 9.0.0\n", null)]
+    [InlineData("2026-01-01 10:00:00.000+0000: initiating migration\n2026-01-01 10:00:01.000+0000: shutting down, reason=crashed\n", "crashed")]
+    [InlineData("", null)]
+    public void Only_the_newest_run_in_the_log_of_a_domain_tells_how_it_ended(string log, string? reason) => Assert.Equal(reason, DomainLog.ReasonOfEnd(log));
 
     [Theory]
     [InlineData(12)]

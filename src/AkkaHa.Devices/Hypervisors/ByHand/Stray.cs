@@ -7,6 +7,10 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 /// <summary>One of the <see cref="StrayGuests"/>. Nobody can ask it what it does: only its open files tell, and libvirt's log if libvirt has started it.</summary>
 internal sealed class Stray(GuestTraits copied, WatchedProcess process, DomainLog? log) : IDisposable
 {
+    // Of a crash libvirt writes only afterwards.
+    private static readonly TimeSpan LogPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan LogPause = TimeSpan.FromMilliseconds(50);
+
     private bool _hasHadDisks;
     private bool _isLeaving;
 
@@ -45,13 +49,17 @@ internal sealed class Stray(GuestTraits copied, WatchedProcess process, DomainLo
         };
     }
 
-    /// <summary>Why it has ended.</summary>
-    public GuestExit Exit(string how)
+    /// <summary>Waits for its end, and tells why it has ended.</summary>
+    public async Task<GuestExit> ExitAsync(TimeProvider time)
     {
+        var how = await process.Exited.ConfigureAwait(false);
+        var ended = time.GetTimestamp();
+        while (!IsEnded && !IsDrivers && log?.IsSilent == true && time.GetElapsedTime(ended) < LogPatience)
+            await Task.Delay(LogPause, time).ConfigureAwait(false);
         var (reason, why) = log?.TellsOfMigration() == true ? (GuestExitReason.MigratedAway, ": somebody has migrated it")
             : _isLeaving ? (GuestExitReason.MigratedAway, ": it had let go of its disks, as the source of a migration does")
             : IsEnded ? (GuestExitReason.Killed, ": this node ended it")
-            : log?.IsLost == true ? (GuestExitReason.MigratedAway, ": the folder of libvirt's logs is gone, so nothing tells a crash from a migration")
+            : log?.IsSilent == true ? (GuestExitReason.MigratedAway, $": {DomainLog.Silence}")
             : (GuestExitReason.Crashed, "");
         return new GuestExit(VmDefinition.NameOf(Id), copied.Uuid, process.Id, reason, $"The process {process.Id}, a copy of {Id} that was started by hand, {how}{why}.");
     }

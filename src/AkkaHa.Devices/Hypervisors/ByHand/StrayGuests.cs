@@ -140,7 +140,7 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Action f
                    let arguments = ProcessStat.Read(looked.Key)?.Arguments()
                    where arguments is not null
                    let name = looked.Value.Guest is { } guest ? VmDefinition.NameOf(guest.Id) : FormattableString.Invariant($"the QEMU process {looked.Key}")
-                   select (new RunningGuest(name, Guid.Empty, looked.Key, RunState.Running), TraitBook.Writes(looked.Key, arguments)),
+                   select (new RunningGuest(name, Guid.Empty, looked.Key, RunState.Running), TraitBook.Holds(looked.Key, arguments)),
             ];
         }
     }
@@ -213,9 +213,9 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Action f
     {
         using (stray)
         {
-            var how = await stray.Process.Exited.ConfigureAwait(false);
+            var exit = await stray.ExitAsync(time).ConfigureAwait(false);
             if (!stray.IsDrivers)
-                _watchers.Tell(stray.Exit($"{how}"));
+                _watchers.Tell(exit);
             // Only now: a look that misses it must find its departure noted.
             _strays.TryRemove((stray.Process.Id, stray.Id), out _);
             stray.EndTold.SetResult();

@@ -67,6 +67,17 @@ internal sealed class TraitBook
     public static Func<GuestTraits, bool> Writes(int pid, string[] arguments) => Writes(pid, arguments, WrittenBy(pid).ToHashSet(StringComparer.Ordinal));
 
     /// <summary>
+    /// Tells of each guest whether a QEMU process writes a disk of it, or may write an overlay on one: it reads that disk, and writes another. After a live snapshot
+    /// and a migration by hand nothing else tells that it is this guest.
+    /// </summary>
+    public static Func<GuestTraits, bool> Holds(int pid, string[] arguments)
+    {
+        var open = OpenFile.Of(pid).ToList();
+        var hasOverlay = open.Exists(file => file.MayBeWrittenDisk);
+        return Writes(pid, arguments, [.. open.Where(file => file.IsWritten || hasOverlay).Select(file => file.Path)]);
+    }
+
+    /// <summary>
     /// Whether a QEMU has let go of a guest's disks: it only reads them, and writes no other disk. QEMU does so with the files of <c>-drive</c> when it has sent its
     /// guest to another node, and until one has arrived.
     /// </summary>

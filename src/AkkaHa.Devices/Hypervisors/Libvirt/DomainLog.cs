@@ -11,6 +11,9 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt;
 /// </summary>
 internal sealed partial class DomainLog : IDisposable
 {
+    /// <summary>What follows from <see cref="IsSilent"/>, for people.</summary>
+    public const string Silence = "libvirt could not write to its log why, so nothing tells a crash from a migration";
+
     private const int TailBytes = 16 * 1024;
 
     // The log's folder and those above it: who cleans up may make them anew.
@@ -36,35 +39,41 @@ internal sealed partial class DomainLog : IDisposable
         if (_ways.Count == 0)
             _ways.Add(folder);
         _name = domain + ".log";
-        _wasThere = Directory.Exists(_ways[^1]);
+        // A log that is there and cannot be read never tells.
+        _wasThere = Tail() is not null || (Find() is null && _held.Count == HeldFolders);
     }
 
-    /// <summary>Whether the folder was removed since, so that libvirt cannot write why the guest has ended.</summary>
-    public bool IsLost => _wasThere && !Directory.Exists(_ways[^1]) && Find() is null;
+    /// <summary>
+    /// Whether it tells of no end, though it could be read while the guest lived. Once libvirt has taken note of the end, that means that it could not write why: the disk is
+    /// full, or somebody has removed the log or its folder.
+    /// </summary>
+    public bool IsSilent => _wasThere && ReasonOfEnd(Tail() ?? "") is null;
 
-    /// <summary>Whether the newest run that a log tells of has ended by a migration.</summary>
-    public static bool EndsWithMigration(string text) => StartOrEnd().Matches(text) is [.., var last] && last.Groups["reason"].Value == "migrated";
+    /// <summary>Why the newest run that a log tells of has ended; null where it does not say.</summary>
+    public static string? ReasonOfEnd(string text) => StartOrEnd().Matches(text) is [.., { Groups: var last }] && last["reason"].Success ? last["reason"].Value : null;
 
     /// <summary>Whether the guest has left by a migration; false also where the log cannot be read.</summary>
-    public bool TellsOfMigration()
+    public bool TellsOfMigration() => ReasonOfEnd(Tail() ?? "") == "migrated";
+
+    /// <inheritdoc />
+    public void Dispose() => _held.ForEach(folder => folder.Dispose());
+
+    private string? Tail()
     {
         if (Find() is not { } path)
-            return false;
+            return null;
         try
         {
             using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             var tail = new byte[TailBytes];
             var length = RandomAccess.Read(file, tail, Math.Max(0, RandomAccess.GetLength(file) - TailBytes));
-            return EndsWithMigration(Encoding.UTF8.GetString(tail, 0, length));
+            return Encoding.UTF8.GetString(tail, 0, length);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return false;
+            return null;
         }
     }
-
-    /// <inheritdoc />
-    public void Dispose() => _held.ForEach(folder => folder.Dispose());
 
     // From the top: a folder that was renamed still has the old log.
     private string? Find() => _ways.Select(way => Path.Combine(way, _name)).LastOrDefault(File.Exists);

@@ -289,16 +289,19 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
         guest.Departure.IsCompleted ? !await guest.Departure.ConfigureAwait(false) && await guest.EndTold.Task.ConfigureAwait(false) == GuestExitReason.MigratedAway : guest.Standstill == Standstill.Leaving;
 
     /// <summary>Waits a moment for libvirt to take note of an end, so that the next start finds its books in order.</summary>
-    private async Task ForgottenAsync(LibvirtGuest guest, CancellationToken cancellationToken)
+    /// <returns>Whether it has.</returns>
+    private async Task<bool> ForgottenAsync(LibvirtGuest guest, CancellationToken cancellationToken)
     {
         var started = _time.GetTimestamp();
         while (_time.GetElapsedTime(started) < _settings.Timeouts.Command)
         {
             var answer = await _virsh.RunAsync(_settings.Timeouts.Command, cancellationToken, "list", "--name").ConfigureAwait(false);
             if (answer.Problem is not null || !answer.Output.Split('\n').Contains(guest.Domain))
-                return;
+                return answer.Problem is null;
             await Task.Delay(Settling, _time, cancellationToken).ConfigureAwait(false);
         }
+
+        return false;
     }
 
     private LibvirtGuest? Find(ResourceId id)
@@ -346,6 +349,8 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
         _guests.TryRemove(KeyValuePair.Create(guest.Name, guest));
         // Libvirt ends the process before it says that the guest has left.
         var hasLeft = await guest.Departure.IsCompletedWithinAsync(_settings.Timeouts.Command, _time).ConfigureAwait(false) && await guest.Departure.ConfigureAwait(false);
+        // Of a crash libvirt writes only afterwards. One that is away has migrated nothing.
+        var isUntold = !hasLeft && guest is { KillSent: false, StopAsked: false } && log.IsSilent && await ForgottenAsync(guest, CancellationToken.None).ConfigureAwait(false) && log.IsSilent;
         var (reason, why) = guest switch
         {
             _ when hasLeft => (GuestExitReason.MigratedAway, "the guest lives on another node now"),
@@ -356,7 +361,7 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
             { Standstill: Standstill.Leaving } => (GuestExitReason.MigratedAway, "it stood still for a migration that somebody had begun"),
             { KillSent: true } => (GuestExitReason.Killed, "this node killed it"),
             { StopAsked: true } => (GuestExitReason.Stopped, "it was asked to shut down"),
-            _ when log.IsLost => (GuestExitReason.MigratedAway, "the folder of libvirt's logs is gone, so nothing tells a crash from a migration"),
+            _ when isUntold => (GuestExitReason.MigratedAway, DomainLog.Silence),
             _ => (GuestExitReason.Crashed, "it crashed, was ended by hand or switched itself off; libvirt's log of the domain tells which"),
         };
         Forget(SendingOf(guest.Name));
