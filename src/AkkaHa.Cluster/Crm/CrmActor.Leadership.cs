@@ -127,6 +127,8 @@ public sealed partial class CrmActor
         {
             foreach (var told in EventTexts.Of(entry, before, leadership.Committed))
                 _events.Tell(told);
+            if (entry.Command is AdmitBoot admitted)
+                WithdrawOrders(admitted.Report.Session.Node, before, leadership.Committed);
         }
 
         (_splits, var ended) = _splits.After(leadership.Committed, entry.Command);

@@ -79,9 +79,18 @@ public sealed partial class CrmActor
     // A proof is as good as a reading: the guests that waited for it do not wait for a dead controller once more.
     private Observations ProvenOff(NodeName node) => _seen.WithOffHost(node, _leadership?.Committed.AppliedIndex ?? -1, onBy: null, Now);
 
+    private ImmutableList<IFenceDevice> DevicesOf(NodeName node) => [.. _node.FenceLevels.GetValueOrDefault(node, []).SelectMany(level => level).Distinct()];
+
+    // A node that could not read its mailbox while it was fenced would obey that order later, with new guests.
+    private void WithdrawOrders(NodeName node, ClusterState before, ClusterState after)
+    {
+        if (before.Nodes.GetValueOrDefault(node) is { IsOnline: false } && after.Nodes[node].IsOnline)
+            DevicesOf(node).ForEach(device => _ = device.WithdrawAsync(node));
+    }
+
     private void OnConfirmOff(ConfirmOff word)
     {
-        ImmutableList<IFenceDevice> devices = [.. _node.FenceLevels.GetValueOrDefault(word.Node, []).SelectMany(level => level).Distinct()];
+        var devices = DevicesOf(word.Node);
         var (node, asker) = (_node, Sender);
         if (HasAuthority && Confirmation.IsHeldAgainstDevices(_leadership!.Committed, word.Node, word.Boot, word.IsForced))
             Context.ActorOf(Props.Create(() => new PowerQuestion(node, word, asker, devices)));

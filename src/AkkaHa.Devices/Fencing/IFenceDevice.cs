@@ -47,6 +47,9 @@ public interface IFenceDevice
     /// <summary>Switches the node off and reads the state back until it says off or the device's deadline has passed.</summary>
     Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default);
 
+    /// <summary>Takes back an order that the device keeps for the node, which has been admitted again. Most devices keep none.</summary>
+    Task WithdrawAsync(NodeName node) => Task.CompletedTask;
+
     /// <summary>Switches the node on and reads the state back until it says on or the device's deadline has passed.</summary>
     Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default);
 }

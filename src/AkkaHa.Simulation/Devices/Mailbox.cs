@@ -11,6 +11,9 @@ internal sealed class Mailbox(Machine machine)
     private SbdCommand _order;
     private bool _isReadable = true;
 
+    /// <summary>Whether an order stands in it.</summary>
+    public bool HasOrder => _order != SbdCommand.Clear;
+
     /// <summary>Whether the machine can read the disks.</summary>
     public bool IsReadable
     {

@@ -25,6 +25,13 @@ internal sealed class SimulatedSbdDevice(Machine user, Machine target) : IFenceD
         return Tell(SbdCommand.Off, PowerState.Off, MessageWait, cancellationToken);
     }
 
+    public Task WithdrawAsync(NodeName node)
+    {
+        if (user.Mailbox.IsReadable)
+            target.Mailbox.Write(SbdCommand.Clear);
+        return Task.CompletedTask;
+    }
+
     public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) =>
         Tell(SbdCommand.Clear, PowerState.On, TimeSpan.Zero, cancellationToken);
 

@@ -192,6 +192,18 @@ public sealed class SbdTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_order_is_withdrawn_on_the_disks_that_answer()
+    {
+        var disk = await FileDiskAsync("a");
+        var slot = await Disk(disk).AllocateAsync("pve2");
+        await Disk(disk).SendAsync(slot.Index, new SbdMessage(SbdCommand.Off, "pve3"));
+
+        await Device(disk, _folder["none"]).WithdrawAsync(new NodeName("pve2"));
+
+        Assert.Equal(SbdCommand.Clear, (await Disk(disk).FindAsync("pve2"))!.Message.Command);
+    }
+
+    [Fact]
     public async Task A_hanging_disk_does_not_delay_an_order_on_another_and_its_loss_is_told()
     {
         await using var faulty = await FaultyDisk.StartAsync(_folder, "faulty");

@@ -85,6 +85,13 @@ public sealed class SbdDevice : IFenceDevice
             _time.GetElapsedTime(started));
     }
 
+    /// <inheritdoc />
+    public Task WithdrawAsync(NodeName node) => OnEachAsync(
+        async (disk, cancellation) => await disk.FindAsync(node.Value, cancellation).ConfigureAwait(false) is { } slot && Sentry.IsDeadly(slot.Message.Command)
+            ? await SendAsync(disk, node, SbdCommand.Clear, cancellation).ConfigureAwait(false)
+            : null,
+        CancellationToken.None);
+
     /// <summary>Clears the node's mailbox, so that it is not ordered off again when it comes up; switching it on is for its power device or a person.</summary>
     public async Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default)
     {
