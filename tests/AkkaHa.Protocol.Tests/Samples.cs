@@ -239,6 +239,7 @@ internal static class Samples
             IsAskedTwice = true,
             MayHaveMoved = true,
             IsMovedByHand = true,
+            WasInError = true,
             IsStartInDoubt = true,
             UnseenSince = _time,
             EarlyEnds = 2,

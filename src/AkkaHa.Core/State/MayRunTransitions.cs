@@ -35,6 +35,7 @@ internal static class MayRunTransitions
     {
         AwaySince = null,
         UnseenSince = null,
+        WasInError = false,
         Actual = ActualState.Started,
         Owner = session,
         Token = token,

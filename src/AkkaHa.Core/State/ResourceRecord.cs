@@ -107,6 +107,9 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     /// </summary>
     public DateTimeOffset? UnseenSince { get; init; }
 
+    /// <summary>Whether it has been in error since it last ran. That is when people start a guest by hand. It only decides whose answers a start waits for.</summary>
+    public bool WasInError { get; init; }
+
     /// <summary>How long it was away when it was recovered last; null where it never was, or an operator has taken note of it.</summary>
     public TimeSpan? LastAway { get; init; }
 

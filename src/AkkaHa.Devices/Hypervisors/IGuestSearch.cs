@@ -18,4 +18,7 @@ public interface IGuestSearch
     /// <returns>The guest, known from now on, if it lives or may live; else another guest that writes a disk of it; null if there is neither.</returns>
     /// <exception cref="IOException">Whether it runs cannot be told.</exception>
     Task<RunningGuest?> SearchAsync(VmDefinition definition, bool isPlaced, CancellationToken cancellationToken = default);
+
+    /// <summary>Whether a living guest was started with a disk of another one, as far as this node has a record of it. A restored log may lack that guest.</summary>
+    bool HasDiskOf(ResourceId living, VmDefinition other) => false;
 }

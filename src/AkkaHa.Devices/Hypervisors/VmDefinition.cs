@@ -18,6 +18,13 @@ public sealed record VmDefinition(ResourceId Id, Guid Uuid, IReadOnlyList<VmDisk
     /// <summary>Whether it gets a channel to an agent inside it (<c>qemu</c> only).</summary>
     public bool HasAgent { get; init; }
 
+    /// <summary>Whether both have one disk, in whatever spelling.</summary>
+    internal bool SharesDiskWith(VmDefinition other) => Identities.Any(mine => other.Identities.Any(mine.ClashesWith));
+
+    // Any other name means something only with its storage.
+    private IEnumerable<DiskIdentity> Identities =>
+        Disks.Where(disk => disk.IsRemote || disk.Path.StartsWith('/')).SelectMany(disk => DiskUse.Of(new DiskDefinition("", disk.Path))).Select(use => use.Identity);
+
     /// <summary>The name the guest runs under, <c>vm-101</c>: process lists and the hypervisor's own tools show it.</summary>
     public string GuestName => NameOf(Id);
 

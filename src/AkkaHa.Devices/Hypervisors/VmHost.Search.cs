@@ -62,6 +62,7 @@ public sealed partial class VmHost
 
             var sought = _aliases.Complete(TraitsOf(definition));
             return sight.Guests.FirstOrDefault(guest => guest.Id == definition.Id)
+                ?? sight.Guests.FirstOrDefault(guest => guest.Id is { } id && (hypervisor as IGuestSearch)?.HasDiskOf(id, definition) == true)
                 ?? sight.Writers.FirstOrDefault(writer => writer.Guest.Id != definition.Id && writer.Writes(sought)).Guest;
         }
     }

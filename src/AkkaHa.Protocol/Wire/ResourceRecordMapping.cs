@@ -34,6 +34,7 @@ internal static class ResourceRecordMapping
             AskedTwice = resource.IsAskedTwice,
             MayHaveMoved = resource.MayHaveMoved,
             MovedByHand = resource.IsMovedByHand,
+            WasInError = resource.WasInError,
             StartInDoubt = resource.IsStartInDoubt,
         };
         wire.MayRun.AddRange(resource.MayRun.Select(b => b.ToWire()));
@@ -107,6 +108,7 @@ internal static class ResourceRecordMapping
         IsAskedTwice = wire.AskedTwice,
         MayHaveMoved = wire.MayHaveMoved,
         IsMovedByHand = wire.MovedByHand,
+        WasInError = wire.WasInError,
         IsStartInDoubt = wire.StartInDoubt,
         LostStorage = wire.HasLostStorage ? wire.LostStorage : null,
     };

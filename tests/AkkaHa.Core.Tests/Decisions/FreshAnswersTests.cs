@@ -183,6 +183,21 @@ public sealed class FreshAnswersTests
         Assert.StartsWith("waits for pve1 to say whether it runs there", WaitingGuests.HeldUpBy(_cluster.State, _cluster[1], late), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_guest_that_comes_out_of_error_waits_for_every_answer_until_it_has_run(bool isCleared)
+    {
+        _cluster.Kill(1);
+        _cluster.Give(new ParkResource(Cluster.Vm(1), "its starts have failed"));
+        _cluster.Give(isCleared ? new ClearError(Cluster.Vm(1)) : new SetRequested(Cluster.Vm(1), RequestedState.Started));
+        var asked = Seen(TimeSpan.Zero).WithSought([_cluster[1]], TimeSpan.FromHours(1));
+
+        Assert.Empty(Starts(asked with { Now = asked.Now + FreshAnswers.Patience }));
+        _cluster.Run();
+        Assert.Equal((ActualState.Started, false), (_cluster[1].Actual, _cluster[1].WasInError));
+    }
+
     [Fact]
     public void A_node_that_has_first_joined_since_a_guest_went_is_waited_for_however_long()
     {

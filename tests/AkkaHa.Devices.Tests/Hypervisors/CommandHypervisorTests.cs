@@ -267,6 +267,19 @@ public sealed class CommandHypervisorTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_host_names_the_guest_that_runs_on_the_disk_of_another_though_the_log_lacks_it()
+    {
+        await using var host = new VmHost(_hypervisor, Real.Time);
+        var running = Definition with { Disks = [new VmDisk(_folder["d.raw"])] };
+        var other = new VmDefinition(ResourceId.Vm(9102), Guid.NewGuid(), running.Disks);
+        Assert.True((await _hypervisor.SpawnPausedAsync(running, Real.Token(1))).Runs);
+        Assert.True((await _hypervisor.ContinueAsync(Id)).Runs);
+
+        Assert.Equal(Id, (await host.SearchAsync(other, isPlaced: false))?.Id);
+        Assert.Null(await host.SearchAsync(other with { Disks = [new VmDisk(_folder["e.raw"])] }, isPlaced: false));
+    }
+
+    [Fact]
     public async Task One_wrong_answer_ends_no_guest()
     {
         await StartAsync();

@@ -204,6 +204,9 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         return await AdoptAsync(record, turn, status).ConfigureAwait(false);
     }
 
+    /// <inheritdoc />
+    public bool HasDiskOf(ResourceId living, VmDefinition other) => _records.Find(living)?.Definition.SharesDiskWith(other) == true;
+
     private async Task<RunningGuest?> SearchStrangerAsync(GuestRecord record, Turn turn, CancellationToken cancellationToken)
     {
         // A node that lacks what runs the guests need not be asked whether somebody has started one with it. One that cannot start a process just now must be.
