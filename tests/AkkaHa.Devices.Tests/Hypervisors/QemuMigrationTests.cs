@@ -311,6 +311,44 @@ public sealed class QemuMigrationTests : IAsyncLifetime
         Assert.True((await TellAsync(monitor, "query-migrate", "{}"))?["status"]?.GetValue<string>() is "setup" or "active");
     }
 
+    [Theory]
+    [InlineData(true, "pre-switchover")]
+    [InlineData(false, "completed")]
+    public async Task A_migration_by_hand_that_has_come_far_does_not_pass_for_the_one_that_HA_orders(bool pauses, string status)
+    {
+        var source = Node("pve1");
+        await StartAsync(source);
+        using var monitor = await ByHandAsync("pve1");
+        await MigrateByHandAsync(monitor, status, pauses ? ["pause-before-switchover"] : []);
+
+        var sent = await source.CopyToSwitchOverAsync(Id, "unix:" + _folder["elsewhere"], Limits, _ => { });
+
+        Assert.Equal(MigrationStage.Failed, sent.Stage);
+    }
+
+    [Fact]
+    public async Task A_source_that_somebody_has_let_pass_the_switch_over_has_left_though_its_destination_does_not_answer()
+    {
+        var source = Node("pve1");
+        await StartAsync(source);
+        using var monitor = await ByHandAsync("pve1");
+        await MigrateByHandAsync(monitor, "pre-switchover", "pause-before-switchover", "return-path");
+        await Real.FreezeAsync(Assert.Single(await _nodes[^1].ListAsync()).ProcessId);
+
+        await TellAsync(monitor, "migrate-continue", """{"state":"pre-switchover"}""");
+
+        await Real.EventuallyAsync(() => source.ListAsync(), guests => guests[0].Standstill == Standstill.Leaving, "the source that is leaving");
+        Assert.True((await source.KillAsync(Id)).WasLeaving);
+    }
+
+    private async Task MigrateByHandAsync(QmpClient monitor, string untilStatus, params string[] capabilities)
+    {
+        foreach (var capability in capabilities)
+            await TellAsync(monitor, "migrate-set-capabilities", $$"""{"capabilities":[{"capability":"{{capability}}","state":true}]}""");
+        await TellAsync(monitor, "migrate", $$"""{"uri":"{{await PrepareAsync(Node("pve2"), Definition, "tcp:127.0.0.1:0")}}"}""");
+        await Real.EventuallyAsync(() => TellAsync(monitor, "query-migrate", "{}"), info => info?["status"]?.GetValue<string>() == untilStatus, untilStatus);
+    }
+
     [Fact]
     public async Task A_guest_that_somebody_moves_by_post_copy_does_not_go_on_at_the_source()
     {

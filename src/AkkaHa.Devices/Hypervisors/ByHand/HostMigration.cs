@@ -22,7 +22,7 @@ internal sealed class HostMigration(ILiveMigration driver, StrayGuests strays, D
         ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress, CancellationToken cancellationToken = default)
     {
         var before = (await driver.MigrationAsync(id, cancellationToken).ConfigureAwait(false)).Stage;
-        if (before == MigrationStage.Copying && !IsOwn(id))
+        if (before is MigrationStage.Copying or MigrationStage.AtSwitchOver && !IsOwn(id))
             return LeftAlone(id);
         _copying[id] = true;
         try

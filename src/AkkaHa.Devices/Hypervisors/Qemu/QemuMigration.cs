@@ -47,13 +47,16 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         }
 
         guest.Happened += OnEvent;
+        var (isOrdered, isBegun) = (false, false);
         try
         {
             await SetCapabilitiesAsync(guest, ["events", "pause-before-switchover"], cancellationToken).ConfigureAwait(false);
             await SetUpTlsAsync(guest, "client", cancellationToken).ConfigureAwait(false);
             var parameters = new JsonObject { ["downtime-limit"] = (long)limits.Downtime.TotalMilliseconds, ["max-bandwidth"] = limits.BandwidthBytes ?? long.MaxValue };
             await guest.ExecuteAsync("migrate-set-parameters", parameters, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
+            isOrdered = true;
             await guest.ExecuteAsync("migrate", new JsonObject { ["uri"] = address }, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
+            isBegun = true;
             var started = time.GetTimestamp();
             while (true)
             {
@@ -71,8 +74,14 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         }
         catch (OperationCanceledException)
         {
-            await GiveUpAsync(guest, id, "it was cancelled").ConfigureAwait(false);
+            if (isOrdered)
+                await GiveUpAsync(guest, id, "it was cancelled").ConfigureAwait(false);
             throw;
+        }
+        // A migration that is under way or complete then is somebody else's, and goes somewhere else.
+        catch (QmpException e) when (!isOrdered || (!isBegun && e.IsRefusal))
+        {
+            return new MigrationOutcome(MigrationStage.Failed, $"The migration of {id} failed before it began: {e.Message}");
         }
         catch (QmpException e)
         {
@@ -88,6 +97,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
     {
         try
         {
+            guest.HandOver();
             await guest.ExecuteAsync("migrate-continue", new JsonObject { ["state"] = "pre-switchover" }, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
         }
         catch (QmpException e)

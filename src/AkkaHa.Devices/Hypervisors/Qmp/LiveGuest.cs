@@ -19,7 +19,7 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     private volatile bool _wasStopped;
     private volatile bool _wasSent;
     private volatile bool _isSending;
-    private volatile bool _wasHeld;
+    private volatile bool _isHandedOver;
     private volatile int _stopsAndResumes;
 
     public GuestFiles Files => files;
@@ -137,6 +137,9 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
         return RunState.Running;
     }
 
+    /// <summary>HA lets its own migration pass the switch-over. That destination waits to be let run, so this source has left only when QEMU says so.</summary>
+    public void HandOver() => _isHandedOver = true;
+
     public void Dispose()
     {
         _qmp?.Dispose();
@@ -190,9 +193,8 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     // The destination may run before the source knows that the migration is complete; with post-copy long before.
     private void NoteMigration(string? status)
     {
-        // HA's own is held before its switch-over, and its destination waits to be let run: that source has left only when QEMU says so.
-        _wasHeld = status == "pre-switchover" || (_wasHeld && status is "device" or "active");
-        _isSending = (status is "active" or "device" && !_wasHeld) || status?.StartsWith("postcopy", StringComparison.Ordinal) == true;
+        _isHandedOver &= status is "pre-switchover" or "device" or "active";
+        _isSending = (status is "active" or "device" && !_isHandedOver) || status?.StartsWith("postcopy", StringComparison.Ordinal) == true;
         if (status == "completed")
             _wasSent = _wasStopped;
     }

@@ -14,6 +14,9 @@ public sealed class QmpException(string message, bool isClosed = false) : Except
 {
     /// <summary>Whether the connection is gone, and most likely the guest with it.</summary>
     public bool IsClosed { get; } = isClosed;
+
+    /// <summary>Whether QEMU has answered that it does not do it. Without an answer it may have done it.</summary>
+    public bool IsRefusal { get; init; }
 }
 
 /// <summary>Something a guest's process told without being asked.</summary>
@@ -182,7 +185,7 @@ public sealed class QmpClient : IDisposable
         else if (message["id"] is { } id && _pending.TryGetValue(id.GetValue<string>(), out var waiting))
         {
             if (message["error"] is JsonObject error)
-                waiting.TrySetException(new QmpException(error["desc"]?.GetValue<string>() ?? error.ToJsonString()));
+                waiting.TrySetException(new QmpException(error["desc"]?.GetValue<string>() ?? error.ToJsonString()) { IsRefusal = true });
             else
                 waiting.TrySetResult(message["return"]?.DeepClone());
         }
