@@ -25,12 +25,8 @@ public sealed partial class VmHost
     private List<GuestTraits>? _aliased;
     private volatile bool _isUntold;
 
-    private StrayGuests Strays => LazyInitializer.EnsureInitialized(ref field, () =>
-    {
-        var strays = new StrayGuests(time, (hypervisor as LibvirtHypervisor)?.Uri ?? "qemu:///system", TellTraits);
-        _ = strays.Watch(_departures.Note);
-        return strays;
-    });
+    private StrayGuests Strays =>
+        LazyInitializer.EnsureInitialized(ref field, () => new StrayGuests(time, (hypervisor as LibvirtHypervisor)?.Uri ?? "qemu:///system", _departures, TellTraits));
 
     /// <inheritdoc />
     /// <remarks>
@@ -48,7 +44,7 @@ public sealed partial class VmHost
         else
             _departures.Forget(definition.Id);
         if (hypervisor is IGuestSearch search && await search.SearchAsync(definition, isPlaced, cancellationToken).ConfigureAwait(false) is { } found)
-            return found;
+            return Strays.ByItsProcess(found, Strays.Look());
         while (true)
         {
             KnowAlso(definition);
@@ -90,7 +86,7 @@ public sealed partial class VmHost
             try
             {
                 if (await search.SearchAsync(DefinitionOf(guest), isPlaced: false, cancellationToken).ConfigureAwait(false) is { } alive)
-                    found.Enqueue(alive);
+                    found.Enqueue(Strays.ByItsProcess(alive, Strays.Look()));
             }
             catch (IOException e)
             {

@@ -194,22 +194,17 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     }
 
     /// <inheritdoc />
-    public async Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) => _departures.Note(
-        id,
-        await hypervisor.StopAsync(id, timeout, cancellationToken).ConfigureAwait(false) is { Verdict: not StopVerdict.NotRunning } stopped
-            ? stopped
-            : await EndStraysAsync(id, timeout, cancellationToken).ConfigureAwait(false));
+    public Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        EndAsync(id, () => hypervisor.StopAsync(id, timeout, cancellationToken), timeout, cancellationToken);
 
     /// <inheritdoc />
     public async Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default)
     {
-        var killed = await hypervisor.KillAsync(id, cancellationToken).ConfigureAwait(false) is { Verdict: not StopVerdict.NotRunning } ended
-            ? ended
-            : await EndStraysAsync(id, TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
+        var killed = await EndAsync(id, () => hypervisor.KillAsync(id, cancellationToken), TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
         // One that was awaited and never came has no process whose end would tell.
         if (killed.IsGone && volumes is not null)
             _ = volumes.EndedAsync(id);
-        return _departures.Note(id, killed);
+        return killed;
     }
 
     /// <inheritdoc />
@@ -217,7 +212,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
         await ListAsync(Strays.Look(), cancellationToken).ConfigureAwait(false);
 
     /// <inheritdoc />
-    public IDisposable Watch(Action<GuestExit> onExit) => new Watching(hypervisor.Watch(onExit), Strays.Watch(onExit));
+    public IDisposable Watch(Action<GuestExit> onExit) => new Watching(hypervisor.Watch(exit => onExit(WithDeparture(exit))), Strays.Watch(onExit));
 
     /// <summary>Lets go of the driver; the guests live on.</summary>
     public ValueTask DisposeAsync() => hypervisor.DisposeAsync();
@@ -353,6 +348,19 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
             }
             await Task.Delay(outcomes.All(outcome => outcome.IsGone) ? SweepPause : FailedKillPause, time).ConfigureAwait(false);
         }
+    }
+
+    // A command does not know why its guest is gone.
+    private GuestExit WithDeparture(GuestExit exit) => exit is { ProcessId: 0, Reason: GuestExitReason.Crashed, Id: { } id } && _departures.ByHand.Contains(id)
+        ? exit with { Reason = GuestExitReason.MigratedAway, Detail = $"{exit.Detail} Somebody has migrated it." }
+        : exit;
+
+    private async Task<StopOutcome> EndAsync(ResourceId id, Func<Task<StopOutcome>> byDriver, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        Strays.NoteEnding(id);
+        var outcome = await byDriver().ConfigureAwait(false) is { Verdict: not StopVerdict.NotRunning } ended ? ended : await EndStraysAsync(id, timeout, cancellationToken).ConfigureAwait(false);
+        await Strays.EndsToldAsync().ConfigureAwait(false);
+        return _departures.Note(id, outcome);
     }
 
     private async Task<StopOutcome> EndStraysAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken)

@@ -3,6 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Hypervisors.Libvirt;
 using AkkaHa.Devices.Processes;
 using AkkaHa.TestSupport;
@@ -157,6 +158,30 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         var ended = await exit.Task.WaitAsync(Real.Patience);
         Assert.Equal((source.ProcessId, GuestExitReason.MigratedAway), (ended.ProcessId, ended.Reason));
         await Real.EventuallyAsync(() => host.MovedByHand.Contains(other), hasLeft => hasLeft, "the note of its departure");
+    }
+
+    [Fact]
+    public async Task Libvirts_files_tell_of_the_migration_of_a_guest_that_a_command_runs()
+    {
+        await RunsAsync(LargeMib);
+        var definition = _guest with { Id = ResourceId.Vm(104) };
+        _folder.Script("command", $"""[ "$1" != status ] || virsh -c '{_daemons.UriOf("pve1")}' domid vm-103 || exit 3""");
+        var command = new CommandHypervisor(new ExecCommands([_folder["command"]]), new CommandSettings(_folder["run"]), Real.Tools, Real.Time);
+        await using var host = new VmHost(command, Real.Time);
+        host.Know([new GuestTraits(definition.Id, definition.Uuid, [])]);
+        Assert.Equal(RunState.Running, (await host.SearchAsync(definition, isPlaced: false))!.State);
+        var exit = new TaskCompletionSource<GuestExit>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var watch = host.Watch(told => exit.TrySetResult(told));
+        var source = Assert.Single(await _source.ListAsync()).ProcessId;
+
+        using var byHand = MigrateByHand();
+        await ComesAsync();
+        var destination = LibvirtProcess.FindAll().Single(process => process.Uuid == _guest.Uuid && process.Id != source).Id;
+        await Real.EventuallyAsync(() => DomainStatus.IsPausedByMigration(destination, "vm-103"), isPaused => isPaused, "libvirt's note of the copy that waits");
+        Assert.False(DomainStatus.IsPausedByMigration(source, "vm-103"));
+        await VirshAsync("migrate-setspeed", "vm-103", "10000");
+
+        Assert.Equal(GuestExitReason.MigratedAway, (await exit.Task.WaitAsync(Real.Patience)).Reason);
     }
 
     [Fact]

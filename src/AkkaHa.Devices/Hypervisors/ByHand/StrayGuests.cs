@@ -8,12 +8,13 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 
 /// <summary>
 /// The QEMU processes on this node that are copies of HA's guests and that its hypervisor's driver does not know: somebody started them by hand,
-/// under any name and with any tool. They can be watched and ended like all others; nobody can press their power button.
+/// under any name and with any tool. They can be watched and ended like all others; nobody can press their power button. The processes of guests that a command runs are watched here too.
 /// </summary>
 /// <param name="time">The clock.</param>
 /// <param name="libvirtUri">The libvirt whose logs tell why a domain has ended.</param>
+/// <param name="departures">Is told of those that were migrated away.</param>
 /// <param name="found">Called when another one is found.</param>
-internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Action found)
+internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departures departures, Action found)
 {
     private static readonly TimeSpan Death = TimeSpan.FromSeconds(5);
 
@@ -101,28 +102,59 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Action f
         // resource any more is the guest whose disk it writes.
         var book = _book;
         bool IsDrivers(int pid, ResourceId id) => known.Any(guest => guest.Id == id || (guest.ProcessId == pid && book.Has(guest.Id)));
-        foreach (var (pid, copied) in copies)
+        foreach (var (pid, copied) in copies.Where(copy => !IsDrivers(copy.Process, copy.Guest.Id)))
+            Take(pid, copied);
+        foreach (var stray in _strays.Values)
         {
-            if (IsDrivers(pid, copied.Id) || _strays.ContainsKey((pid, copied.Id)) || WatchedProcess.Open(pid) is not { } process)
-                continue;
-            var stray = new Stray(copied, process, LibvirtProcess.DomainOf(ProcessStat.Read(pid)?.Arguments() ?? []) is { } domain ? new DomainLog(pid, domain, libvirtUri) : null);
-            if (!_strays.TryAdd((pid, copied.Id), stray))
-            {
-                stray.Dispose();
-                continue;
-            }
-
-            _ = ReportExitAsync(stray);
-            if (KnownProcess.Of(pid) is { } identity)
-                _remembered[identity] = copied.Id;
-            found();
+            stray.IsDrivers |= known.Any(guest => guest.Id == stray.Id && guest.ProcessId == stray.Process.Id);
+            stray.IsOfCommand &= stray.Process.HasExited || IsDrivers(stray.Process.Id, stray.Id);
         }
 
-        foreach (var stray in _strays.Values)
-            stray.IsDrivers |= known.Any(guest => guest.Id == stray.Id && guest.ProcessId == stray.Process.Id);
         var strays = _strays.Values.Where(stray => !stray.Process.HasExited && !IsDrivers(stray.Process.Id, stray.Id)).Select(stray => stray.Look()).OrderByDescending(guest => guest.Uptime).ToList();
         var byGuest = copies.ToLookup(copy => copy.Guest.Id);
-        return [.. known.Concat(strays.DistinctBy(guest => guest.Id)).Select(guest => guest.Id is { } id && byGuest[id].Count() > 1 ? guest with { SecondCopy = SecondCopy(guest, byGuest[id]) } : guest)];
+        return
+        [
+            .. known.Select(guest => ByItsProcess(guest, copies)).Concat(strays.DistinctBy(guest => guest.Id))
+                .Select(guest => guest.Id is { } id && byGuest[id].Count() > 1 ? guest with { SecondCopy = SecondCopy(guest, byGuest[id]) } : guest),
+        ];
+    }
+
+    /// <summary>A guest of a command, as its process stands. Commands call both ends of a migration running, which would be a split brain.</summary>
+    public RunningGuest ByItsProcess(RunningGuest guest, IReadOnlyList<(int Process, GuestTraits Guest)> copies)
+    {
+        if (guest.ProcessId != 0)
+            return guest;
+        foreach (var (pid, copied) in copies.Where(copy => copy.Guest.Id == guest.Id))
+            Take(pid, copied, isOfCommand: true);
+        return _strays.Values.Where(stray => stray.Id == guest.Id && !stray.Process.HasExited).Select(stray => stray.Look()).ToList() is [var first, ..] looks
+            && looks.TrueForAll(look => look.State == RunState.Paused)
+            ? guest with { State = first.State, Standstill = first.Standstill }
+            : guest;
+    }
+
+    /// <summary>The command is about to end a guest.</summary>
+    public void NoteEnding(ResourceId id)
+    {
+        foreach (var stray in _strays.Values.Where(stray => stray.Id == id && stray.IsOfCommand))
+            stray.NoteEnding();
+    }
+
+    private void Take(int pid, GuestTraits copied, bool isOfCommand = false)
+    {
+        if (_strays.ContainsKey((pid, copied.Id)) || WatchedProcess.Open(pid) is not { } process)
+            return;
+        var log = LibvirtProcess.DomainOf(ProcessStat.Read(pid)?.Arguments() ?? []) is { } domain ? new DomainLog(pid, domain, libvirtUri) : null;
+        var stray = new Stray(copied, process, log) { IsOfCommand = isOfCommand };
+        if (!_strays.TryAdd((pid, copied.Id), stray))
+        {
+            stray.Dispose();
+            return;
+        }
+
+        _ = ReportExitAsync(stray);
+        if (KnownProcess.Of(pid) is { } identity)
+            _remembered[identity] = copied.Id;
+        found();
     }
 
     /// <summary>All QEMU processes, each with what it writes now. One that is no guest of HA has a name that tells no resource.</summary>
@@ -185,9 +217,7 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Action f
         StopOutcome? outcome = null;
         foreach (var stray in _strays.Values.Where(stray => stray.Id == id && !stray.Process.HasExited))
         {
-            // It may have been migrated since the last look.
-            stray.Look();
-            stray.IsEnded = true;
+            stray.NoteEnding();
             if (timeout > TimeSpan.Zero && stray.Process.Signal(LibC.SigTerm)
                 && await stray.Process.Exited.IsCompletedWithinAsync(timeout, time, cancellationToken).ConfigureAwait(false))
             {
@@ -200,7 +230,6 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Action f
                 : new StopOutcome(StopVerdict.Failed, $"The process {stray.Process.Id}, a copy of {id} that was started by hand, was sent SIGKILL and is still there. It must be taken for running.");
         }
 
-        await EndsToldAsync().ConfigureAwait(false);
         return outcome;
     }
 
@@ -214,7 +243,9 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Action f
         using (stray)
         {
             var exit = await stray.ExitAsync(time).ConfigureAwait(false);
-            if (!stray.IsDrivers)
+            if (!stray.IsDrivers && exit.Reason == GuestExitReason.MigratedAway)
+                departures.Note(exit);
+            if (!stray.IsDrivers && !stray.IsOfCommand)
                 _watchers.Tell(exit);
             // Only now: a look that misses it must find its departure noted.
             _strays.TryRemove((stray.Process.Id, stray.Id), out _);
