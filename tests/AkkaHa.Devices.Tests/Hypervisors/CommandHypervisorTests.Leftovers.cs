@@ -1,0 +1,139 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.Commands;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Tests.Hypervisors;
+
+/// <content>The processes that a start or a stop leaves behind.</content>
+public sealed partial class CommandHypervisorTests
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_start_that_outlives_its_daemon_is_found_and_ended_and_lets_no_guest_run_later(bool hasOtherSettings)
+    {
+        _folder.Write("slow", "");
+        var interrupted = StartAsync();
+        await Real.EventuallyAsync(Starts, starts => starts > 0, "the command of the start");
+        await using var later = Make(new ExecCommands(hasOtherSettings ? ["/usr/bin/env", "ROOM=2", _folder["guest"]] : [_folder["guest"]]));
+
+        Assert.Equal(RunState.Prelaunch, Assert.Single(await later.ListAsync()).State);
+        Assert.True((await later.KillAsync(Id)).IsGone);
+
+        Assert.Equal(0, Starts());
+        Assert.Empty(await later.ListAsync());
+        Assert.False(File.Exists(_folder["vm-101.pid"]));
+        Assert.False((await interrupted).Runs);
+
+        int Starts() => ProcessStat.ReadAll().Count(p => !p.IsDead && Arguments(p.Id).EndsWith($"{_folder["guest"]}\0start\0vm-101\0", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_script_that_a_start_has_left_ends_with_a_guest_that_crashes_unless_a_server_runs_it(bool isServed)
+    {
+        const string Server = "perl -MIO::Socket::UNIX -e '$socket = IO::Socket::UNIX->new(Local => shift, Listen => 1) or die; system @ARGV' \"$here/socket\"";
+        _folder.Write("launcher", $"""setsid {(isServed ? Server : "")} sh -c 'echo $$ >"$0.new"; mv "$0.new" "$0"; while sleep 1; do :; done' "$here/loop.pid" </dev/null >/dev/null 2>&1 &""");
+        await StartAsync();
+        await Real.EventuallyAsync(() => File.Exists(_folder["loop.pid"]), isThere => isThere, "the loop");
+        var loop = WatchedProcess.Open(int.Parse(File.ReadAllText(_folder["loop.pid"])))!;
+
+        WatchedProcess.Open(int.Parse(File.ReadAllText(_folder["vm-101.pid"])))!.Kill();
+
+        Assert.Equal(GuestExitReason.Crashed, (await NextExit()).Reason);
+        Assert.Equal(isServed, !loop.HasExited && loop.Kill());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task What_a_start_has_left_to_others_ends_with_it_and_lets_no_guest_run_later(bool isEndedByLaterDaemon)
+    {
+        _folder.Write("served", "");
+        await _hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
+        var starting = _hypervisor.ContinueAsync(Id);
+        var server = int.Parse(await Real.EventuallyAsync(() => File.Exists(_folder["vm-101.server"]) ? File.ReadAllText(_folder["vm-101.server"]) : "", pid => pid.EndsWith('\n'), "who does the start's work"));
+        await using var later = Make(new ExecCommands([_folder["guest"]]));
+
+        Assert.True((await (isEndedByLaterDaemon ? later : _hypervisor).KillAsync(Id)).IsGone);
+
+        Assert.DoesNotContain(ProcessStat.ReadAll(), process => process.Id == server && !process.IsDead);
+        Assert.False((await starting).Runs);
+    }
+
+    [Theory]
+    [InlineData("exit 1", null)]
+    [InlineData("exit 0", null)]
+    [InlineData("sleep 100", false)]
+    [InlineData("sleep 100", true)]
+    [InlineData("exec env -i /bin/sleep 100", true)]
+    public async Task A_launcher_that_has_lost_every_mark_as_by_su_ends_with_a_start_that_fails_or_is_broken_off(string then, bool? isEndedByLaterDaemon)
+    {
+        _folder.Write("orphan", then);
+        var starting = StartAsync();
+        var launcher = int.Parse(await Real.EventuallyAsync(() => File.Exists(_folder["vm-101.server"]) ? File.ReadAllText(_folder["vm-101.server"]) : "", pid => pid.EndsWith('\n'), "the launcher"));
+        await using var later = Make(new ExecCommands([_folder["guest"]]));
+
+        Assert.True(isEndedByLaterDaemon is { } isLater ? (await (isLater ? later : _hypervisor).KillAsync(Id)).IsGone : await starting is { Runs: false, Guest: null });
+
+        Assert.DoesNotContain(ProcessStat.ReadAll(), process => process.Id == launcher && !process.IsDead);
+        Assert.False((await starting).Runs);
+    }
+
+    [Fact]
+    public async Task The_keeper_of_a_start_ends_with_the_guest()
+    {
+        await StartAsync();
+        var keeper = ProcessStat.Read(int.Parse(File.ReadAllText(_folder["vm-101.pid"])))!.ParentId;
+        Assert.Contains("akkaha-keeper", Arguments(keeper), StringComparison.Ordinal);
+        var watched = WatchedProcess.Open(keeper)!;
+
+        await _hypervisor.StopAsync(Id, Real.Patience);
+
+        await watched.Exited.WaitAsync(Real.Patience);
+    }
+
+    [Fact]
+    public async Task A_guest_whose_start_has_succeeded_after_its_daemon_ended_is_shut_down_and_not_killed()
+    {
+        await _hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
+        var record = new GuestRecord(Definition, Real.Token(5));
+        await Real.Tools.RunAsync(StartKeeper.Around(InheritedStart.Marked(new ExecCommands([_folder["guest"]]).Call(GuestAction.Start, record, Real.Patience), record, _folder["run"])));
+        await using var later = Make(new ExecCommands([_folder["guest"]]));
+
+        Assert.Equal(StopVerdict.Stopped, (await later.StopAsync(Id, Real.Patience)).Verdict);
+
+        Assert.True(File.Exists(_folder["was-shut-down"]));
+    }
+
+    [Fact]
+    public async Task A_stop_that_an_earlier_daemon_left_hanging_is_ended_before_the_guest_starts_again()
+    {
+        await StartAsync();
+        var record = new GuestRecord(Definition, Real.Token(5));
+        await File.WriteAllTextAsync(_folder["hanging"], "");
+        var stop = Real.Tools.RunAsync(InheritedStop.Marked(new ExecCommands([_folder["guest"]]).Call(GuestAction.Stop, record, TimeSpan.FromMinutes(2)), record, _folder["run"]));
+        await Real.EventuallyAsync(() => File.Exists(_folder["stop.pid"]), hangs => hangs, "the stop that hangs");
+        await _hypervisor.StopAsync(Id, Real.Patience);
+
+        Assert.True((await StartAsync()).Runs);
+
+        Assert.NotNull((await stop.WaitAsync(Real.Patience)).Exit.Signal);
+    }
+
+    [Fact]
+    public async Task A_start_that_fails_leaves_the_server_alone_that_an_earlier_start_has_brought_up()
+    {
+        await File.WriteAllTextAsync(_folder["shared"], "");
+        await StartAsync();
+        var server = WatchedProcess.Open(int.Parse(File.ReadAllText(_folder["server.pid"]), System.Globalization.CultureInfo.InvariantCulture))!;
+        await _hypervisor.StopAsync(Id, Real.Patience);
+        await File.WriteAllTextAsync(_folder["broken"], "");
+
+        await _hypervisor.SpawnPausedAsync(Definition, Real.Token(6));
+        Assert.Equal(StartVerdict.Failed, (await _hypervisor.ContinueAsync(Id)).Verdict);
+
+        Assert.True(server.Kill(), "the server was ended");
+    }
+}
