@@ -43,7 +43,12 @@ public sealed partial class FenceTestActor
             if (_calls.Remove(m.Number, out var call))
                 Report(call.Read, call.Alive);
         });
-        Receive<ReplicaStatus>(m => _doubted = DeviceDoubts.Of(m.Committed));
+        Receive<ReplicaStatus>(m =>
+        {
+            _doubted = DeviceDoubts.Of(m.Committed);
+            foreach (var node in m.Committed.Nodes.Values.Where(node => node.SystemUuid is not null))
+                _node.PowerOwners.Recall(node.Name, node.SystemUuid!);
+        });
         // Several nodes find the same, and the log takes it once.
         Receive<CommandAccepted>(_ => { });
         Receive<CommandRefused>(_ => { });

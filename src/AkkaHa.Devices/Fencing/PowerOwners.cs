@@ -28,6 +28,13 @@ public sealed class PowerOwners
             _nodes = _nodes.SetItem(node, uuid);
     }
 
+    /// <summary>The log says what the firmware of a node calls it. One that must be fenced tells a new daemon nothing itself.</summary>
+    public void Recall(NodeName node, SystemUuid uuid)
+    {
+        lock (_lock)
+            _nodes = _nodes.ContainsKey(node) ? _nodes : _nodes.Add(node, uuid);
+    }
+
     /// <summary>A node has told how it reaches the devices of all others.</summary>
     public void Know(NodeName node, Agreement agreement)
     {

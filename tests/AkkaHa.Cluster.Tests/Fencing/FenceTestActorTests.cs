@@ -100,14 +100,17 @@ public sealed class FenceTestActorTests : ActorTests
         Await(() => concerns.Now.IsEmpty);
     }
 
-    [Fact]
-    public async Task A_device_that_names_the_machine_of_another_node_does_not_work()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_device_that_names_the_machine_of_another_node_does_not_work(bool isOnlyLogged)
     {
         var (own, others) = (SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465132")!, SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465133")!);
         var context = TestNode.Context(null, [new FakeFenceDevice("bmc", _calls) { Uuid = own }]) with { SystemUuid = own };
         var events = _events.Ref;
         var actor = Sys.ActorOf(Props.Create(() => new FenceTestActor(context, events)));
-        actor.Tell(new FenceTestReport(TestNode.Pve2, []) { SystemUuid = others });
+        var logged = ClusterState.Empty.With(new NodeRecord(TestNode.Pve2, "machine-2", NodeCondition.Lost) { SystemUuid = others });
+        actor.Tell(isOnlyLogged ? new ReplicaStatus(default, null, null, logged) : new FenceTestReport(TestNode.Pve2, []) { SystemUuid = others });
 
         var result = Assert.Single((await actor.Ask<FenceTestReport>(new FenceTestRequest(null, null), Patience)).Results);
 
