@@ -78,6 +78,17 @@ public sealed class CopiesByHandTests : IDisposable
     }
 
     [Fact]
+    public async Task One_that_waits_for_a_migration_is_known_by_the_disk_that_it_is_to_write_and_stands_still()
+    {
+        await using var host = Host();
+        Start("-uuid", Guid.NewGuid().ToString(), "-incoming", "defer", "-drive", "format=raw,if=ide,file={disk}");
+
+        var waiting = await Real.EventuallyAsync(() => host.ListAsync(), guests => guests is [{ State: RunState.Paused }], "the copy that waits");
+
+        Assert.Equal(Id, waiting[0].Id);
+    }
+
+    [Fact]
     public async Task One_that_writes_an_overlay_on_the_disk_is_no_copy_and_is_named_before_a_start()
     {
         await using var host = Host();

@@ -46,17 +46,19 @@ internal sealed class TraitBook
         // Other clusters and labs have a vm-101, too: a UUID of its own makes it another guest, unless it writes the same disk.
         if (!hasUuid && ProcessStat.IsOfThisHost(pid) && ResourceId.TryParse(name.Replace('-', ':'), out var id) && _byId.TryGetValue(id, out var named))
             return named;
-        return _byId.Values.FirstOrDefault(Writes(pid, arguments, BootedWith(arguments, written)));
+        return _byId.Values.FirstOrDefault(Writes(pid, arguments, BootedWith(pid, arguments, written)));
     }
 
     /// <summary>
     /// Those of the files that a process writes which it was started with. A disk that somebody has attached since, as for a repair, makes it no copy of that disk's guest.
-    /// Where its command line does not tell plainly, all files count.
+    /// Where its command line does not tell plainly, all files count. So do those that it is to write and only reads so far, as while it waits for a migration.
     /// </summary>
-    private static HashSet<string> BootedWith(string[] arguments, HashSet<string> written)
+    private static HashSet<string> BootedWith(int pid, string[] arguments, HashSet<string> written)
     {
         var disks = DiskUse.WrittenBy(arguments).ToList();
         HashSet<string> named = [.. disks.Select(disk => disk.Path).OfType<string>().Select(Resolved)];
+        if (!named.IsSubsetOf(written))
+            written = [.. written, .. OpenFile.Of(pid).Select(file => file.Path).Where(named.Contains)];
         return disks.Count > 0 && named.IsSubsetOf(written) ? [.. named, .. written.Where(file => arguments.Any(argument => argument.EndsWith(Path.GetFileName(file), StringComparison.Ordinal)))] : written;
     }
 
