@@ -36,6 +36,8 @@ public sealed partial class FenceTestActor : ReceiveActor, IWithTimers
 
     private sealed record Read(Checked Checked, ImmutableList<PowerReading> Readings, ImmutableList<SystemUuid?> Told);
 
+    private sealed record Identified(Use Use, SystemUuid? Told);
+
     private sealed record Broken(Exception Cause);
 
     private readonly NodeContext _node;
@@ -57,6 +59,7 @@ public sealed partial class FenceTestActor : ReceiveActor, IWithTimers
         Receive<FenceTestRequest>(request => Check(request, Sender));
         Receive<FenceTestReport>(OnIntroduced);
         Receive<Checked>(ReadAll);
+        Receive<Identified>(m => _node.PowerOwners.Note(m.Use.Node, m.Use.Device, m.Told));
         Receive<Read>(OnRead);
         ReceiveDoubts();
         Receive<Broken>(m => _events.Tell(new RecordEvent(
@@ -126,7 +129,11 @@ public sealed partial class FenceTestActor : ReceiveActor, IWithTimers
     private void ReadAll(Checked m)
     {
         var readings = Task.WhenAll(m.Uses.Select(u => u.Device.StatusAsync(u.Node, _stopped.Token)));
-        var told = Task.WhenAll(m.Uses.Select(u => u.Device.IdentifyAsync(u.Node, _stopped.Token)));
+        var identities = m.Uses.ConvertAll(u => u.Device.IdentifyAsync(u.Node, _stopped.Token));
+        // Each at once: a fence may begin while a silent device is still waited for.
+        foreach (var (use, identity) in m.Uses.Zip(identities).Where(asked => !asked.Second.IsCompleted))
+            identity.PipeTo(Self, Self, uuid => new Identified(use, uuid), _ => new Identified(use, null));
+        var told = Task.WhenAll(identities);
         Task.WhenAll(readings, told).PipeTo(Self, Self, () => new Read(m, [.. readings.Result], [.. told.Result]), cause => new Broken(cause));
     }
 

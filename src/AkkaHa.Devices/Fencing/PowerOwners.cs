@@ -53,14 +53,17 @@ public sealed class PowerOwners
             _foreign = _foreign.Remove((node, device.Name));
             _strange = _strange.Remove((node, device.Name));
             _doUuidsAgree |= _nodes.Values.Any(told.IsSameMachine);
-            if (Expected(node, device) is not { } expected || expected.IsSameMachine(told))
+            var expected = Expected(node, device);
+            if ((expected ?? _nodes.GetValueOrDefault(node))?.IsSameMachine(told) == true)
                 return null;
-            if (_nodes.FirstOrDefault(n => n.Key != node && n.Value.IsSameMachine(told)) is { Value: not null } other)
+            if (_nodes.Where(n => n.Key != node && n.Value.IsSameMachine(told)).Select(n => n.Key).ToList() is [var other])
             {
-                _foreign = _foreign.Add((node, device.Name), other.Key);
-                return Foreign(node, device, other.Key);
+                _foreign = _foreign.Add((node, device.Name), other);
+                return Foreign(node, device, other);
             }
 
+            if (expected is null)
+                return null;
             var strange = $"{device.Kind} device '{device.Name}' calls its machine {told}, and {node} calls itself {expected}: it may switch another machine. Look which one it is; if it is {node}, "
                 + $"say so with akkaha.fencing.devices.{device.Name}.uuid = {told}.";
             _strange = _strange.Add((node, device.Name), strange);

@@ -4,7 +4,7 @@ using AkkaHa.Devices.Fencing.Ipmi;
 
 namespace AkkaHa.Devices.Tests.Fencing;
 
-/// <summary>The BMC that is named for pve2 calls its machine something that no node is called.</summary>
+/// <summary>A BMC calls its machine something else than its node does.</summary>
 public sealed class PowerOwnersTests
 {
     private static readonly NodeName _pve2 = new("pve2");
@@ -48,6 +48,14 @@ public sealed class PowerOwnersTests
         _owners.Note(_pve2, bmc, Uuid(9));
 
         Assert.Equal(isUsed, _owners.Refusal(Real.Pve1, _pve2, bmc) is null);
+    }
+
+    [Fact]
+    public void One_that_names_another_node_is_not_used_though_its_own_node_has_never_told_its_uuid()
+    {
+        _owners.Note(new NodeName("pve3"), Bmc("bmc3"), Uuid(2));
+
+        Assert.Contains("switches pve2, not pve3", _owners.Refusal(Real.Pve1, new NodeName("pve3"), Bmc("bmc3")), StringComparison.Ordinal);
     }
 
     private static SystemUuid Uuid(int last) => SystemUuid.Parse(FormattableString.Invariant($"4c4c4544-0042-3510-8053-b4c04f46513{last}"))!;

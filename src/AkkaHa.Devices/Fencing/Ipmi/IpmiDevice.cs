@@ -111,6 +111,9 @@ public sealed class IpmiDevice : IFenceDevice
         try
         {
             var result = await _tools.RunAsync(Command(order), cancellationToken).ConfigureAwait(false);
+            // A BMC that is busy with another node refuses at once.
+            if (!result.Succeeded && result.Elapsed >= TimeSpan.FromSeconds(_settings.PacketSeconds))
+                _restart.NoteSilence();
             return result.Succeeded ? (result, "") : (null, Failure(node, action, result));
         }
         catch (ToolMissingException e)
