@@ -98,7 +98,7 @@ public static class FreshAnswers
         let node = report.Session.Node
         select writer == GuestReport.KernelAsWriter
             ? $"the kernel of {node} still holds writes to a disk of it; it starts once {node} reaches that storage again, or is switched off: akkaha fence off {node}"
-            : $"{writer} on {node} writes a disk of it; it starts once that disk is detached there, or that guest is stopped").FirstOrDefault();
+            : $"{writer} on {node} writes a disk of it, or may write an overlay on one; it starts once that disk is detached there, or that guest is stopped").FirstOrDefault();
 
     // A name holds only the low bits of the epoch's number, which a CRM of another generation may share. Its clock is another one, and may be ahead.
     private static bool IsFresh(long round, Observations seen) =>

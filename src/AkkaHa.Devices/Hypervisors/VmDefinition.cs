@@ -23,7 +23,7 @@ public sealed record VmDefinition(ResourceId Id, Guid Uuid, IReadOnlyList<VmDisk
 
     // Any other name means something only with its storage.
     private IEnumerable<DiskIdentity> Identities =>
-        Disks.Where(disk => disk.IsRemote || disk.Path.StartsWith('/')).SelectMany(disk => DiskUse.Of(new DiskDefinition("", disk.Path))).Select(use => use.Identity);
+        Disks.Where(disk => disk.IsWritten && (disk.IsRemote || disk.Path.StartsWith('/'))).SelectMany(disk => DiskUse.Of(new DiskDefinition("", disk.Path))).Select(use => use.Identity);
 
     /// <summary>The name the guest runs under, <c>vm-101</c>: process lists and the hypervisor's own tools show it.</summary>
     public string GuestName => NameOf(Id);
@@ -86,6 +86,9 @@ public sealed partial record VmDisk(string Path)
 
     /// <summary>What else QEMU is told of it (<see cref="DeviceOptions"/>).</summary>
     public string Options { get; init; } = "";
+
+    /// <summary>Whether the guest writes it. Others may read one that it only reads, such as an ISO image.</summary>
+    internal bool IsWritten => DeviceOptions.Value(Options, "readonly") != "on" && DeviceOptions.Value(Options, "snapshot") != "on";
 
     [GeneratedRegex(@"\A(rbd|nbd|nbd\+unix|nbd\+tcp|iscsi|nfs|gluster|gluster\+tcp|ssh):", RegexOptions.CultureInvariant)]
     private static partial Regex RemotePattern();

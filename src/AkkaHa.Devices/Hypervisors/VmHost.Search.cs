@@ -56,7 +56,7 @@ public sealed partial class VmHost
                     continue;
             }
 
-            var sought = _aliases.Complete(TraitsOf(definition));
+            var sought = _aliases.Complete(TraitsOf(definition with { Disks = [.. definition.Disks.Where(disk => disk.IsWritten)] }));
             return sight.Guests.FirstOrDefault(guest => guest.Id == definition.Id)
                 ?? sight.Guests.FirstOrDefault(guest => guest.Id is { } id && (hypervisor as IGuestSearch)?.HasDiskOf(id, definition) == true)
                 ?? sight.Writers.FirstOrDefault(writer => writer.Guest.Id != definition.Id && writer.Writes(sought)).Guest;

@@ -100,6 +100,7 @@ public sealed class CopiesByHandTests : IDisposable
         var found = await host.SearchAsync(Definition(Id, Uuid), isPlaced: false);
 
         Assert.Equal((null, _byHand[0].Process.Id), (found?.Id, found?.ProcessId));
+        Assert.Null(await host.SearchAsync(new VmDefinition(Id, Uuid, [new VmDisk(_folder["d.raw"]) { Options = "readonly=on" }]), isPlaced: false));
         Assert.Empty(await host.ListAsync());
     }
 

@@ -161,6 +161,28 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Such_a_domain_that_ends_while_libvirt_stands_still_has_crashed()
+    {
+        await RunsAsync();
+        await using var host = new VmHost(new NoHypervisor(new NodeName("pve1")), Real.Time);
+        host.Know([new GuestTraits(ResourceId.Vm(104), Guid.NewGuid(), [_guest.Disks[0].Path])]);
+        var domain = Assert.Single(await host.ListAsync());
+        var exit = new TaskCompletionSource<GuestExit>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var watch = host.Watch(told => exit.TrySetResult(told));
+        await Real.FreezeAsync(_daemons.ProcessOf("pve1"));
+        try
+        {
+            WatchedProcess.Open(domain.ProcessId)!.Kill();
+
+            Assert.Equal(GuestExitReason.Crashed, (await exit.Task.WaitAsync(Real.Patience)).Reason);
+        }
+        finally
+        {
+            await Real.RunAsync("kill", "-CONT", _daemons.ProcessOf("pve1").ToString(CultureInfo.InvariantCulture));
+        }
+    }
+
+    [Fact]
     public async Task Libvirts_files_tell_of_the_migration_of_a_guest_that_a_command_runs()
     {
         await RunsAsync(LargeMib);
@@ -177,8 +199,9 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         using var byHand = MigrateByHand();
         await ComesAsync();
         var destination = LibvirtProcess.FindAll().Single(process => process.Uuid == _guest.Uuid && process.Id != source).Id;
-        await Real.EventuallyAsync(() => DomainStatus.IsPausedByMigration(destination, "vm-103"), isPaused => isPaused, "libvirt's note of the copy that waits");
-        Assert.False(DomainStatus.IsPausedByMigration(source, "vm-103"));
+        using DomainStatus here = new(source, "vm-103"), there = new(destination, "vm-103");
+        await Real.EventuallyAsync(there.IsPausedByMigration, isPaused => isPaused, "libvirt's note of the copy that waits");
+        Assert.False(here.IsPausedByMigration());
         await VirshAsync("migrate-setspeed", "vm-103", "10000");
 
         Assert.Equal(GuestExitReason.MigratedAway, (await exit.Task.WaitAsync(Real.Patience)).Reason);
@@ -301,8 +324,9 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     [InlineData("2026-01-01 10:00:00.000+0000: shutting down, reason=migrated\n2026-01-01T10:00:00.1Z qemu: terminating on signal 15\n", "migrated")]
     [InlineData("2026-01-01 10:00:00.000+0000: shutting down, reason=migrated\n2026-01-01 11:00:00.000+0000: starting up libvirt version: 9.0.0\n", null)]
     [InlineData("2026-01-01 10:00:00.000+0000: initiating migration\n2026-01-01 10:00:01.000+0000: shutting down, reason=crashed\n", "crashed")]
+    [InlineData("2025-12-31 10:00:00.000+0000: shutting down, reason=destroyed\n", null)]
     [InlineData("", null)]
-    public void Only_the_newest_run_in_the_log_of_a_domain_tells_how_it_ended(string log, string? reason) => Assert.Equal(reason, DomainLog.ReasonOfEnd(log));
+    public void Only_the_newest_run_in_the_log_of_a_domain_tells_how_it_ended(string log, string? reason) => Assert.Equal(reason, DomainLog.ReasonOfEnd(log, startedAt: "2026-01-01 09:00:00.000"));
 
     [Theory]
     [InlineData(12)]

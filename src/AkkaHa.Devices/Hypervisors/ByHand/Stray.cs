@@ -5,23 +5,34 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.ByHand;
 
 /// <summary>One of the <see cref="StrayGuests"/>. Nobody can ask it what it does: only its open files tell, and libvirt's files if libvirt has started it.</summary>
-internal sealed class Stray(GuestTraits copied, WatchedProcess process, DomainLog? log) : IDisposable
+internal sealed class Stray : IDisposable
 {
+    // QEMU opens its disks for reading first, and libvirt writes its files only once the process is up.
+    private static readonly TimeSpan Spawning = TimeSpan.FromSeconds(3);
+
     // Of a crash libvirt writes only afterwards.
     private static readonly TimeSpan LogPatience = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan LogPause = TimeSpan.FromMilliseconds(50);
 
-    private static readonly TimeSpan LibvirtSpawn = TimeSpan.FromSeconds(3);
-
+    private readonly TaskCompletionSource _judged = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly DomainLog? _log;
+    private readonly DomainStatus? _status;
     private bool _hasHadDisks;
     private bool _isLeaving;
     private bool _isEnded;
 
-    public GuestTraits Copied => copied;
+    public Stray(GuestTraits copied, WatchedProcess process, string libvirtUri)
+    {
+        (Copied, Process) = (copied, process);
+        if (LibvirtProcess.DomainOf(ProcessStat.Read(process.Id)?.Arguments() ?? []) is { } domain)
+            (_log, _status) = (new DomainLog(process.Id, domain, libvirtUri), new DomainStatus(process.Id, domain));
+    }
 
-    public ResourceId Id => copied.Id;
+    public GuestTraits Copied { get; }
 
-    public WatchedProcess Process => process;
+    public ResourceId Id => Copied.Id;
+
+    public WatchedProcess Process { get; }
 
     /// <summary>Whether the driver has come to know the process, and so tells of its end.</summary>
     public bool IsDrivers { get; set; }
@@ -29,27 +40,25 @@ internal sealed class Stray(GuestTraits copied, WatchedProcess process, DomainLo
     /// <summary>Whether it is the process of a guest that a command runs. The command tells that it lives and ends, but not that it is migrated.</summary>
     public bool IsOfCommand { get; set; }
 
-    /// <summary>Ends when everybody who watches was told of its end.</summary>
-    public TaskCompletionSource EndTold { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    /// <summary>Ends when its end was told, or when only libvirt is waited for: that must not hold up the end of a lease.</summary>
+    public Task Judged => _judged.Task;
 
     /// <summary>Looks at it. One that has sent its guest away must not count as a second copy, or the one that has arrived would be ended.</summary>
     public RunningGuest Look()
     {
-        var stat = ProcessStat.Read(process.Id);
+        var stat = ProcessStat.Read(Process.Id);
         var isStill = false;
         if (stat?.Arguments() is { } arguments)
         {
-            var awaits = TraitBook.After(arguments, "-incoming") is not null;
-            var isMigrated = LibvirtProcess.DomainOf(arguments) is { } domain && DomainStatus.IsPausedByMigration(process.Id, domain);
-            // Libvirt writes its file only once the process is up.
-            isStill = isMigrated || TraitBook.HasLetGo(process.Id, arguments, copied) || (awaits && log is not null && stat.Uptime() < LibvirtSpawn);
+            var (awaits, isNew) = (TraitBook.After(arguments, "-incoming") is not null, stat.Uptime() < Spawning);
+            isStill = _status?.IsPausedByMigration() == true || TraitBook.HasLetGo(Process.Id, arguments, Copied) || (awaits && isNew && _status is not null);
             // A process closes its files as it ends. That is not going on again.
-            if (!isStill && TraitBook.Writes(process.Id, arguments)(copied))
+            if (!isStill && (TraitBook.Writes(Process.Id, arguments)(Copied) || OpenFile.Of(Process.Id).Any(file => file.MayBeWrittenDisk)))
                 (_hasHadDisks, _isLeaving) = (true, false);
-            _isLeaving |= (isStill && _hasHadDisks) || (isMigrated && !awaits);
+            _isLeaving |= isStill && (_hasHadDisks || (!awaits && !isNew));
         }
 
-        return new RunningGuest(VmDefinition.NameOf(Id), copied.Uuid, process.Id, isStill ? RunState.Paused : RunState.Running)
+        return new RunningGuest(VmDefinition.NameOf(Id), Copied.Uuid, Process.Id, isStill ? RunState.Paused : RunState.Running)
         {
             Uptime = stat?.Uptime() ?? TimeSpan.Zero,
             Standstill = isStill && _isLeaving ? Standstill.Leaving : Standstill.None,
@@ -66,18 +75,35 @@ internal sealed class Stray(GuestTraits copied, WatchedProcess process, DomainLo
     /// <summary>Waits for its end, and tells why it has ended.</summary>
     public async Task<GuestExit> ExitAsync(TimeProvider time)
     {
-        var how = await process.Exited.ConfigureAwait(false);
-        var ended = time.GetTimestamp();
-        while (!_isEnded && !IsDrivers && log?.IsSilent == true && time.GetElapsedTime(ended) < LogPatience)
-            await Task.Delay(LogPause, time).ConfigureAwait(false);
-        var (reason, why) = log?.TellsOfMigration() == true ? (GuestExitReason.MigratedAway, ": somebody has migrated it")
+        var how = await Process.Exited.ConfigureAwait(false);
+        var (reason, why) = _log?.TellsOfMigration() == true ? (GuestExitReason.MigratedAway, ": somebody has migrated it")
             : _isLeaving ? (GuestExitReason.MigratedAway, ": it stood still as the source of a migration")
             : _isEnded ? (GuestExitReason.Killed, ": this node ended it")
-            : log?.IsSilent == true ? (GuestExitReason.MigratedAway, $": {DomainLog.Silence}")
+            : await IsUntoldAsync(time).ConfigureAwait(false) ? (GuestExitReason.MigratedAway, $": {DomainLog.Silence}")
             : (GuestExitReason.Crashed, "");
-        return new GuestExit(VmDefinition.NameOf(Id), copied.Uuid, process.Id, reason, $"The process {process.Id}, a copy of {Id} that was started by hand, {how}{why}.");
+        return new GuestExit(VmDefinition.NameOf(Id), Copied.Uuid, Process.Id, reason, $"The process {Process.Id}, a copy of {Id} that was started by hand, {how}{why}.");
     }
 
     /// <inheritdoc />
-    public void Dispose() => log?.Dispose();
+    public void Dispose()
+    {
+        _judged.TrySetResult();
+        _log?.Dispose();
+        _status?.Dispose();
+    }
+
+    /// <summary>Whether libvirt has taken note of its end and could not write why. A libvirt that is away has migrated nothing.</summary>
+    private async Task<bool> IsUntoldAsync(TimeProvider time)
+    {
+        var ended = time.GetTimestamp();
+        while (_log?.IsSilent == true && time.GetElapsedTime(ended) < LogPatience)
+        {
+            if (_status!.IsRemoved)
+                return _log.IsSilent;
+            _judged.TrySetResult();
+            await Task.Delay(LogPause, time).ConfigureAwait(false);
+        }
+
+        return false;
+    }
 }

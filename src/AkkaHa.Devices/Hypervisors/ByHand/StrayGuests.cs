@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Hypervisors.Libvirt;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;
@@ -143,8 +142,7 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
     {
         if (_strays.ContainsKey((pid, copied.Id)) || WatchedProcess.Open(pid) is not { } process)
             return;
-        var log = LibvirtProcess.DomainOf(ProcessStat.Read(pid)?.Arguments() ?? []) is { } domain ? new DomainLog(pid, domain, libvirtUri) : null;
-        var stray = new Stray(copied, process, log) { IsOfCommand = isOfCommand };
+        var stray = new Stray(copied, process, libvirtUri) { IsOfCommand = isOfCommand };
         if (!_strays.TryAdd((pid, copied.Id), stray))
         {
             stray.Dispose();
@@ -234,7 +232,7 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
     }
 
     /// <summary>Waits until the watchers have heard of all that have ended: who finds a guest gone must also know whether it has left.</summary>
-    public Task EndsToldAsync() => Task.WhenAll(_strays.Values.Where(stray => stray.Process.HasExited).Select(stray => stray.EndTold.Task));
+    public Task EndsToldAsync() => Task.WhenAll(_strays.Values.Where(stray => stray.Process.HasExited).Select(stray => stray.Judged));
 
     public IDisposable Watch(Action<GuestExit> onExit) => _watchers.Add(onExit);
 
@@ -249,7 +247,6 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
                 _watchers.Tell(exit);
             // Only now: a look that misses it must find its departure noted.
             _strays.TryRemove((stray.Process.Id, stray.Id), out _);
-            stray.EndTold.SetResult();
         }
     }
 }

@@ -51,13 +51,13 @@ internal sealed class TraitBook
 
     /// <summary>
     /// Those of the files that a process writes which it was started with. A disk that somebody has attached since, as for a repair, makes it no copy of that disk's guest.
-    /// Where its command line does not tell plainly, all files count. So do those that it is to write and only reads so far, as while it waits for a migration.
+    /// Where its command line does not tell plainly, all files count. One that waits for a migration only reads those that it is to write.
     /// </summary>
     private static HashSet<string> BootedWith(int pid, string[] arguments, HashSet<string> written)
     {
         var disks = DiskUse.WrittenBy(arguments).ToList();
         HashSet<string> named = [.. disks.Select(disk => disk.Path).OfType<string>().Select(Resolved)];
-        if (!named.IsSubsetOf(written))
+        if (After(arguments, "-incoming") is not null)
             written = [.. written, .. OpenFile.Of(pid).Select(file => file.Path).Where(named.Contains)];
         return disks.Count > 0 && named.IsSubsetOf(written) ? [.. named, .. written.Where(file => arguments.Any(argument => argument.EndsWith(Path.GetFileName(file), StringComparison.Ordinal)))] : written;
     }

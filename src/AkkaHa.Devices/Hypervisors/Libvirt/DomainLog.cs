@@ -23,6 +23,7 @@ internal sealed partial class DomainLog : IDisposable
     private readonly List<string> _ways = [];
     private readonly string _name;
     private readonly bool _wasThere;
+    private readonly string _startedAt;
 
     /// <summary>Finds the log while the guest lives. Libvirt may run in a container, so the folder is looked up as the guest's process sees it, and held.</summary>
     public DomainLog(int process, string domain, string uri)
@@ -39,29 +40,36 @@ internal sealed partial class DomainLog : IDisposable
         if (_ways.Count == 0)
             _ways.Add(folder);
         _name = domain + ".log";
-        // A log that is there and cannot be read never tells.
-        _wasThere = Tail() is not null || (Find() is null && _held.Count == HeldFolders);
+        var tails = Tails().ToList();
+        _wasThere = tails.Count > 0;
+        _startedAt = tails.Select(tail => StartOrEnd().Matches(tail) is [.., { Groups: var last }] && !last["reason"].Success ? last["at"].Value : "").Max(StringComparer.Ordinal) ?? "";
     }
 
     /// <summary>
     /// Whether it tells of no end, though it could be read while the guest lived. Once libvirt has taken note of the end, that means that it could not write why: the disk is
     /// full, or somebody has removed the log or its folder.
     /// </summary>
-    public bool IsSilent => _wasThere && ReasonOfEnd(Tail() ?? "") is null;
+    public bool IsSilent => _wasThere && !Reasons().Any();
 
     /// <summary>Why the newest run that a log tells of has ended; null where it does not say.</summary>
-    public static string? ReasonOfEnd(string text) => StartOrEnd().Matches(text) is [.., { Groups: var last }] && last["reason"].Success ? last["reason"].Value : null;
+    /// <param name="text">The end of the log.</param>
+    /// <param name="startedAt">When the run began, as the log writes times. An earlier end is that of another run.</param>
+    public static string? ReasonOfEnd(string text, string startedAt) =>
+        StartOrEnd().Matches(text) is [.., { Groups: var last }] && last["reason"].Success && string.CompareOrdinal(last["at"].Value, startedAt) >= 0 ? last["reason"].Value : null;
 
     /// <summary>Whether the guest has left by a migration; false also where the log cannot be read.</summary>
-    public bool TellsOfMigration() => ReasonOfEnd(Tail() ?? "") == "migrated";
+    public bool TellsOfMigration() => Reasons().Contains("migrated");
 
     /// <inheritdoc />
     public void Dispose() => _held.ForEach(folder => folder.Dispose());
 
-    private string? Tail()
+    private IEnumerable<string> Reasons() => Tails().Select(tail => ReasonOfEnd(tail, _startedAt)).OfType<string>();
+
+    // The ways may lead to different files: a folder that was renamed still has the old log, and so has one that a mount had covered.
+    private IEnumerable<string> Tails() => _ways.Select(way => Tail(Path.Combine(way, _name))).OfType<string>();
+
+    private static string? Tail(string path)
     {
-        if (Find() is not { } path)
-            return null;
         try
         {
             using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
@@ -75,12 +83,9 @@ internal sealed partial class DomainLog : IDisposable
         }
     }
 
-    // From the top: a folder that was renamed still has the old log.
-    private string? Find() => _ways.Select(way => Path.Combine(way, _name)).LastOrDefault(File.Exists);
-
     private static string CacheOfUser =>
         Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { Length: > 0 } cache ? cache : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
 
-    [GeneratedRegex(@"\+0000: (starting up |shutting down, reason=(?<reason>\w+))")]
+    [GeneratedRegex(@"(?<at>[0-9-]{10} [0-9:.]{12})\+0000: (starting up |shutting down, reason=(?<reason>\w+))")]
     private static partial Regex StartOrEnd();
 }
