@@ -27,7 +27,7 @@ internal static class Steps
                 ("", "keep the others off, or unplugged, until pve1 can be reached from there"),
                 ("", "start them one at a time"),
                 ("akkaha voter add pve2", "for each that is back"),
-                ("akkaha status", "remove or stop again what you have since the backup"),
+                ("akkaha status", "remove or stop the guests that are not to run"),
                 ("akkaha arm", "HA starts the others"),
             ]),
         ],
