@@ -46,10 +46,10 @@ internal sealed partial class DomainLog : IDisposable
     }
 
     /// <summary>
-    /// Whether it tells of no end, though it could be read while the guest lived. Once libvirt has taken note of the end, that means that it could not write why: the disk is
-    /// full, or somebody has removed the log or its folder.
+    /// Whether it tells of no end, and libvirt may be unable to write one: the disk is full, or somebody has removed the log or its folder. A log that takes lines would tell of
+    /// a migration already, so a crash does not wait for libvirt.
     /// </summary>
-    public bool IsSilent => _wasThere && !Reasons().Any();
+    public bool IsSilent => _wasThere && !Reasons().Any() && !_ways.Exists(way => TakesLines(Path.Combine(way, _name)));
 
     /// <summary>Why the newest run that a log tells of has ended; null where it does not say.</summary>
     /// <param name="text">The end of the log.</param>
@@ -67,6 +67,22 @@ internal sealed partial class DomainLog : IDisposable
 
     // The ways may lead to different files: a folder that was renamed still has the old log, and so has one that a mount had covered.
     private IEnumerable<string> Tails() => _ways.Select(way => Tail(Path.Combine(way, _name))).OfType<string>();
+
+    private static bool TakesLines(string path)
+    {
+        try
+        {
+            if (StartOrEnd().Matches(Tail(path) ?? "") is not [.., { Groups: var last }] || last["reason"].Success)
+                return false;
+            // Nothing is written. This fails on a file system that has become read-only.
+            File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete).Dispose();
+            return new DriveInfo(path).AvailableFreeSpace >= TailBytes;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
 
     private static string? Tail(string path)
     {
