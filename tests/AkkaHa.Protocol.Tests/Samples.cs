@@ -258,9 +258,9 @@ internal static class Samples
     public static ImmutableArray<LogCommand> Commands { get; } =
     [
         new NoOp(),
-        new MarkRestore { VoidsOrders = true },
+        new MarkRestore { VoidsOrders = true, Disarms = true },
         new Genesis(_uuid, _voters),
-        new SetConfiguration(2, _voters) { Dead = [_pve1], VoidsOrders = true },
+        new SetConfiguration(2, _voters) { Dead = [_pve1], VoidsOrders = true, Disarms = true },
         new AdmitBoot(_report),
         new OpenSession(_report),
         new LoseNode(_boot, "it was downed") { At = _time, Since = _time, Quarantines = true, Fences = true, HoldsStrangers = true },

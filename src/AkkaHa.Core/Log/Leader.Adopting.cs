@@ -86,9 +86,7 @@ public sealed partial class Leader
         if (_options.Forced is { } forced)
         {
             var voters = forced.Voters.ToImmutableSortedDictionary(n => n, n => _known!.VoterOn(n)!);
-            AppendOwn(new SetConfiguration(forced.Generation, voters) { Dead = forced.Dead, VoidsOrders = true });
-            if (forced.Disarms)
-                AppendOwn(Restoration.Disarming);
+            AppendOwn(new SetConfiguration(forced.Generation, voters) { Dead = forced.Dead, VoidsOrders = true, Disarms = forced.Disarms });
         }
         Confirm(last);
     }

@@ -27,6 +27,9 @@ public sealed record SetConfiguration(long Generation, ImmutableSortedDictionary
     /// <summary>In a new generation, as <see cref="MarkRestore.VoidsOrders"/>.</summary>
     public bool VoidsOrders { get; init; }
 
+    /// <summary>In a new generation, as <see cref="MarkRestore.Disarms"/>.</summary>
+    public bool Disarms { get; init; }
+
     /// <inheritdoc />
     public override string Describe() => FormattableString.Invariant($"SetConfiguration g{Generation} {{{string.Join(' ', Voters.Keys)}}}");
 }
@@ -39,4 +42,7 @@ public sealed record MarkRestore : LogCommand
 {
     /// <summary>Whether the orders that the log has open count no more. False in entries of earlier versions, which took them up again.</summary>
     public bool VoidsOrders { get; init; }
+
+    /// <summary>Whether HA is held back until an operator has looked at what the backup wants: a guest that was removed since may run where HA cannot see it.</summary>
+    public bool Disarms { get; init; }
 }

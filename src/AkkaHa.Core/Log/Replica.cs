@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
-using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Log;
 
@@ -197,7 +196,7 @@ public sealed partial record Replica
             Log = log,
             CommitIndex = Math.Max(CommitIndex, Math.Min(e.CommitIndex, log.LastIndex)),
             Remembered = e.Acknowledged,
-            Disarms = Disarms && !e.Entries.Any(entry => entry.Command is SetArmed),
+            Disarms = Disarms && !e.Entries.Any(entry => entry.Command is SetConfiguration { Disarms: true }),
         };
     }
 

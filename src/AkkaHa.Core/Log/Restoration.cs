@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
-using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Log;
 
@@ -11,9 +10,6 @@ namespace AkkaHa.Core.Log;
 /// </summary>
 public static class Restoration
 {
-    /// <summary>Holds HA back until an operator has looked at what the backup wants: a guest that was removed since may run where HA cannot see it.</summary>
-    public static LogCommand Disarming { get; } = new SetArmed(false, "the state log was restored");
-
     /// <summary>The events that come behind those of the backup.</summary>
     /// <param name="backup">The replica as the backup has it.</param>
     /// <param name="before">The one whose place it takes; null if there is none, or none that can be read.</param>
@@ -64,7 +60,7 @@ public static class Restoration
     private static ImmutableArray<JournalEvent> Marked(Replica backup, Epoch led, bool disarms)
     {
         var epoch = new Epoch(Math.Max(backup.PromisedEpoch.Number, led.Number) + 1, backup.Node, ProcessUid: 0);
-        var mark = new LogEntry(backup.Log.LastIndex + 1, epoch, new MarkRestore { VoidsOrders = true });
-        return [new Promised(epoch), new EntriesAppended(epoch, disarms ? [mark, new LogEntry(mark.Index + 1, epoch, Disarming)] : [mark], backup.CommitIndex, backup.Remembered)];
+        var mark = new LogEntry(backup.Log.LastIndex + 1, epoch, new MarkRestore { VoidsOrders = true, Disarms = disarms });
+        return [new Promised(epoch), new EntriesAppended(epoch, [mark], backup.CommitIndex, backup.Remembered)];
     }
 }

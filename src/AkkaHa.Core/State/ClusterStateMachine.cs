@@ -26,7 +26,7 @@ public static class ClusterStateMachine
                 Configuration = new Configuration(1, entry.Index, c.Voters) { ClusterId = c.ClusterId },
             },
             SetConfiguration c => Apply(state, entry, c),
-            MarkRestore c => Doubt(state with { WasRestored = true }, entry, off: [], c.VoidsOrders),
+            MarkRestore c => Doubt(state with { WasRestored = true }, entry, off: [], c.VoidsOrders, c.Disarms),
             AdmitBoot c => NodeTransitions.Apply(state, entry, c),
             OpenSession c => NodeTransitions.Apply(state, entry, c),
             LoseNode c => NodeTransitions.Apply(state, entry, c),
@@ -116,9 +116,12 @@ public static class ClusterStateMachine
         if (before is null || command.Generation == before.Generation)
             return next;
         ImmutableSortedSet<NodeName> left = [.. before.Voters.Keys.Except(command.Voters.Keys).Where(node => command.Dead.IsEmpty || command.Dead.Contains(node))];
-        return Doubt(next with { LeftOut = next.LeftOut.Union(left) }, entry, left, command.VoidsOrders);
+        return Doubt(next with { LeftOut = next.LeftOut.Union(left) }, entry, left, command.VoidsOrders, command.Disarms);
     }
 
-    private static ClusterState Doubt(ClusterState state, LogEntry entry, ImmutableSortedSet<NodeName> off, bool voidsOrders) =>
-        MayRunTransitions.Doubt(voidsOrders ? StaleOrders.Void(state, entry, off) : state, entry.Index, off);
+    private static ClusterState Doubt(ClusterState state, LogEntry entry, ImmutableSortedSet<NodeName> off, bool voidsOrders, bool disarms)
+    {
+        var doubted = MayRunTransitions.Doubt(voidsOrders ? StaleOrders.Void(state, entry, off) : state, entry.Index, off);
+        return disarms ? MaintenanceTransitions.Apply(doubted, entry, new SetArmed(false, "the state log was restored")).State : doubted;
+    }
 }

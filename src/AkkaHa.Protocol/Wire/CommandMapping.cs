@@ -15,11 +15,11 @@ internal static class CommandMapping
     public static LogCommandPb ToWire(this LogCommand command) => command switch
     {
         NoOp => new LogCommandPb { NoOp = new NoOpPb() },
-        MarkRestore c => new LogCommandPb { MarkRestore = new MarkRestorePb { VoidsOrders = c.VoidsOrders } },
+        MarkRestore c => new LogCommandPb { MarkRestore = new MarkRestorePb { VoidsOrders = c.VoidsOrders, Disarms = c.Disarms } },
         Genesis c => new LogCommandPb { Genesis = new GenesisPb { ClusterId = c.ClusterId.ToWire(), Voters = { c.Voters.Values.Select(ModelMapping.ToWire) } } },
         SetConfiguration c => new LogCommandPb
         {
-            SetConfiguration = new SetConfigurationPb { Generation = c.Generation, Voters = { c.Voters.Values.Select(ModelMapping.ToWire) }, Dead = { c.Dead.Select(node => node.Value) }, VoidsOrders = c.VoidsOrders },
+            SetConfiguration = new SetConfigurationPb { Generation = c.Generation, Voters = { c.Voters.Values.Select(ModelMapping.ToWire) }, Dead = { c.Dead.Select(node => node.Value) }, VoidsOrders = c.VoidsOrders, Disarms = c.Disarms },
         },
         AdmitBoot c => new LogCommandPb { AdmitBoot = new AdmitBootPb { Report = c.Report.ToWire() } },
         OpenSession c => new LogCommandPb { OpenSession = new OpenSessionPb { Report = c.Report.ToWire() } },
@@ -91,12 +91,13 @@ internal static class CommandMapping
     public static LogCommand FromWire(this LogCommandPb? wire) => wire?.CommandCase switch
     {
         LogCommandPb.CommandOneofCase.NoOp => new NoOp(),
-        LogCommandPb.CommandOneofCase.MarkRestore => new MarkRestore { VoidsOrders = wire.MarkRestore.VoidsOrders },
+        LogCommandPb.CommandOneofCase.MarkRestore => new MarkRestore { VoidsOrders = wire.MarkRestore.VoidsOrders, Disarms = wire.MarkRestore.Disarms },
         LogCommandPb.CommandOneofCase.Genesis => new Genesis(ModelMapping.Uuid(wire.Genesis.ClusterId), wire.Genesis.Voters.FromWire()),
         LogCommandPb.CommandOneofCase.SetConfiguration => new SetConfiguration(wire.SetConfiguration.Generation, wire.SetConfiguration.Voters.FromWire())
         {
             Dead = [.. wire.SetConfiguration.Dead.Select(ModelMapping.Node)],
             VoidsOrders = wire.SetConfiguration.VoidsOrders,
+            Disarms = wire.SetConfiguration.Disarms,
         },
         LogCommandPb.CommandOneofCase.AdmitBoot => new AdmitBoot(wire.AdmitBoot.Report.FromWire()),
         LogCommandPb.CommandOneofCase.OpenSession => new OpenSession(wire.OpenSession.Report.FromWire()),

@@ -69,7 +69,7 @@ public sealed class RestorationTests
 
         Lead(later, again, epoch: 20, new ForcedGeneration(2, [pve1.Name]) { Disarms = true });
 
-        Assert.Contains(again.Replica!.Log.Entries, entry => entry.Command == Restoration.Disarming);
+        Assert.Contains(again.Replica!.Log.Entries, entry => entry.Command is SetConfiguration { Disarms: true });
         Assert.False(again.Replica.Disarms);
     }
 
