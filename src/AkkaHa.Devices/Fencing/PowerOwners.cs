@@ -28,7 +28,7 @@ public sealed class PowerOwners
             _nodes = _nodes.SetItem(node, uuid);
     }
 
-    /// <summary>The log says what the firmware of a node calls it. One that must be fenced tells a new daemon nothing itself.</summary>
+    /// <summary>Takes a node's UUID from the log. A node that is down cannot tell it to a new daemon.</summary>
     public void Recall(NodeName node, SystemUuid uuid)
     {
         lock (_lock)
@@ -118,7 +118,7 @@ public sealed class PowerOwners
         {
             if (_foreign.TryGetValue((node, device.Name), out var other))
                 return Foreign(node, device, other);
-            // Where no BMC tells the UUID of a node, their maker counts otherwise, and a strange one says nothing.
+            // Some makers give BMCs UUIDs of their own. A mismatch counts only where another BMC matches a node, or the settings name the UUID.
             if (_strange.TryGetValue((node, device.Name), out var strange) && (_doUuidsAgree || device.ExpectedUuid is not null))
                 return $"{strange} It is not used for {node} until then.";
             return Agreement.CrossedWith(_told, self, node) is { } crossed

@@ -100,17 +100,27 @@ public sealed class FenceTestActorTests : ActorTests
         Await(() => concerns.Now.IsEmpty);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_device_that_names_the_machine_of_another_node_does_not_work(bool isOnlyLogged)
+    [Fact]
+    public async Task A_device_is_held_against_the_uuid_in_the_log_while_its_node_is_away()
+    {
+        var (logged, told) = (SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465133")!, SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465139")!);
+        var (context, events) = (TestNode.Context(null, [new FakeFenceDevice("bmc", _calls) { Uuid = told }]), _events.Ref);
+        var actor = Sys.ActorOf(Props.Create(() => new FenceTestActor(context, events)));
+        actor.Tell(new ReplicaStatus(default, null, null, ClusterState.Empty.With(new NodeRecord(TestNode.Pve2, "machine-2", NodeCondition.Lost) { SystemUuid = logged })));
+
+        var result = Assert.Single((await actor.Ask<FenceTestReport>(new FenceTestRequest(null, null), Patience)).Results);
+
+        Assert.Contains($"pve2 calls itself {logged}", result.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_device_that_names_the_machine_of_another_node_does_not_work()
     {
         var (own, others) = (SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465132")!, SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465133")!);
         var context = TestNode.Context(null, [new FakeFenceDevice("bmc", _calls) { Uuid = own }]) with { SystemUuid = own };
         var events = _events.Ref;
         var actor = Sys.ActorOf(Props.Create(() => new FenceTestActor(context, events)));
-        var logged = ClusterState.Empty.With(new NodeRecord(TestNode.Pve2, "machine-2", NodeCondition.Lost) { SystemUuid = others });
-        actor.Tell(isOnlyLogged ? new ReplicaStatus(default, null, null, logged) : new FenceTestReport(TestNode.Pve2, []) { SystemUuid = others });
+        actor.Tell(new FenceTestReport(TestNode.Pve2, []) { SystemUuid = others });
 
         var result = Assert.Single((await actor.Ask<FenceTestReport>(new FenceTestRequest(null, null), Patience)).Results);
 

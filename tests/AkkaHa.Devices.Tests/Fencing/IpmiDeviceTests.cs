@@ -56,13 +56,12 @@ public sealed class IpmiDeviceTests : IAsyncLifetime
     {
         using var folder = new TempFolder();
         folder.Write("silent", "");
-        folder.Write("ipmitool", $"""
-            #!/bin/sh
+        folder.Script("ipmitool", $"""
             [ -e "{folder["silent"]}" ] && exit 1
             echo >>"{folder["calls"]}"
             [ "$(wc -l <"{folder["calls"]}")" -gt 4 ] && exec ipmitool "$@"
             echo Chassis Power is off
-            """, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            """);
         var device = Device(s => s with { Program = folder["ipmitool"] });
         await device.StatusAsync(Real.Pve1);
         File.Delete(folder["silent"]);
@@ -101,13 +100,12 @@ public sealed class IpmiDeviceTests : IAsyncLifetime
     {
         using var folder = new TempFolder();
         folder.Write("other-node-asks", "");
-        folder.Write("ipmitool", $"""
-            #!/bin/sh
+        folder.Script("ipmitool", $"""
             rm "{folder["other-node-asks"]}" 2>/dev/null && exit 1
             exec 9>"{folder["session"]}"
             flock -n 9 || exit 1
             exec ipmitool "$@"
-            """, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            """);
         var device = Device(s => s with { Program = folder["ipmitool"] });
 
         var readings = Task.WhenAll(Enumerable.Range(0, 4).Select(_ => device.StatusAsync(Real.Pve1)));

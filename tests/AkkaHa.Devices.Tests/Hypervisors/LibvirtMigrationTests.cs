@@ -160,8 +160,10 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         await Real.EventuallyAsync(() => host.MovedByHand.Contains(other), hasLeft => hasLeft, "the note of its departure");
     }
 
-    [Fact]
-    public async Task Such_a_domain_that_ends_while_libvirt_stands_still_has_crashed()
+    [Theory]
+    [InlineData(true, GuestExitReason.Crashed)]
+    [InlineData(false, GuestExitReason.MigratedAway)]
+    public async Task A_domain_that_is_known_by_its_disk_and_ends_with_a_full_log_may_have_left_unless_libvirt_is_frozen(bool isFrozen, GuestExitReason reason)
     {
         await RunsAsync();
         await using var host = new VmHost(new NoHypervisor(new NodeName("pve1")), Real.Time);
@@ -169,15 +171,18 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         var domain = Assert.Single(await host.ListAsync());
         var exit = new TaskCompletionSource<GuestExit>(TaskCreationOptions.RunContinuationsAsynchronously);
         using var watch = host.Watch(told => exit.TrySetResult(told));
-        await Real.FreezeAsync(_daemons.ProcessOf("pve1"));
+        await FillLogAsync();
+        if (isFrozen)
+            await Real.FreezeAsync(_daemons.ProcessOf("pve1"));
         try
         {
             WatchedProcess.Open(domain.ProcessId)!.Kill();
 
-            Assert.Equal(GuestExitReason.Crashed, (await exit.Task.WaitAsync(Real.Patience)).Reason);
+            Assert.Equal(reason, (await exit.Task.WaitAsync(Real.Patience)).Reason);
         }
         finally
         {
+            File.Delete(Log);
             await Real.RunAsync("kill", "-CONT", _daemons.ProcessOf("pve1").ToString(CultureInfo.InvariantCulture));
         }
     }
@@ -229,14 +234,13 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         await RunsAsync();
         var exit = new TaskCompletionSource<GuestExit>(TaskCreationOptions.RunContinuationsAsynchronously);
         using var watch = _source.Watch(told => exit.TrySetResult(told));
-        var log = $"/proc/{_daemons.ProcessOf("pve1")}/root/var/log/libvirt/qemu/vm-103.log";
         if (isLogFull)
-            await Real.RunAsync("ln", "-sf", "/dev/full", log);
+            await FillLogAsync();
 
         await Real.RunAsync("kill", "-KILL", Assert.Single(await _source.ListAsync()).ProcessId.ToString(CultureInfo.InvariantCulture));
 
         var ended = await exit.Task.WaitAsync(Real.Patience);
-        File.Delete(log);
+        File.Delete(Log);
         Assert.Equal(reason, ended.Reason);
     }
 
@@ -333,6 +337,10 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     [InlineData(13)]
     public void The_source_of_a_post_copy_migration_stands_still_as_that_of_any_other(int reason) =>
         Assert.Equal(RunState.Incoming, DomainStates.Of(FormattableString.Invariant($"Domain: 'vm-103'\n  state.state=3\n  state.reason={reason}\n"))["vm-103"]);
+
+    private string Log => $"/proc/{_daemons.ProcessOf("pve1")}/root/var/log/libvirt/qemu/vm-103.log";
+
+    private async Task FillLogAsync() => await Real.RunAsync("ln", "-sf", "/dev/full", Log);
 
     private async Task<LibvirtHypervisor> AtAsync(string node)
     {

@@ -1,8 +1,8 @@
 namespace AkkaHa.Devices.Fencing.Ipmi;
 
 /// <summary>
-/// Tells whether a BMC may have just started over. It is silent meanwhile, and then reads off for some seconds, whatever its machine does. One that has answered
-/// all the time is believed at once: a node that has lost its power must not wait for that.
+/// Tells whether a BMC may have just started over. It was silent then, and needs <see cref="PowerSwitch.Settling"/>. A BMC that was not silent is believed at once,
+/// or every failover would wait that long.
 /// </summary>
 internal sealed class BmcRestart(TimeProvider time)
 {

@@ -40,7 +40,7 @@ internal sealed class Stray : IDisposable
     /// <summary>Whether it is the process of a guest that a command runs. The command tells that it lives and ends, but not that it is migrated.</summary>
     public bool IsOfCommand { get; set; }
 
-    /// <summary>Ends when its end was told, or when only libvirt is waited for: that must not hold up the end of a lease.</summary>
+    /// <summary>Completes when its exit was told, or as soon as that waits for libvirt. Libvirt must not delay the end of a lease.</summary>
     public Task Judged => _judged.Task;
 
     /// <summary>Looks at it. One that has sent its guest away must not count as a second copy, or the one that has arrived would be ended.</summary>
@@ -52,7 +52,7 @@ internal sealed class Stray : IDisposable
         {
             var (awaits, isNew) = (TraitBook.After(arguments, "-incoming") is not null, stat.Uptime() < Spawning);
             isStill = _status?.IsPausedByMigration() == true || TraitBook.HasLetGo(Process.Id, arguments, Copied) || (awaits && isNew && _status is not null);
-            // A process closes its files as it ends. That is not going on again.
+            // Only a disk that it writes shows that it runs again: a process that is ending has none open.
             if (!isStill && (TraitBook.Writes(Process.Id, arguments)(Copied) || OpenFile.Of(Process.Id).Any(file => file.MayBeWrittenDisk)))
                 (_hasHadDisks, _isLeaving) = (true, false);
             _isLeaving |= isStill && (_hasHadDisks || (!awaits && !isNew));

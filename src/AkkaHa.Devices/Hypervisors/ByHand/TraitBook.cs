@@ -51,7 +51,7 @@ internal sealed class TraitBook
 
     /// <summary>
     /// Those of the files that a process writes which it was started with. A disk that somebody has attached since, as for a repair, makes it no copy of that disk's guest.
-    /// Where its command line does not tell plainly, all files count. One that waits for a migration only reads those that it is to write.
+    /// Where its command line does not tell plainly, all files count. A process that waits for a migration has its disks open for reading only; those count too.
     /// </summary>
     private static HashSet<string> BootedWith(int pid, string[] arguments, HashSet<string> written)
     {

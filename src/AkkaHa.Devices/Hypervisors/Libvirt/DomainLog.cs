@@ -12,7 +12,7 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt;
 internal sealed partial class DomainLog : IDisposable
 {
     /// <summary>What follows from <see cref="IsSilent"/>, for people.</summary>
-    public const string Silence = "libvirt could not write to its log why, so nothing tells a crash from a migration";
+    public const string Silence = "libvirt could not log the reason, so it may have been migrated";
 
     private const int TailBytes = 16 * 1024;
 
@@ -42,7 +42,7 @@ internal sealed partial class DomainLog : IDisposable
         _name = domain + ".log";
         var tails = Tails().ToList();
         _wasThere = tails.Count > 0;
-        _startedAt = tails.Select(tail => StartOrEnd().Matches(tail) is [.., { Groups: var last }] && !last["reason"].Success ? last["at"].Value : "").Max(StringComparer.Ordinal) ?? "";
+        _startedAt = tails.Select(StartOfOpenRun).Max(StringComparer.Ordinal) ?? "";
     }
 
     /// <summary>
@@ -68,11 +68,14 @@ internal sealed partial class DomainLog : IDisposable
     // The ways may lead to different files: a folder that was renamed still has the old log, and so has one that a mount had covered.
     private IEnumerable<string> Tails() => _ways.Select(way => Tail(Path.Combine(way, _name))).OfType<string>();
 
+    /// <summary>When the newest run began; null if the log tells of none, or of its end.</summary>
+    private static string? StartOfOpenRun(string text) => StartOrEnd().Matches(text) is [.., { Groups: var last }] && !last["reason"].Success ? last["at"].Value : null;
+
     private static bool TakesLines(string path)
     {
         try
         {
-            if (StartOrEnd().Matches(Tail(path) ?? "") is not [.., { Groups: var last }] || last["reason"].Success)
+            if (StartOfOpenRun(Tail(path) ?? "") is null)
                 return false;
             // Nothing is written. This fails on a file system that has become read-only.
             File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete).Dispose();

@@ -78,7 +78,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
                 await GiveUpAsync(guest, id, "it was cancelled").ConfigureAwait(false);
             throw;
         }
-        // A migration that is under way or complete then is somebody else's, and goes somewhere else.
+        // QEMU has begun nothing for HA. Any migration that it reports now is somebody else's.
         catch (QmpException e) when (!isOrdered || (!isBegun && e.IsRefusal))
         {
             return new MigrationOutcome(MigrationStage.Failed, $"The migration of {id} failed before it began: {e.Message}");

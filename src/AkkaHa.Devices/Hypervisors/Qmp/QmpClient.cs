@@ -15,7 +15,7 @@ public sealed class QmpException(string message, bool isClosed = false) : Except
     /// <summary>Whether the connection is gone, and most likely the guest with it.</summary>
     public bool IsClosed { get; } = isClosed;
 
-    /// <summary>Whether QEMU has answered that it does not do it. Without an answer it may have done it.</summary>
+    /// <summary>Whether QEMU has refused the command. A command without an answer may have been carried out.</summary>
     public bool IsRefusal { get; init; }
 }
 

@@ -1,0 +1,154 @@
+using System.Text.Json.Nodes;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Tests.Hypervisors;
+
+/// <content>Migrations that somebody orders in QEMU's monitor.</content>
+public sealed partial class QemuMigrationTests
+{
+    [Fact]
+    public async Task A_guest_that_somebody_migrates_and_whose_source_is_quit_at_once_is_told_as_migrated()
+    {
+        var source = Node("pve1");
+        await StartAsync(source);
+        var exit = new TaskCompletionSource<GuestExit>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var watch = source.Watch(told => exit.TrySetResult(told));
+        using var monitor = await ByHandAsync("pve1");
+
+        await TellAsync(monitor, "migrate", $$"""{"uri":"{{await PrepareAsync(Node("pve2"), Definition, "tcp:127.0.0.1:0")}}"}""");
+        await Real.EventuallyAsync(() => TellAsync(monitor, "query-status", "{}"), info => info?["status"]?.GetValue<string>() == "postmigrate", "the end of the migration");
+        WatchedProcess.Open(monitor.PeerId)!.Signal(LibC.SigTerm);
+
+        Assert.Equal(GuestExitReason.MigratedAway, (await exit.Task.WaitAsync(Real.Patience)).Reason);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_source_that_the_end_of_a_lease_kills_is_remembered_as_migrated_by_hand(bool isDaemonAway)
+    {
+        var source = Node("pve1");
+        await StartAsync(source);
+        if (isDaemonAway)
+            await source.DisposeAsync();
+        using var monitor = await ByHandAsync("pve1");
+        await TellAsync(monitor, "migrate", $$"""{"uri":"{{await PrepareAsync(Node("pve2"), Definition, "tcp:127.0.0.1:0")}}"}""");
+        await Real.EventuallyAsync(() => TellAsync(monitor, "query-status", "{}"), info => info?["status"]?.GetValue<string>() == "postmigrate", "the end of the migration");
+        var host = new VmHost(isDaemonAway ? Node("pve1") : source, Real.Time);
+
+        Assert.True((await host.CloseGateAsync("the lease has ended", Real.Patience)).AllDead);
+
+        Assert.Equal([Id], host.MovedByHand);
+    }
+
+    [Fact]
+    public async Task A_guest_that_stood_paused_before_its_daemon_began_is_told_as_migrated_too()
+    {
+        var earlier = Node("pve1");
+        await StartAsync(earlier);
+        await earlier.DisposeAsync();
+        using var monitor = await ByHandAsync("pve1");
+        await TellAsync(monitor, "stop", "{}");
+        var source = Node("pve1");
+        var exit = new TaskCompletionSource<GuestExit>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var watch = source.Watch(told => exit.TrySetResult(told));
+        await source.ListAsync();
+
+        await TellAsync(monitor, "migrate", $$"""{"uri":"{{await PrepareAsync(Node("pve2"), Definition, "tcp:127.0.0.1:0")}}"}""");
+        await Real.EventuallyAsync(() => TellAsync(monitor, "query-status", "{}"), info => info?["status"]?.GetValue<string>() == "postmigrate", "the end of the migration");
+        WatchedProcess.Open(monitor.PeerId)!.Signal(LibC.SigTerm);
+
+        Assert.Equal(GuestExitReason.MigratedAway, (await exit.Task.WaitAsync(Real.Patience)).Reason);
+    }
+
+    [Fact]
+    public async Task A_migration_by_hand_is_neither_cancelled_nor_taken_for_one_of_HA()
+    {
+        var source = Node("pve1");
+        await StartAsync(source);
+        using var monitor = await ByHandAsync("pve1");
+        var address = await PrepareAsync(Node("pve2"), Definition, "tcp:127.0.0.1:0");
+        await TellAsync(monitor, "migrate-set-parameters", """{"max-bandwidth":4096}""");
+        await TellAsync(monitor, "migrate", $$"""{"uri":"{{address}}"}""");
+        var migration = new VmHost(source, Real.Time).Migration!;
+
+        Assert.Equal(MigrationStage.Failed, (await migration.CopyToSwitchOverAsync(Id, address, Limits, _ => { })).Stage);
+        await migration.CancelMigrationAsync(Id);
+
+        Assert.Equal(MigrationStage.Copying, (await source.MigrationAsync(Id)).Stage);
+        Assert.True((await TellAsync(monitor, "query-migrate", "{}"))?["status"]?.GetValue<string>() is "setup" or "active");
+    }
+
+    [Theory]
+    [InlineData(true, "pre-switchover")]
+    [InlineData(false, "completed")]
+    public async Task A_migration_by_hand_that_has_come_far_does_not_pass_for_the_one_that_HA_orders(bool pauses, string status)
+    {
+        var source = Node("pve1");
+        await StartAsync(source);
+        using var monitor = await ByHandAsync("pve1");
+        await MigrateByHandAsync(monitor, status, pauses ? ["pause-before-switchover"] : []);
+
+        var sent = await source.CopyToSwitchOverAsync(Id, "unix:" + _folder["elsewhere"], Limits, _ => { });
+
+        Assert.Equal(MigrationStage.Failed, sent.Stage);
+    }
+
+    [Fact]
+    public async Task A_source_that_somebody_has_let_pass_the_switch_over_has_left_though_its_destination_does_not_answer()
+    {
+        var source = Node("pve1");
+        await StartAsync(source);
+        using var monitor = await ByHandAsync("pve1");
+        await MigrateByHandAsync(monitor, "pre-switchover", "pause-before-switchover", "return-path");
+        await Real.FreezeAsync(Assert.Single(await _nodes[^1].ListAsync()).ProcessId);
+
+        await TellAsync(monitor, "migrate-continue", """{"state":"pre-switchover"}""");
+
+        await Real.EventuallyAsync(() => source.ListAsync(), guests => guests[0].Standstill == Standstill.Leaving, "the source that is leaving");
+        Assert.True((await source.KillAsync(Id)).WasLeaving);
+    }
+
+    private async Task MigrateByHandAsync(QmpClient monitor, string untilStatus, params string[] capabilities)
+    {
+        foreach (var capability in capabilities)
+            await TellAsync(monitor, "migrate-set-capabilities", $$"""{"capabilities":[{"capability":"{{capability}}","state":true}]}""");
+        await TellAsync(monitor, "migrate", $$"""{"uri":"{{await PrepareAsync(Node("pve2"), Definition, "tcp:127.0.0.1:0")}}"}""");
+        await Real.EventuallyAsync(() => TellAsync(monitor, "query-migrate", "{}"), info => info?["status"]?.GetValue<string>() == untilStatus, untilStatus);
+    }
+
+    [Fact]
+    public async Task A_guest_that_somebody_moves_by_post_copy_does_not_go_on_at_the_source()
+    {
+        var (source, target) = (Node("pve1"), Node("pve2"));
+        await StartAsync(source);
+        var arguments = File.ReadAllText($"/proc/{(await source.ListAsync())[0].ProcessId}/cmdline").TrimEnd('\0').Replace(_folder["pve1"], _folder["pve2"]).Split('\0');
+        using var copy = ChildProcess.Start(new ChildOptions(arguments[0], [.. arguments[1..], "-incoming", "defer"]));
+        await Real.EventuallyAsync(() => target.ListAsync(), guests => guests is [{ State: RunState.Incoming }], "the copy");
+        using var here = await ByHandAsync("pve1");
+        using var there = await ByHandAsync("pve2");
+        var uri = $$"""{"uri":"unix:{{_folder["post-copy"]}}"}""";
+        foreach (var qemu in new[] { there, here })
+            await TellAsync(qemu, "migrate-set-capabilities", """{"capabilities":[{"capability":"postcopy-ram","state":true}]}""");
+        await TellAsync(here, "migrate-set-parameters", """{"max-bandwidth":65536,"max-postcopy-bandwidth":4096}""");
+        await TellAsync(there, "migrate-incoming", uri);
+        await TellAsync(here, "migrate", uri);
+        await Real.EventuallyAsync(() => TellAsync(here, "query-migrate", "{}"), info => info?["status"]?.GetValue<string>() == "active", "the copying");
+        await TellAsync(here, "migrate-start-postcopy", "{}");
+        await Real.EventuallyAsync(() => TellAsync(here, "query-migrate", "{}"), info => info?["status"]?.GetValue<string>() == "postcopy-active", "the post-copy");
+
+        Assert.Equal(MigrationStage.Unknown, (await source.MigrationAsync(Id)).Stage);
+        Assert.Equal(MigrationStage.Unknown, (await source.CancelMigrationAsync(Id)).Stage);
+        Assert.Equal(RunState.Paused, Assert.Single(await source.ListAsync()).State);
+        Assert.NotNull(await source.ResetAsync(Id));
+        Assert.True((await source.KillAsync(Id)).WasLeaving);
+    }
+
+    private Task<QmpClient> ByHandAsync(string node) => QmpClient.ConnectAsync(_folder[node + "/vm-101.ops"], Real.Patience, Real.Time, _ => { }, CancellationToken.None);
+
+    private static Task<JsonNode?> TellAsync(QmpClient qemu, string command, string arguments) =>
+        qemu.ExecuteAsync(command, JsonNode.Parse(arguments)!.AsObject(), Real.Patience, CancellationToken.None);
+}
