@@ -7,6 +7,7 @@ using AkkaHa.Cluster.Leases;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Crm;
+using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -127,8 +128,8 @@ public sealed partial class CrmActor
         {
             foreach (var told in EventTexts.Of(entry, before, leadership.Committed))
                 _events.Tell(told);
-            if (entry.Command is AdmitBoot admitted)
-                WithdrawOrders(admitted.Report.Session.Node, before, leadership.Committed);
+            if (Admissions.Returned(entry.Command, before, leadership.Committed) is { } returned)
+                WithdrawOrders(returned);
         }
 
         (_splits, var ended) = _splits.After(leadership.Committed, entry.Command);

@@ -81,12 +81,7 @@ public sealed partial class CrmActor
 
     private ImmutableList<IFenceDevice> DevicesOf(NodeName node) => [.. _node.FenceLevels.GetValueOrDefault(node, []).SelectMany(level => level).Distinct()];
 
-    // A node that could not read its mailbox while it was fenced would obey that order later, with new guests.
-    private void WithdrawOrders(NodeName node, ClusterState before, ClusterState after)
-    {
-        if (before.Nodes.GetValueOrDefault(node) is { IsOnline: false } && after.Nodes[node].IsOnline)
-            DevicesOf(node).ForEach(device => _ = device.WithdrawAsync(node));
-    }
+    private void WithdrawOrders(NodeName node) => DevicesOf(node).ForEach(device => _ = device.WithdrawAsync(node));
 
     private void OnConfirmOff(ConfirmOff word)
     {

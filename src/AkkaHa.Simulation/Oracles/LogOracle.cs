@@ -30,9 +30,6 @@ internal sealed class LogOracle(OracleBoard board)
     /// <summary>The groups, by the committed commands alone.</summary>
     public IReadOnlyDictionary<GroupName, ResourceGroup> Groups => _groups;
 
-    /// <summary>Whether HA acts, by the committed commands alone.</summary>
-    public bool IsArmed { get; private set; } = true;
-
     /// <summary>Nodes that had to be proven dead.</summary>
     public IReadOnlySet<NodeName> Fenced => _fenced;
 
@@ -58,7 +55,6 @@ internal sealed class LogOracle(OracleBoard board)
     public void Begin(LogSnapshot snapshot, ClusterState state)
     {
         _begunAt = snapshot.Index;
-        IsArmed = state.IsArmed;
         for (var index = 0L; index <= snapshot.Index; index++)
             _committed.Add(new LogEntry(index, snapshot.Epoch, new NoOp()));
         foreach (var group in state.Groups.Values)
@@ -79,7 +75,6 @@ internal sealed class LogOracle(OracleBoard board)
         _requested.Clear();
         _groups.Clear();
         _groupOf.Clear();
-        IsArmed = true;
         kept.ForEach(Keep);
     }
 
@@ -223,9 +218,6 @@ internal sealed class LogOracle(OracleBoard board)
                 break;
             case RemoveResource c:
                 _requested.Remove(c.Id);
-                break;
-            case SetArmed c:
-                IsArmed = c.Armed;
                 break;
             case PlaceStart c when _requested.GetValueOrDefault(c.Id, RequestedState.Ignored) != RequestedState.Started:
                 // A refused entry changes nothing; only a start that follows from it would break the rule.

@@ -77,7 +77,7 @@ public sealed class Run
         _faults = new FaultInjector(_world);
         _operator = new OperatorClient(_world);
         _byHand = new HandMoves(_world, _operator, _faults);
-        _diskRestore = new DiskRestore(_world, new Chance(plan.Seed, "restore"));
+        _diskRestore = new DiskRestore(_world, new Chance(plan.Seed, "restore")) { Disarms = plan.RestoresDisarmed };
         _majorityLoss = new MajorityLoss(_world, _operator, new Chance(plan.Seed, "majority loss"));
         _rollback = new Rollback(_world, _operator, _diskRestore, _majorityLoss, new Chance(plan.Seed, "rollback"));
     }
@@ -248,7 +248,7 @@ public sealed class Run
                 _operator.Submit(node, new SetMaintenance(idle.Name, Enable: false));
             if (_isHealed)
                 _operator.Submit(node, new StopDrill("everything is to be healed"));
-            if (_isHealed && !_world.Oracles.Log.IsArmed)
+            if (_isHealed && !_world.Oracles.State.IsArmed)
                 _operator.Submit(node, new SetArmed(true, ""));
         });
         if (_isHealed)

@@ -65,6 +65,9 @@ public sealed record RunPlan
     /// <summary>Whether commands of the host start the guests, as with OCF agents: their work goes on without the daemon, and no guest moves live.</summary>
     public bool StartsByCommand { get; init; }
 
+    /// <summary>Whether the operator restores state logs with <c>--disarm</c>.</summary>
+    public bool RestoresDisarmed { get; init; }
+
     /// <summary>Whether machines have watchdogs, so that time proves a lost node dead.</summary>
     public bool HasWatchdogs { get; init; }
 

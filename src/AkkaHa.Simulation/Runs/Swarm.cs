@@ -42,6 +42,9 @@ public static class Swarm
     // In which an operator puts the whole cluster back to a backup.
     private const double ShareWithRollback = 0.2;
 
+    // Of the operators who restore a backup: those who disarm the cluster with it.
+    private const double ShareWithDisarmedRestores = 0.3;
+
     // Somebody has pulled cables, or copied a device's address. It is there for long, and matters when another node is lost.
     private const double ShareWithCrossedDevices = 0.1;
 
@@ -104,6 +107,7 @@ public static class Swarm
             HasStorage = chance.Is(0.4),
             SourcesEndEarly = new Chance(seed, "sources that end early").Is(ShareWithEarlyEnds),
             StartsByCommand = new Chance(seed, "starts by command").Is(ShareWithCommands),
+            RestoresDisarmed = new Chance(seed, "disarmed restores").Is(ShareWithDisarmedRestores),
             DriftPercent = chance.Is(0.5) ? 1 : 0,
             RepairSeconds = chance.Between(10, 90),
             Configuration = chance.Is(0.25) ? "timing { heartbeat-interval = 300ms, acceptable-pause = 1200ms, stable-after = 1s, gossip-interval = 100ms, authority-ttl = 1200ms, freeze-tolerance = 500ms }" : "",

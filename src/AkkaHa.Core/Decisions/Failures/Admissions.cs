@@ -7,6 +7,10 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// <summary>Which boots are admitted and which sessions opened, by the reports of the members.</summary>
 public static class Admissions
 {
+    /// <summary>The node that an entry has brought back online. An order that it could not read while it was fenced is to be withdrawn, or it would obey with new guests.</summary>
+    public static NodeName? Returned(LogCommand command, ClusterState before, ClusterState after) =>
+        command is AdmitBoot { Report.Session.Node: var node } && before.Nodes.GetValueOrDefault(node) is { IsOnline: false } && after.Nodes[node].IsOnline ? node : null;
+
     /// <summary>The admissions that the reports ask for and the log allows.</summary>
     public static IEnumerable<LogCommand> Decide(ClusterState state, Observations seen, ManagerSettings settings)
     {
