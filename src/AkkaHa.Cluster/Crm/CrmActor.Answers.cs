@@ -20,7 +20,7 @@ public sealed partial class CrmActor
         Clock = Context.System.Scheduler.Now,
         HostUptime = _node.BootTime(),
         PausedMoves = _movePauses.Running(Now),
-        Duplicated = _auditor.Duplicated(_seen.Reports),
+        Duplicated = _auditor.Duplicated(_leadership?.Projected ?? ClusterState.Empty, _seen.Reports),
         Unexpected = _auditor.Unexpected,
         Epoch = _leadership?.Leader.Epoch ?? Epoch.None,
     };

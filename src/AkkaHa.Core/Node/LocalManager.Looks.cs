@@ -22,6 +22,9 @@ public sealed partial record LocalManager
     // Copies that wait here for a guest and that HA has not ordered: they are looked at until they run or are gone.
     private ImmutableSortedSet<ResourceId> Arriving { get; init; } = [];
 
+    // Copies that are taken for running only because their hypervisor was silent when they were taken in.
+    private ImmutableSortedSet<ResourceId> Presumed { get; init; } = [];
+
     private ImmutableSortedSet<ResourceId> Searching { get; init; } = [];
 
     // Whether it is known what lives here from before this session.
@@ -110,6 +113,13 @@ public sealed partial record LocalManager
         var known = Guests.GetValueOrDefault(id);
         if (!IsAsBefore(id))
             return Do();
+        if (Presumed.Contains(id) && guest.State != RunState.Unknown)
+        {
+            return guest is { IsWaiting: true, IsUnbegun: false }
+                ? Adopt(id, guest, GuestState.Incoming, $"the hypervisor answers again: the copy of {id} does not run, it waits for the guest")
+                : (this with { Presumed = Presumed.Remove(id) }).See(id, guest);
+        }
+
         if (known is { IsReleased: false } && !Arriving.Contains(id))
         {
             // A hypervisor that is silent has not said that such a source runs again.
@@ -187,7 +197,8 @@ public sealed partial record LocalManager
     private LocalStep Adopt(ResourceId id, RunningGuest guest, GuestState stand, string why, bool isNews = false)
     {
         var next = With(new GuestReport(id, guest.Uuid, stand, TokenOf(id)) { Standstill = stand == GuestState.Running ? StandstillOf(guest) : Standstill.None });
-        return (next with { Arriving = stand == GuestState.Incoming ? Arriving.Add(id) : Arriving.Remove(id) })
+        var isPresumed = stand == GuestState.Running && guest.State == RunState.Unknown;
+        return (next with { Arriving = stand == GuestState.Incoming ? Arriving.Add(id) : Arriving.Remove(id), Presumed = isPresumed ? Presumed.Add(id) : Presumed.Remove(id) })
             .Do(new LocalEffect.Say(why, IsWarning: isNews), new LocalEffect.Found(id, guest.Uuid, stand == GuestState.Departed ? null : guest.ProcessId, stand));
     }
 

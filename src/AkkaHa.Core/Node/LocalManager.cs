@@ -103,7 +103,8 @@ public sealed partial record LocalManager(Session Session)
     public LocalStep Change(GuestReport guest)
     {
         var isLeaving = !guest.IsReleased && Guests.GetValueOrDefault(guest.Id)?.Standstill == Standstill.Leaving;
-        return (this with { Arriving = guest.State == GuestState.Incoming ? Arriving : Arriving.Remove(guest.Id) })
+        var presumed = guest.State == GuestState.Running ? Presumed : Presumed.Remove(guest.Id);
+        return (this with { Arriving = guest.State == GuestState.Incoming ? Arriving : Arriving.Remove(guest.Id), Presumed = presumed })
             .With(isLeaving ? guest with { Standstill = Standstill.Leaving } : guest).Do(new LocalEffect.Report());
     }
 

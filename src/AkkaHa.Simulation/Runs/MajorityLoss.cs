@@ -17,6 +17,7 @@ internal sealed class MajorityLoss(SimulatedWorld world, OperatorClient client, 
 {
     private static readonly TimeSpan RetryCommand = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PowerOnPause = TimeSpan.FromSeconds(15);
 
     private bool _isUnderWay;
     private bool _isRestored;
@@ -98,10 +99,14 @@ internal sealed class MajorityLoss(SimulatedWorld world, OperatorClient client, 
         });
     }
 
-    private void Await(NodeName survivor, NodeName node, Action then)
+    private void Await(NodeName survivor, NodeName node, Action then, TimeSpan offFor = default)
     {
         if (_returning != node)
             return;
+        // An open fence switches a node off that has power again. The operator waits for this node with all others unplugged, and need not be called first.
+        var machine = world.Machine(node);
+        if (machine.StaysOff && offFor >= PowerOnPause)
+            machine.PowerOn();
         client.Ask(survivor, status =>
         {
             if (_returning != node || !status.Nodes.Any(n => n.Name == node && n is { IsMember: true, IsReachable: true }))
@@ -109,6 +114,6 @@ internal sealed class MajorityLoss(SimulatedWorld world, OperatorClient client, 
             _returning = null;
             then();
         });
-        world.Loop.After(LookInterval, () => Await(survivor, node, then));
+        world.Loop.After(LookInterval, () => Await(survivor, node, then, machine.StaysOff ? offFor + LookInterval : TimeSpan.Zero));
     }
 }

@@ -111,16 +111,29 @@ public sealed class NewsTests
 
         // What a migration by hand has left where the guest was may not have ended yet.
         seen = Both(seen, 3);
-        Assert.Empty(auditor.Duplicated(seen.Reports));
+        Assert.Empty(auditor.Duplicated(Running(), seen.Reports));
 
         Assert.Equal([_pve1, _pve2], auditor.Look(Running(), seen with { Now = Second(7) }));
-        Assert.Empty(auditor.Duplicated(seen.Reports));
-        Assert.Equal([ResourceId.Vm(100)], auditor.Duplicated(Both(seen, 4).Reports));
-
-        static Observations Both(Observations seen, int sequence) => seen
-            .WithReport(Report(_pve1, session: 1, sequence, runs: 100), Second(5), isAwaited: true)
-            .WithReport(Report(_pve2, session: 1, sequence, runs: 100), Second(5), isAwaited: true);
+        Assert.Empty(auditor.Duplicated(Running(), seen.Reports));
+        Assert.Equal([ResourceId.Vm(100)], auditor.Duplicated(Running(), Both(seen, 4).Reports));
     }
+
+    [Fact]
+    public void What_nodes_have_said_of_two_copies_while_the_cluster_was_disarmed_is_asked_anew_when_it_is_armed()
+    {
+        var (auditor, armed, disarmed) = (new Auditor(), Running(), Running() with { DisarmedSince = 9 });
+        auditor.Look(disarmed, Both(_start, 1) with { Now = Second(5) });
+        auditor.Look(disarmed, Both(_start, 2) with { Now = Second(6) });
+        var seen = Both(_start, 3) with { Now = Second(60) };
+
+        Assert.Equal([ResourceId.Vm(100)], auditor.Duplicated(disarmed, seen.Reports));
+        Assert.Empty(auditor.Duplicated(armed, seen.Reports));
+        Assert.Equal([_pve1, _pve2], auditor.Look(armed, seen));
+    }
+
+    private static Observations Both(Observations seen, int sequence) => seen
+        .WithReport(Report(_pve1, session: 1, sequence, runs: 100), Second(5), isAwaited: true)
+        .WithReport(Report(_pve2, session: 1, sequence, runs: 100), Second(5), isAwaited: true);
 
     private static ClusterState Running()
     {

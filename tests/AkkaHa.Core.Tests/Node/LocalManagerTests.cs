@@ -93,6 +93,22 @@ public sealed class LocalManagerTests
         Assert.Empty(_manager.Leave().Next.Seek().Effects);
     }
 
+    [Theory]
+    [InlineData(RunState.Incoming, GuestState.Incoming)]
+    [InlineData(RunState.Arrived, GuestState.Incoming)]
+    [InlineData(RunState.Running, GuestState.Running)]
+    public void A_copy_counts_as_running_while_its_hypervisor_is_silent_and_as_what_it_is_afterwards(RunState said, GuestState stand)
+    {
+        var copy = new RunningGuest("vm-101", Guid.Empty, 7, RunState.Unknown);
+        var waiting = new LocalManager(_session).Begin([new Survivor(copy with { State = RunState.Incoming })]).Next;
+
+        foreach (var silent in new[] { waiting.Looking().Looked([copy]).Next, new LocalManager(_session).Begin([new Survivor(copy)]).Next })
+        {
+            Assert.Equal(GuestState.Running, silent.Guests[copy.Id!.Value].State);
+            Assert.Equal(stand, silent.Looking().Looked([copy with { State = said }]).Next.Guests[copy.Id.Value].State);
+        }
+    }
+
     [Fact]
     public void A_node_is_struck_once_in_a_drill_but_its_storages_can_be_told_to_come_back()
     {

@@ -14,8 +14,12 @@ internal sealed class Auditor
 
     /// <param name="Before">The reports that were known when all were asked.</param>
     /// <param name="IsSecond">Whether they were asked for the second time.</param>
-    private sealed record Question(ImmutableSortedDictionary<NodeName, (Session Session, long Sequence)> Before, bool IsSecond)
+    /// <param name="WasArmed">Whether the cluster was armed then.</param>
+    private sealed record Question(ImmutableSortedDictionary<NodeName, (Session Session, long Sequence)> Before, bool IsSecond, bool WasArmed)
     {
+        /// <summary>A disarmed cluster may have had its answers for long. No guest is ended for them: all are asked anew once it is armed.</summary>
+        public bool HoldsIn(ClusterState state) => WasArmed || !state.IsArmed;
+
         public bool IsAnswered(IReadOnlyDictionary<NodeName, NodeReport> reports) => Before.All(first =>
             !reports.TryGetValue(first.Key, out var now) || now.Session != first.Value.Session || now.Sequence > first.Value.Sequence);
     }
@@ -37,7 +41,7 @@ internal sealed class Auditor
         _lookedAt = seen.Now;
         Unexpected = Copies.Unexpected(committed, seen);
         var twice = Copies.Twice(committed, seen);
-        foreach (var id in _suspected.Keys.Where(id => !twice.Contains(id)).ToList())
+        foreach (var id in _suspected.Keys.Where(id => !twice.Contains(id) || !_suspected[id].HoldsIn(committed)).ToList())
             _suspected.Remove(id);
         ImmutableSortedSet<NodeName> ask = [];
         foreach (var id in twice)
@@ -45,7 +49,7 @@ internal sealed class Auditor
             var first = _suspected.GetValueOrDefault(id);
             if (first is { IsSecond: true } || first?.IsAnswered(seen.Reports) == false)
                 continue;
-            _suspected[id] = new Question(seen.Reports.ToImmutableSortedDictionary(r => r.Key, r => (r.Value.Session, r.Value.Sequence)), IsSecond: first is not null);
+            _suspected[id] = new Question(seen.Reports.ToImmutableSortedDictionary(r => r.Key, r => (r.Value.Session, r.Value.Sequence)), IsSecond: first is not null, committed.IsArmed);
             ask = ask.Union(seen.Reports.Keys);
         }
 
@@ -53,6 +57,6 @@ internal sealed class Auditor
     }
 
     /// <summary>The resources about which every node has answered twice since they were suspected.</summary>
-    public ImmutableSortedSet<ResourceId> Duplicated(IReadOnlyDictionary<NodeName, NodeReport> reports) =>
-        _suspected.Count == 0 ? [] : [.. _suspected.Where(s => s.Value.IsSecond && s.Value.IsAnswered(reports)).Select(s => s.Key)];
+    public ImmutableSortedSet<ResourceId> Duplicated(ClusterState state, IReadOnlyDictionary<NodeName, NodeReport> reports) =>
+        _suspected.Count == 0 ? [] : [.. _suspected.Where(s => s.Value.IsSecond && s.Value.HoldsIn(state) && s.Value.IsAnswered(reports)).Select(s => s.Key)];
 }

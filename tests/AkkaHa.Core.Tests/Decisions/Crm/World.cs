@@ -284,7 +284,7 @@ internal sealed partial class World
     private Observations Seen()
     {
         var seen = Looked();
-        return seen with { Unexpected = Copies.Unexpected(Committed, seen), Duplicated = ByHand.Count > 0 ? _auditor.Duplicated(_seenReports) : [] };
+        return seen with { Unexpected = Copies.Unexpected(Committed, seen), Duplicated = ByHand.Count > 0 ? _auditor.Duplicated(Projected, _seenReports) : [] };
     }
 
     private Observations Looked() => new()
