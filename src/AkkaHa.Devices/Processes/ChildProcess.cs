@@ -84,9 +84,10 @@ public sealed class ChildProcess : IDisposable
     }
 
     /// <summary>Kills the child with everything it started.</summary>
-    public void KillTree()
+    /// <param name="spares">Which of these processes live on; none if it is null.</param>
+    public void KillTree(Predicate<ProcessStat>? spares = null)
     {
-        ProcessTree.Kill(Process.Id);
+        ProcessTree.Kill(Process.Id, spares);
         Process.Kill();
     }
 

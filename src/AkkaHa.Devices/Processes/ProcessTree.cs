@@ -30,11 +30,13 @@ internal static class ProcessTree
     /// Kills the tree. What is found is stopped first, so that nothing forks away between being found and being killed; repeated until
     /// nothing new is found.
     /// </summary>
+    /// <param name="root">The root.</param>
+    /// <param name="spares">Which members live on; none if it is null.</param>
     /// <returns>The processes that were sent the signal; they may not have ended yet.</returns>
-    public static IReadOnlyCollection<int> Kill(int root)
+    public static IReadOnlyCollection<int> Kill(int root, Predicate<ProcessStat>? spares = null)
     {
         HashSet<int> found = [];
-        for (var round = 0; round < Rounds && Of(root) is { Count: > 0 } members; round++)
+        for (var round = 0; round < Rounds && Of(root).Where(member => spares?.Invoke(member) != true).ToList() is { Count: > 0 } members; round++)
         {
             var news = members.Where(member => found.Add(member.Id)).ToList();
             var isWhole = news.Count == 0 || round >= Rounds / 2;

@@ -19,6 +19,9 @@ public sealed record ToolCommand(string Program, IReadOnlyList<string> Arguments
 
     /// <summary>How much of each output is kept, in bytes; the rest is read and dropped.</summary>
     public int OutputLimitBytes { get; init; } = 64 * 1024;
+
+    /// <summary>Which of the processes that it has started live on when it is killed.</summary>
+    internal Predicate<ProcessStat>? Spares { get; init; }
 }
 
 /// <summary>What a run of a tool came to.</summary>
@@ -88,7 +91,7 @@ public sealed class ToolRunner(TimeProvider time) : IToolRunner
         {
             if (!child.Process.HasExited)
             {
-                child.KillTree();
+                child.KillTree(command.Spares);
                 await child.Process.Exited.IsCompletedWithinAsync(DeathWait, time, CancellationToken.None).ConfigureAwait(false);
             }
             await pumping.IsCompletedWithinAsync(DrainWait, time, CancellationToken.None).ConfigureAwait(false);

@@ -308,6 +308,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         // What is left of it can only be ended by an order now, and that tells why it cannot.
         _ when turn.IsStuck => RunState.Stopped,
         _ when record.HasStarted || turn.IsStarting || status == GuestStatus.Failed => RunState.Unknown,
+        _ when LibvirtStarts.Open(record, _settings.RunDirectory).Count > 0 => RunState.Unknown,
         _ => null,
     };
 
@@ -342,7 +343,11 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
     {
         if (!await EndRestOfStartAsync(record).ConfigureAwait(false))
             return StartGoesOn(record.Definition.Id);
+        var isAnswered = await LibvirtStarts.AwaitAsync(record, _settings.RunDirectory, timeout < _settings.KillTimeout ? timeout : _settings.KillTimeout, _time).ConfigureAwait(false);
+        // It is called all the same: the domain may run already.
         var (result, problem) = await CallAsync(action, record, timeout, CancellationToken.None).ConfigureAwait(false);
+        if (!isAnswered)
+            return new StopOutcome(StopVerdict.Failed, $"{record.Definition.Id} must be taken for running: libvirt has not answered the virsh that starts it. Look at libvirt on this node.");
         var hasEnded = result is { Succeeded: true };
         // Before the question: none may start the guest after the answer.
         if (!await Launchers.EndAsync(record, _settings.RunDirectory, _settings.KillTimeout, _time).ConfigureAwait(false))

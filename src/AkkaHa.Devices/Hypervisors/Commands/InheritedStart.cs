@@ -14,12 +14,18 @@ internal static class InheritedStart
     private const string PlaceVariable = "AKKAHA_RUN_DIRECTORY";
 
     /// <summary>The command of a start with a mark by which it is known again, whatever the settings are by then.</summary>
-    public static ToolCommand Marked(ToolCommand start, GuestRecord record, string runDirectory) =>
-        start with { Environment = new Dictionary<string, string?>(start.Environment) { [Variable] = MarkOf(record), [PlaceVariable] = runDirectory } };
+    public static ToolCommand Marked(ToolCommand start, GuestRecord record, string runDirectory) => start with
+    {
+        Environment = new Dictionary<string, string?>(start.Environment) { [Variable] = MarkOf(record), [PlaceVariable] = runDirectory },
+        Spares = LibvirtStarts.IsCall,
+    };
+
+    /// <summary>Whether a process bears the mark of any start.</summary>
+    public static bool IsMarked(ProcessStat process) => ProcessStat.VariableOf(process.Id, Variable) is not null;
 
     /// <summary>
     /// Kills what the start of a guest has left running, also in sessions of their own: it may let the guest run when its command has long ended. What has
-    /// lost the mark descends from the <see cref="StartKeeper"/>, which has it.
+    /// lost the mark descends from the <see cref="StartKeeper"/>, which has it. <see cref="LibvirtStarts"/> are left alive.
     /// </summary>
     /// <param name="record">The guest, with the token of its start.</param>
     /// <param name="runDirectory">Where the node keeps its records.</param>
@@ -33,7 +39,7 @@ internal static class InheritedStart
         // One that ends while the table is read may have started another one just before.
         for (var isClean = false; ;)
         {
-            var left = Left(record, runDirectory, ofAnyStart);
+            var left = Left(record, runDirectory, ofAnyStart).FindAll(process => !LibvirtStarts.IsCall(process));
             if (left.Count == 0 && isClean)
                 return true;
             isClean = left.Count == 0;
@@ -83,7 +89,7 @@ internal static class InheritedStart
 
     private static async Task<bool> KillTreesAsync(List<ProcessStat> roots, TimeSpan patience, TimeProvider time)
     {
-        foreach (var process in roots.SelectMany(root => ProcessTree.Kill(root.Id)).ToList())
+        foreach (var process in roots.SelectMany(root => ProcessTree.Kill(root.Id, LibvirtStarts.IsCall)).ToList())
         {
             if (WatchedProcess.Open(process) is { } left && !await left.KillAndWaitAsync(patience, time).ConfigureAwait(false))
                 return false;

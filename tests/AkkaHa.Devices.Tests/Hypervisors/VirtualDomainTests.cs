@@ -1,0 +1,75 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Commands;
+
+namespace AkkaHa.Devices.Tests.Hypervisors;
+
+/// <summary>Guests that the real agent VirtualDomain runs with the real libvirt.</summary>
+[Collection(LibvirtCollection.Name)]
+public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
+{
+    private static readonly ResourceId Id = ResourceId.Vm(107);
+    private static readonly VmDefinition Definition = new(Id, Guid.Parse("6a3ff6a5-6f0a-4e4c-b9c1-0d1c3d6e0107"), [new VmDisk("/nowhere/d.raw")]);
+
+    private readonly TempFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task A_start_that_was_broken_off_may_still_run_the_guest_until_libvirt_has_answered_it()
+    {
+        await daemons.ReadyAsync("pve1");
+        // Libvirt probes a QEMU that is new to it before it lists the domain. This one holds the probe up.
+        var qemu = _folder.Script("qemu-system-x86_64", $"""
+            case "$*" in *none,accel*) touch {_folder["probed"]}; while [ -e {_folder["slow"]} ]; do sleep 0.1; done;; esac
+            exec qemu-system-x86_64 "$@"
+            """);
+        _folder.Write("slow", "");
+        _folder.Write("vm-107.xml", $"""
+            <domain type='qemu'>
+              <name>vm-107</name>
+              <memory>16384</memory><os><type arch='x86_64'>hvm</type></os><devices><emulator>{qemu}</emulator></devices>
+            </domain>
+            """);
+        try
+        {
+            await BreakOffStartAsync();
+            await using var restarted = Make(killTimeout: Real.Patience);
+            Assert.Single(await restarted.ListAsync());
+            var killed = restarted.KillAsync(Id);
+
+            File.Delete(_folder["slow"]);
+
+            Assert.True((await killed).IsGone, (await killed).Detail);
+            Assert.DoesNotContain("vm-107", (await Real.RunAsync("virsh", "-c", daemons.UriOf("pve1"), "list", "--name")).Output, StringComparison.Ordinal);
+        }
+        finally
+        {
+            File.Delete(_folder["slow"]);
+            await daemons.EmptyAsync("pve1", "vm-107");
+        }
+    }
+
+    private async Task BreakOffStartAsync()
+    {
+        await using var hypervisor = Make(killTimeout: TimeSpan.FromSeconds(5));
+        var spawned = await hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
+        Assert.True(spawned.Runs, spawned.Detail);
+        using var calledBack = new CancellationTokenSource();
+        var start = hypervisor.ContinueAsync(Id, calledBack.Token);
+        await Real.EventuallyAsync(() => File.Exists(_folder["probed"]), isProbed => isProbed, "libvirt's probe of QEMU");
+
+        await calledBack.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start);
+        Assert.Equal(RunState.Unknown, Assert.Single(await hypervisor.ListAsync()).State);
+        Assert.Single(LibvirtStarts.Open(new GuestRecord(Definition, Real.Token(5)), _folder["run"]));
+    }
+
+    private CommandHypervisor Make(TimeSpan killTimeout)
+    {
+        var agent = _folder.Script("VirtualDomain", $"""HA_RSCTMP={_folder.Path} HA_LOGFACILITY=none exec /usr/lib/ocf/resource.d/heartbeat/VirtualDomain "$@" """);
+        var parameters = new Dictionary<string, string> { ["config"] = _folder["{name}.xml"], ["hypervisor"] = daemons.UriOf("pve1"), ["force_stop"] = "true" };
+        return new CommandHypervisor(new OcfCommands(agent, parameters), new CommandSettings(_folder["run"]) { KillTimeout = killTimeout, StatusTimeout = Real.Patience }, Real.Tools, Real.Time);
+    }
+}
