@@ -45,7 +45,7 @@ internal static class QuorumCommands
                 return async (client, endpoint, _) =>
                 {
                     if (leftOut is null)
-                        throw new FormatException(WhoIsDead(count, await client.Quorum(endpoint, StatusCommand.Timeout).ConfigureAwait(false)));
+                        throw new FormatException(WhoIsDead(await client.Quorum(endpoint, StatusCommand.Timeout).ConfigureAwait(false)));
                     // Before it acts: nobody else can tell them.
                     foreach (var warning in VoteProblems.Unaware(leftOut))
                         await Console.Error.WriteLineAsync($"If this is accepted, {warning}. 'akkaha status' says so until they have heard of it.").ConfigureAwait(false);
@@ -56,7 +56,7 @@ internal static class QuorumCommands
     }
 
     /// <summary>Proxmox's <c>pvecm expected</c> names nobody. Here it must be said who is left out, since a voter that runs on could run guests twice.</summary>
-    private static string WhoIsDead(int votes, QuorumStatus status)
+    private static string WhoIsDead(QuorumStatus status)
     {
         var silent = status.Voters.Where(v => !v.IsHeard).Select(v => v.Node.Value).ToList();
         if (silent.Count == 0 && !status.IsQuorate)
@@ -64,7 +64,7 @@ internal static class QuorumCommands
         return silent.Count == 0
             ? "Every voter is heard, so none is to be left out: nothing was changed. 'akkaha voter remove NODE' takes a vote away in good order."
             : $"Which voters are off, and stay off? Nothing was changed. {string.Join(" and ", silent)} {(silent.Count == 1 ? "is" : "are")} silent. Look that the power is off there, then type: "
-                + FormattableString.Invariant($"akkaha quorum expected {votes} --dead {string.Join(',', silent)}");
+                + FormattableString.Invariant($"akkaha quorum expected {status.Voters.Count(v => v.IsHeard)} --dead {string.Join(',', silent)}");
     }
 
     private static Command Change(string name, string description, VoterChange change)
