@@ -35,6 +35,12 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
     /// <summary>The files of a guest that count as written.</summary>
     public ImmutableArray<string> Of(ResourceId id) => _marks.GetValueOrDefault(id)?.Files ?? [];
 
+    /// <summary>The guests of which files count as written.</summary>
+    public IEnumerable<ResourceId> Guests => _marks.Keys;
+
+    /// <summary>Whether files of a guest count as written, by itself or by a guest that had them before.</summary>
+    public bool AnyOf(GuestTraits guest) => _marks.Any(mark => mark.Key == guest.Id || mark.Value.Files.Intersect(guest.Disks.Concat(guest.Aliases)).Any());
+
     /// <summary>Takes up what the daemon before knew.</summary>
     public void Recall(IEnumerable<GuestTraits> guests)
     {

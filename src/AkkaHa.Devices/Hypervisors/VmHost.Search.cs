@@ -168,14 +168,14 @@ public sealed partial class VmHost
             var guests = await Shares.SettleAsync(() => ListAsync(copies, CancellationToken.None)).ConfigureAwait(false);
             // After the list: a guest that is not on it has left all that it will leave.
             var isSent = !disks.Exists(disk => UnsentWrites.IsOnNetwork(disk.Path)) || UnsentWrites.Drop(Traits().SelectMany(guest => guest.Disks));
-            return new Sight(guests, [.. writers, (Kernel, guest => !Shares.Of(guest.Id).IsEmpty || QueuedWrites.AnyOf(guest) || (!isSent && guest.Disks.Any(UnsentWrites.IsOnNetwork)))]);
+            return new Sight(guests, [.. writers, (Kernel, guest => Shares.AnyOf(guest) || QueuedWrites.AnyOf(guest) || (!isSent && guest.Disks.Any(UnsentWrites.IsOnNetwork)))]);
         }
     }
 
     private List<GuestTraits> Traits()
     {
         lock (_knowing)
-            return _traits.ConvertAll(guest => _aliases.Complete(guest) with { WrittenOnShares = Shares.Of(guest.Id) });
+            return [.. _traits.Select(guest => _aliases.Complete(guest) with { WrittenOnShares = Shares.Of(guest.Id) }), .. RemovedTraits()];
     }
 
     /// <inheritdoc />
@@ -201,7 +201,8 @@ public sealed partial class VmHost
             _aliases.Recall(traits);
             Shares.Recall(traits);
             Strays.Recall(traits);
-            Know(traits);
+            RecallRemoved(traits);
+            Know(traits.Where(guest => !guest.IsRemoved));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -214,7 +215,9 @@ public sealed partial class VmHost
     {
         lock (_knowing)
         {
-            _traits = [.. guests];
+            List<GuestTraits> traits = [.. guests];
+            NoteRemoved(traits);
+            _traits = traits;
             (hypervisor as ICopyFinder)?.Know(_traits);
             volumes?.Know(_traits);
             TellTraits();
@@ -238,7 +241,7 @@ public sealed partial class VmHost
         lock (_knowing)
         {
             var processes = Strays.Remembered();
-            var traits = Traits().ConvertAll(guest => guest with { Processes = [.. processes[guest.Id]] });
+            var traits = Traits().ConvertAll(guest => guest.IsRemoved ? guest : guest with { Processes = [.. processes[guest.Id]] });
             Strays.Know(traits);
             try
             {

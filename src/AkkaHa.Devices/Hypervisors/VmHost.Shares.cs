@@ -19,7 +19,7 @@ public sealed partial class VmHost
         {
             var living = guests.Select(guest => guest.Id).ToHashSet();
             lock (_knowing)
-                NoteWriters(_traits.Where(guest => living.Contains(guest.Id)));
+                NoteWriters(_traits.Concat(RemovedTraits()).Where(guest => living.Contains(guest.Id)));
         }
 
         return guests;

@@ -366,7 +366,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     private async Task<StopOutcome> EndStraysAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken)
     {
         // What somebody has started with the administrator's own command is shut down by that command.
-        if (timeout > TimeSpan.Zero && hypervisor is IGuestSearch { HidesStrangers: true } search && Strays.Of(id) is { } copied
+        if (timeout > TimeSpan.Zero && hypervisor is IGuestSearch { HidesStrangers: true } search && Strays.Of(id) is { IsRemoved: false } copied
             && await search.SearchAsync(DefinitionOf(copied), isPlaced: false, cancellationToken).ConfigureAwait(false) is not null)
             return await hypervisor.StopAsync(id, timeout, cancellationToken).ConfigureAwait(false);
         return await Strays.EndAsync(id, timeout, cancellationToken).ConfigureAwait(false) ?? new StopOutcome(StopVerdict.NotRunning, $"{id} does not live on this node.");

@@ -217,6 +217,34 @@ public sealed class CopiesByHandTests : IDisposable
         Assert.True(feeder.AnyLives());
     }
 
+    [Fact]
+    public async Task One_that_was_removed_from_HA_lives_by_the_lease_until_its_process_ends_and_a_new_one_on_its_disk_does_not()
+    {
+        CanaryDisk.Create(_folder["d.raw"]);
+        var file = new TraitFile(_folder["run"]);
+        var feeder = new KnownCopies(file);
+        VmHost Daemon() => new(new NoHypervisor(Real.Pve1), Real.Time, known: file);
+        Start("-name", "web01", "-drive", "format=raw,if=ide,file={disk}");
+        await WritesAsync(_byHand[0], _folder["d.raw"]);
+        await using (var first = Daemon())
+        {
+            first.Know([new GuestTraits(Id, Uuid, [_folder["d.raw"]])]);
+            first.Know([]);
+        }
+
+        feeder.Learn();
+        Assert.True(feeder.AnyLives());
+        await using var next = Daemon();
+        next.Recall();
+        Assert.True((await next.CloseGateAsync("lease ended", Real.Patience)).AllDead);
+        await _byHand[0].Process.Exited.WaitAsync(Real.Patience, Real.Time);
+
+        Start("-name", "web01", "-drive", "format=raw,if=ide,file={disk}");
+        await WritesAsync(_byHand[1], _folder["d.raw"]);
+        Assert.Empty(await next.ListAsync());
+        Assert.False(feeder.AnyLives());
+    }
+
     [Theory]
     [InlineData(true, "nbd://store/vm-4711", "-blockdev", """{"driver":"nbd","server":{"type":"inet","host":"store","port":"10809"},"export":"vm-4711","node-name":"libvirt-1-storage"}""")]
     [InlineData(true, "nbd://store/vm-4711", "-drive", "file=nbd://STORE:10809/vm-4711,format=raw")]

@@ -78,6 +78,25 @@ public sealed class ShareWritesTests : IAsyncLifetime
         Assert.False(LivingGuests.AreWritesOver(new TraitFile(_folder["run"]).Read()));
     }
 
+    [NamespacesFact]
+    public async Task Another_guest_that_is_given_the_disk_of_a_removed_one_waits_as_well_also_after_a_restart()
+    {
+        await MountAsync();
+        await using var host = Host();
+        var heir = Guest with { Id = ResourceId.Vm(4716), Uuid = Guid.NewGuid() };
+        await host.SearchAsync(Guest, isPlaced: true);
+
+        host.Know([]);
+
+        Assert.False(LivingGuests.AreWritesOver(new TraitFile(_folder["run"]).Read()));
+        Assert.Equal(GuestReport.KernelAsWriter, (await host.SearchAsync(heir, isPlaced: false))?.Name);
+        await using var next = Host();
+        next.Recall();
+        Assert.Equal(GuestReport.KernelAsWriter, (await next.SearchAsync(heir, isPlaced: false))?.Name);
+        await AnswerAsync();
+        await Real.EventuallyAsync<RunningGuest?>(() => next.SearchAsync(heir, isPlaced: false), writer => writer is null, "the answer");
+    }
+
     private async Task MountAsync()
     {
         Directory.CreateDirectory(Share);

@@ -12,21 +12,24 @@ internal sealed class TraitBook
     private readonly Dictionary<Guid, GuestTraits> _byUuid = [];
     private readonly Dictionary<ResourceId, GuestTraits> _byId = [];
     private readonly Dictionary<KnownProcess, GuestTraits> _byProcess = [];
+    private readonly Dictionary<KnownProcess, GuestTraits> _removed = [];
 
     public TraitBook(IEnumerable<GuestTraits> guests)
     {
         foreach (var guest in guests)
         {
+            foreach (var process in guest.Processes)
+                (guest.IsRemoved ? _removed : _byProcess)[process] = guest;
+            if (guest.IsRemoved)
+                continue;
             _byId[guest.Id] = guest;
             _byUuid[guest.Uuid] = guest;
-            foreach (var process in guest.Processes)
-                _byProcess[process] = guest;
         }
     }
 
     public static TraitBook Empty { get; } = new([]);
 
-    public bool IsEmpty => _byId.Count == 0;
+    public bool IsEmpty => _byId.Count == 0 && _removed.Count == 0;
 
     /// <summary>The guest that a process is a copy of: by its UUID, by what it was before, by its name, or by a disk that it was started with.</summary>
     /// <param name="pid">The process.</param>
@@ -46,7 +49,8 @@ internal sealed class TraitBook
         // Other clusters and labs have a vm-101, too: a UUID of its own makes it another guest, unless it writes the same disk.
         if (!hasUuid && ProcessStat.IsOfThisHost(pid) && ResourceId.TryParse(name.Replace('-', ':'), out var id) && _byId.TryGetValue(id, out var named))
             return named;
-        return _byId.Values.FirstOrDefault(Writes(pid, arguments, BootedWith(pid, arguments, written)));
+        return _byId.Values.FirstOrDefault(Writes(pid, arguments, BootedWith(pid, arguments, written)))
+            ?? (_removed.Count > 0 && KnownProcess.Of(pid) is { } left ? _removed.GetValueOrDefault(left) : null);
     }
 
     /// <summary>

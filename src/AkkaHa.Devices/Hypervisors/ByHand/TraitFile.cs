@@ -46,7 +46,7 @@ public sealed partial class TraitFile(string runDirectory, (string Folder, TimeP
     {
         try
         {
-            return WrittenAt is null ? null : Read().DistinctBy(guest => guest.Uuid).ToDictionary(guest => guest.Uuid, guest => VmDefinition.NameOf(guest.Id));
+            return WrittenAt is null ? null : Read().Where(guest => !guest.IsRemoved).DistinctBy(guest => guest.Uuid).ToDictionary(guest => guest.Uuid, guest => VmDefinition.NameOf(guest.Id));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
