@@ -17,7 +17,8 @@ public static class HandStarts
 
     /// <summary>Whether such hosts have to be asked before the guest is started.</summary>
     public static bool MustSeek(ClusterState state, ResourceId id, DateTimeOffset now) =>
-        !LiveBoots.Silent(state.Nodes).IsEmpty && IsLate(state.Resources[id], now) && ClusterStateMachine.Refusal(state, new SeekGuest(id)) is null;
+        ((!LiveBoots.Silent(state.Nodes).IsEmpty && IsLate(state.Resources[id], now)) || LiveBoots.Awaited(state.Nodes, state.Resources[id]).Any())
+        && ClusterStateMachine.Refusal(state, new SeekGuest(id)) is null;
 
     private static bool IsLongAgo(DateTimeOffset? since, DateTimeOffset now) => now - since >= LateAfter || now < since;
 }

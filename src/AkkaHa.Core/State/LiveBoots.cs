@@ -29,6 +29,10 @@ internal static class LiveBoots
     public static ImmutableSortedSet<Boot> Silent(ImmutableSortedDictionary<NodeName, NodeRecord> nodes) =>
         _silent.GetValue(nodes, static all => Find(all, node => node.HostMayBeOn && (node.IsOnAgain || node.Proof!.Kind == ProofKind.CleanLeave)));
 
+    /// <summary>Those of a resource's <see cref="ResourceRecord.AwaitedHosts"/> that may be on and answer nobody.</summary>
+    public static IEnumerable<Boot> Awaited(ImmutableSortedDictionary<NodeName, NodeRecord> nodes, ResourceRecord resource) =>
+        resource.AwaitedHosts.Where(boot => nodes.GetValueOrDefault(boot.Node) is { } node && node.Admitted == boot && (node.Condition == NodeCondition.Lost || node.HostMayBeOn));
+
     private static ImmutableSortedSet<Boot> Find(ImmutableSortedDictionary<NodeName, NodeRecord> nodes, Func<NodeRecord, bool> isMeant) =>
         [.. from node in nodes.Values where node.Admitted is not null && isMeant(node) select node.Admitted!.Value];
 }

@@ -36,6 +36,7 @@ internal static class MayRunTransitions
         AwaySince = null,
         UnseenSince = null,
         WasInError = false,
+        AwaitedHosts = [],
         Actual = ActualState.Started,
         Owner = session,
         Token = token,
@@ -103,7 +104,7 @@ internal static class MayRunTransitions
     }
 
     /// <summary>It is about to be started after a long time: hosts that may be on must say first that nobody has started it there.</summary>
-    public static ResourceRecord Sought(ClusterState state, ResourceRecord resource, long index) => Settle(state, Ask(resource, LiveBoots.Silent(state.Nodes), index));
+    public static ResourceRecord Sought(ClusterState state, ResourceRecord resource, ImmutableSortedSet<Boot> hosts, long index) => Settle(state, Ask(resource, hosts, index));
 
     /// <summary>
     /// A host that may be on answers nobody from here on. Of the guests that wait for a start, somebody may start one there by hand: they wait for its answer, or a proof.
@@ -253,7 +254,11 @@ internal static class MayRunTransitions
 
     // A source that did not answer may have run on by itself, and written, after its guest had arrived: what arrived is older than its disk then.
     private static ResourceRecord LeaveDead(ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot) =>
-        Leave(state, entry, EndedUnnoticed(resource, boot) ? resource.LongUnseen() : resource, boot, isWhole: false);
+        Leave(state, entry, EndedUnnoticed(resource, boot) ? resource.LongUnseen() : IsUnanswered(resource, boot) ? resource with { AwaitedHosts = resource.AwaitedHosts.Add(boot) } : resource, boot, isWhole: false);
+
+    // An operator has asked for it, and that node may never have heard of it. Then neither its lease nor its watchdog has ended a copy there.
+    private static bool IsUnanswered(ResourceRecord resource, Boot boot) =>
+        resource is { Owner: null, UnseenSince: not null } && resource.ChangedIndex > resource.Token.Index && resource.Unheard.Contains(boot);
 
     // Its boot was never taken for lost, as when all nodes were without power: nobody knows when it went.
     private static bool EndedUnnoticed(ResourceRecord resource, Boot boot) => resource.Actual == ActualState.Started && resource.Owner?.Boot == boot;

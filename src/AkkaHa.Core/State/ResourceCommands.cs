@@ -117,6 +117,11 @@ public sealed record BeginWait(ResourceId Id, DateTimeOffset At) : LogCommand;
 /// <param name="Id">The resource.</param>
 public sealed record SeekGuest(ResourceId Id) : LogCommand;
 
+/// <summary>A process that is no guest of HA writes a disk of a resource that waits for its start.</summary>
+/// <param name="Id">The resource.</param>
+/// <param name="Session">The node that has said so.</param>
+public sealed record NoteDiskWriter(ResourceId Id, Session Session) : LogCommand;
+
 /// <summary>A migration by hand has paused the owner's copy, or that copy runs again. While it is paused the guest may run elsewhere, and the owner's death says nothing of that.</summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Session">Its owner.</param>

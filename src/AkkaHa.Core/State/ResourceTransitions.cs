@@ -48,6 +48,7 @@ internal static class ResourceTransitions
                 AwaySince = null,
                 UnseenSince = null,
                 WasInError = false,
+                AwaitedHosts = [],
                 Actual = ActualState.Started,
                 StartedAt = command.At,
                 FailedStarts = 0,
@@ -199,9 +200,18 @@ internal static class ResourceTransitions
     {
         if (Find(state, command.Id, out var resource) is { } refusal)
             return new Applied(state, refusal);
-        return resource is { Owner: null, MayRun.IsEmpty: true } && !LiveBoots.Silent(state.Nodes).IsEmpty
-            ? state.With(MayRunTransitions.Sought(state, resource, entry.Index))
+        return resource is { Owner: null, MayRun.IsEmpty: true } && LiveBoots.Silent(state.Nodes).Union(LiveBoots.Awaited(state.Nodes, resource)) is { IsEmpty: false } hosts
+            ? state.With(MayRunTransitions.Sought(state, resource, hosts, entry.Index))
             : new Applied(state, $"{command.Id}: no host that answers nobody has to be asked for it.");
+    }
+
+    public static Applied Apply(ClusterState state, NoteDiskWriter command)
+    {
+        if (Find(state, command.Id, out var resource) is { } refusal)
+            return new Applied(state, refusal);
+        return resource is { IsWanted: true, Owner: null } && !resource.AwaitedHosts.Contains(command.Session.Boot) && IsOpen(state, command.Session)
+            ? state.With(resource with { AwaitedHosts = resource.AwaitedHosts.Add(command.Session.Boot) })
+            : new Applied(state, $"{command.Id}: a writer of its disks on {command.Session.Node} is no news.");
     }
 
     public static Applied Apply(ClusterState state, MarkPausedSource command)

@@ -38,6 +38,7 @@ internal static class ResourceRecordMapping
             StartInDoubt = resource.IsStartInDoubt,
         };
         wire.MayRun.AddRange(resource.MayRun.Select(b => b.ToWire()));
+        wire.AwaitedHosts.AddRange(resource.AwaitedHosts.Select(b => b.ToWire()));
         wire.Unheard.AddRange(resource.Unheard.Select(b => b.ToWire()));
         wire.FailedNodes.AddRange(resource.FailedNodes.Select(n => n.Value));
         if (resource.Reason is not null)
@@ -109,6 +110,7 @@ internal static class ResourceRecordMapping
         MayHaveMoved = wire.MayHaveMoved,
         IsMovedByHand = wire.MovedByHand,
         WasInError = wire.WasInError,
+        AwaitedHosts = [.. wire.AwaitedHosts.Select(b => b.FromWire())],
         IsStartInDoubt = wire.StartInDoubt,
         LostStorage = wire.HasLostStorage ? wire.LostStorage : null,
     };

@@ -141,6 +141,8 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(300)));
         if (machine.IsHypervisorSilent)
             throw new IOException($"whether {definition.Id} runs on {machine.Name} cannot be told: its hypervisor does not answer");
+        if (!machine.Guests.ContainsKey(definition.Id) && definition.Disks.Any(disk => machine.AttachedDisks.Contains(disk.Path)))
+            return new RunningGuest("a rescue system", Guid.Empty, 0, RunState.Running);
         if (!machine.Guests.TryGetValue(definition.Id, out var guest))
             return machine.Guests.Values.FirstOrDefault(other => other.Disks.Intersect(definition.Disks.Select(disk => SharedDisks.Behind(disk.Path))).Any()) is { } writer ? Seen(writer) : null;
         if (World.Settings.StartsByCommand)

@@ -116,6 +116,9 @@ internal sealed class Machine
     /// <summary>What runs its guests gives no answer. They can still be killed, as processes.</summary>
     public bool IsHypervisorSilent { get; set; }
 
+    /// <summary>The disks that a process writes which is no guest of HA, as a rescue system does. Only the loss of power ends it.</summary>
+    public HashSet<string> AttachedDisks { get; } = [];
+
     /// <summary>Whether this machine reaches none of the power devices, which are well.</summary>
     public bool IsFencePathCut { get; set; }
 
@@ -439,6 +442,7 @@ internal sealed class Machine
         Disk.Interrupt();
         World.Network.PowerOff(Name.Value);
         _startCalls.Clear();
+        AttachedDisks.Clear();
         foreach (var guest in Guests.Values)
             World.Oracles.GuestEnds(this, guest);
         Guests.Clear();

@@ -41,7 +41,9 @@ public static class Manager
                 .Where(command => IsApplicable(projected, command))];
         }
 
-        var nodes = Proofs(projected, seen)
+        // The writers first: a node that leaves or is lost takes its report with it.
+        var nodes = ForeignWriters.Decide(projected, seen)
+            .Concat(Proofs(projected, seen))
             .Concat(Admissions.Decide(projected, seen, settings))
             .Concat(Disarming.Decide(projected, seen))
             .Concat(LostNodes.Decide(projected, seen, settings))

@@ -1,0 +1,74 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Simulation.Runs;
+using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.World;
+
+namespace AkkaHa.Simulation.Tests.World;
+
+/// <summary>A rescue system has the disk of a guest attached, and its node falls silent. No device can switch that node off.</summary>
+public sealed class ForeignWriterTests
+{
+    private static readonly NodeName[] _nodes = [new("n1"), new("n2"), new("n3")];
+    private static readonly ResourceId _vm = ResourceId.Vm(101);
+
+    [SimulatedTheory]
+    [InlineData("n1")]
+    [InlineData("n2")]
+    [InlineData("n3")]
+    public void A_guest_that_waits_for_the_writer_goes_on_waiting_when_time_has_proven_that_node_dead(string node) => StartsOnlyAfterReturnOf(node, (world, host, add) =>
+    {
+        add();
+        world.RunFor(TimeSpan.FromSeconds(3));
+        ForEachLink(host, world.Links.Cut);
+    });
+
+    [SimulatedFact]
+    public void It_goes_on_waiting_when_that_node_has_left_cleanly() => StartsOnlyAfterReturnOf("n3", (world, host, add) =>
+    {
+        add();
+        world.RunFor(TimeSpan.FromSeconds(3));
+        host.HoldDaemon();
+    });
+
+    [SimulatedTheory]
+    [InlineData(0)]
+    [InlineData(9)]
+    [InlineData(30)]
+    public void A_guest_that_is_added_while_that_node_is_cut_off_waits_whether_the_proof_comes_before_or_after(int seconds) => StartsOnlyAfterReturnOf("n3", (world, host, add) =>
+    {
+        ForEachLink(host, world.Links.Cut);
+        world.RunFor(TimeSpan.FromSeconds(seconds));
+        add();
+    });
+
+    private static void StartsOnlyAfterReturnOf(string node, Action<SimulatedWorld, Machine, Action> fault)
+    {
+        var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes], HasBmcs = false, NodeConfiguration = "watchdog.device = simulated" });
+        var (client, host, definition) = (new OperatorClient(world), world.Machine(new NodeName(node)), OperatorClient.Definition(_vm, 512));
+        bool IsStarted() => world.Machines.Values.Any(machine => machine.Guests.ContainsKey(_vm));
+        world.PowerOn();
+        Assert.True(world.RunUntil(() => client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == 3, TimeSpan.FromSeconds(60)));
+        host.AttachedDisks.Add(definition.Disks[0].Path);
+
+        fault(world, host, () => client.Submit(_nodes[0], new AddResource(definition, RequestedState.Started)));
+
+        Assert.False(world.RunUntil(IsStarted, TimeSpan.FromSeconds(90)), string.Join('\n', world.Trace.Tail));
+        Assert.True(world.Oracles.State.Nodes[host.Name].HostMayBeOn, string.Join('\n', world.Trace.Tail));
+        host.AttachedDisks.Clear();
+        ForEachLink(host, world.Links.Mend);
+        host.DaemonHeld = false;
+        host.StartDaemon();
+        Assert.True(world.RunUntil(IsStarted, TimeSpan.FromSeconds(120)), string.Join('\n', world.Trace.Tail));
+        Assert.Null(world.Oracles.Violation);
+    }
+
+    private static void ForEachLink(Machine host, Action<NodeName, NodeName> change)
+    {
+        foreach (var other in _nodes.Where(name => name != host.Name))
+        {
+            change(host.Name, other);
+            change(other, host.Name);
+        }
+    }
+}
