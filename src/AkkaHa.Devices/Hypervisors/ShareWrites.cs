@@ -35,9 +35,6 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
     /// <summary>The files of a guest that count as written.</summary>
     public ImmutableArray<string> Of(ResourceId id) => _marks.GetValueOrDefault(id)?.Files ?? [];
 
-    /// <summary>The guests of which files count as written.</summary>
-    public IEnumerable<ResourceId> Guests => _marks.Keys;
-
     /// <summary>Whether files of a guest count as written, by itself or by a guest that had them before.</summary>
     public bool AnyOf(GuestTraits guest) => _marks.Any(mark => mark.Key == guest.Id || mark.Value.Files.Intersect(guest.Disks.Concat(guest.Aliases)).Any());
 
@@ -73,9 +70,17 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
     {
         var before = _marks.ToArray();
         var guests = await list().ConfigureAwait(false);
-        var ended = before.Where(mark => _marks.GetValueOrDefault(mark.Key) == mark.Value).ToList();
+        await SettleAsync([.. before.Where(mark => _marks.GetValueOrDefault(mark.Key) == mark.Value)]).ConfigureAwait(false);
+        return guests;
+    }
+
+    /// <summary>The same for one guest that is known to have ended.</summary>
+    public Task SettleAsync(ResourceId ended) => _marks.TryGetValue(ended, out var mark) ? SettleAsync([KeyValuePair.Create(ended, mark)]) : Task.CompletedTask;
+
+    private async Task SettleAsync(List<KeyValuePair<ResourceId, Mark>> ended)
+    {
         if (ended.Count == 0)
-            return guests;
+            return;
         var shares = NetworkMount.All();
         await Task.WhenAll(ended.GroupBy(mark => ShareOf(mark.Value.Files[0], shares) ?? "").Select(async share =>
         {
@@ -88,7 +93,6 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
                 // They stay marked.
             }
         })).ConfigureAwait(false);
-        return guests;
     }
 
     // On the share's thread, which goes on after its caller has given up.

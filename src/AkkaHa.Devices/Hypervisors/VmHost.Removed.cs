@@ -6,35 +6,45 @@ namespace AkkaHa.Devices.Hypervisors;
 // What is left here of guests that are HA's no more. Their disks count as free once this node is proven dead, so the watchdog and the next daemon must still know of it.
 public sealed partial class VmHost
 {
-    private readonly Dictionary<KnownProcess, ResourceId> _removed = [];
+    private readonly Dictionary<ResourceId, GuestTraits> _removed = [];
 
-    /// <summary>Keeps the processes of the guests that a new list lacks, while the old one still tells them.</summary>
+    /// <summary>Keeps the guests that a new list lacks and that have left something here, while the old list still tells their processes.</summary>
     private void NoteRemoved(List<GuestTraits> remaining)
     {
-        var gone = _traits.Select(guest => guest.Id).Except(remaining.Select(guest => guest.Id)).ToHashSet();
-        foreach (var (pid, guest) in gone.Count == 0 ? [] : Strays.Look())
-        {
-            if (gone.Contains(guest.Id) && KnownProcess.Of(pid) is { } process)
-                _removed[process] = guest.Id;
-        }
+        var listed = remaining.Select(guest => guest.Id).ToHashSet();
+        foreach (var id in _removed.Keys.Where(listed.Contains).ToList())
+            _removed.Remove(id);
+        if (_traits.FindAll(guest => !listed.Contains(guest.Id)) is not { Count: > 0 } gone)
+            return;
+        var copies = Strays.Look().ToLookup(copy => copy.Guest.Id, copy => KnownProcess.Of(copy.Process));
+        foreach (var guest in gone.Where(guest => copies.Contains(guest.Id) || !Shares.Of(guest.Id).IsEmpty))
+            _removed[guest.Id] = _aliases.Complete(guest) with { IsRemoved = true, Processes = [.. copies[guest.Id].OfType<KnownProcess>()] };
     }
 
     private void RecallRemoved(IEnumerable<GuestTraits> guests)
     {
         lock (_knowing)
         {
-            foreach (var (id, process) in guests.Where(guest => guest.IsRemoved).SelectMany(guest => guest.Processes, (guest, process) => (guest.Id, process)))
-                _removed[process] = id;
+            foreach (var guest in guests.Where(guest => guest.IsRemoved))
+                _removed[guest.Id] = guest;
         }
     }
 
-    /// <summary>The removed guests of which a process lives here, or a share may still hold a write.</summary>
-    private List<GuestTraits> RemovedTraits()
+    private IEnumerable<GuestTraits> RemovedTraits() => _removed.Values.Select(guest => guest with { WrittenOnShares = Shares.Of(guest.Id) });
+
+    /// <summary>Forgets those whose processes have ended and whose last writes are over.</summary>
+    private void ForgetRemoved()
     {
-        var listed = _traits.Select(guest => guest.Id).ToHashSet();
-        foreach (var (process, _) in _removed.Where(known => listed.Contains(known.Value) || KnownProcess.Of(known.Key.Id) != known.Key).ToList())
-            _removed.Remove(process);
-        var processes = _removed.ToLookup(known => known.Value, known => known.Key);
-        return [.. _removed.Values.Union(Shares.Guests).Except(listed).Select(id => GuestTraits.OfRemoved(id) with { Processes = [.. processes[id]], WrittenOnShares = Shares.Of(id) })];
+        var over = Traits().FindAll(guest =>
+            guest is { IsRemoved: true, WrittenOnShares.Count: 0 } && guest.Processes.All(process => KnownProcess.Of(process.Id) != process) && LivingGuests.AreWritesOver([guest]));
+        if (over.Count == 0)
+            return;
+        lock (_knowing)
+        {
+            // One that was added and removed anew meanwhile has other processes.
+            foreach (var guest in over.Where(guest => _removed.GetValueOrDefault(guest.Id)?.Processes == guest.Processes))
+                _removed.Remove(guest.Id);
+            TellTraits();
+        }
     }
 }

@@ -71,6 +71,7 @@ public sealed partial class VmHost
             TellTraits();
         if (Shares.IsAnyWritten)
             await Shares.SettleAsync(() => ListAsync(cancellationToken)).ConfigureAwait(false);
+        ForgetRemoved();
         if (hypervisor is not IGuestSearch { HidesStrangers: true } search)
             return [];
         var listed = (await ListAsync(cancellationToken).ConfigureAwait(false)).Select(guest => guest.Id).ToHashSet();

@@ -25,5 +25,10 @@ public sealed partial class VmHost
         return guests;
     }
 
+    private string HeldWrites() => "the kernel still holds writes of a guest for its storage."
+        + (Traits().SelectMany(guest => guest.WrittenOnShares).Distinct().ToList() is { Count: > 0 } files
+            ? $" These files count as written until their share is mounted and answers, or the host has started anew: {string.Join(", ", files)}."
+            : "");
+
     private void NoteWriters(IEnumerable<GuestTraits> guests) => Shares.Note(guests.Select(_aliases.Complete));
 }

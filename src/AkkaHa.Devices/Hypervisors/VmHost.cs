@@ -344,7 +344,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
                 var left = outcomes.Where(outcome => !outcome.IsGone).Select(outcome => outcome.Detail).ToList();
                 return new GateClosed(false, [.. killed], $"The gate is closed ({reason}), but not everything is dead after "
                     + FormattableString.Invariant($"{timeout.TotalSeconds:0.#} s: ")
-                    + (left.Count > 0 ? string.Join(" ", left) : starting.Length > 0 ? "a start is still under way." : "the kernel still holds writes of a guest for its storage."));
+                    + (left.Count > 0 ? string.Join(" ", left) : starting.Length > 0 ? "a start is still under way." : HeldWrites()));
             }
             await Task.Delay(outcomes.All(outcome => outcome.IsGone) ? SweepPause : FailedKillPause, time).ConfigureAwait(false);
         }
@@ -360,13 +360,16 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
         Strays.NoteEnding(id);
         var outcome = await byDriver().ConfigureAwait(false) is { Verdict: not StopVerdict.NotRunning } ended ? ended : await EndStraysAsync(id, timeout, cancellationToken).ConfigureAwait(false);
         await Strays.EndsToldAsync().ConfigureAwait(false);
+        // At once, for the share of a node that was emptied may be unmounted next. Nobody waits for it: a guest that is migrated stands still meanwhile.
+        if (outcome.IsGone)
+            _ = Shares.SettleAsync(id);
         return _departures.Note(id, outcome);
     }
 
     private async Task<StopOutcome> EndStraysAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken)
     {
         // What somebody has started with the administrator's own command is shut down by that command.
-        if (timeout > TimeSpan.Zero && hypervisor is IGuestSearch { HidesStrangers: true } search && Strays.Of(id) is { IsRemoved: false } copied
+        if (timeout > TimeSpan.Zero && hypervisor is IGuestSearch { HidesStrangers: true } search && Strays.Of(id) is { } copied
             && await search.SearchAsync(DefinitionOf(copied), isPlaced: false, cancellationToken).ConfigureAwait(false) is not null)
             return await hypervisor.StopAsync(id, timeout, cancellationToken).ConfigureAwait(false);
         return await Strays.EndAsync(id, timeout, cancellationToken).ConfigureAwait(false) ?? new StopOutcome(StopVerdict.NotRunning, $"{id} does not live on this node.");

@@ -243,6 +243,8 @@ public sealed class CopiesByHandTests : IDisposable
         await WritesAsync(_byHand[1], _folder["d.raw"]);
         Assert.Empty(await next.ListAsync());
         Assert.False(feeder.AnyLives());
+        await next.FindStrangersAsync();
+        Assert.Empty(file.Read());
     }
 
     [Theory]

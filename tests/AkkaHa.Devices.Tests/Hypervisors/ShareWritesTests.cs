@@ -79,6 +79,22 @@ public sealed class ShareWritesTests : IAsyncLifetime
     }
 
     [NamespacesFact]
+    public async Task The_files_of_a_guest_that_is_ended_are_written_out_without_another_look()
+    {
+        await MountAsync();
+        await using var host = Host();
+        await host.SearchAsync(Guest, isPlaced: false);
+        await AnswerAsync();
+        using var copy = ChildProcess.Start(new ChildOptions("qemu-system-x86_64", ["-S", "-nodefaults", "-display", "none", "-uuid", Uuid.ToString()]));
+        await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the guest");
+        Assert.NotEmpty(new TraitFile(_folder["run"]).Read().Single().WrittenOnShares);
+
+        Assert.True((await host.KillAsync(Id)).IsGone);
+
+        await Real.EventuallyAsync(() => new TraitFile(_folder["run"]).Read().Single().WrittenOnShares, files => files.Count == 0, "the write-out");
+    }
+
+    [NamespacesFact]
     public async Task Another_guest_that_is_given_the_disk_of_a_removed_one_waits_as_well_also_after_a_restart()
     {
         await MountAsync();

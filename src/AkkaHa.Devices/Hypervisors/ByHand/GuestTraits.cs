@@ -19,9 +19,7 @@ public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string>
     public IReadOnlyList<string> WrittenOnShares { get; init; } = [];
 
     /// <summary>Whether it is HA's no more. Only the processes that it had then are copies of it: its UUID and its disks are free for others.</summary>
-    internal bool IsRemoved => Uuid == Guid.Empty && Disks.Count == 0;
-
-    internal static GuestTraits OfRemoved(ResourceId id) => new(id, Guid.Empty, []);
+    internal bool IsRemoved { get; init; }
 }
 
 /// <summary>One process, also when its number is used again.</summary>
