@@ -31,8 +31,19 @@ public static class StorageFailures
         }
     }
 
-    /// <summary>What people should know: guests that run on, or hang, though their node has lost a storage of theirs.</summary>
-    public static IEnumerable<string> Problems(ClusterState state, Observations seen) =>
+    /// <summary>What people should know: guests that run on, or hang, though their node has lost a storage of theirs, and other nodes that could not take them for that reason.</summary>
+    public static IEnumerable<string> Problems(ClusterState state, Observations seen) => LeftGuests(state, seen).Concat(UnfitNodes(state, seen));
+
+    private static IEnumerable<string> UnfitNodes(ClusterState state, Observations seen) =>
+        from node in state.Nodes.Values
+        where node.IsOnline && seen.ReportOf(node) is not null
+        from storage in seen.ReportOf(node)!.Storages
+        where storage.Value is { HasFailed: true, IsShared: true }
+        where state.Resources.Values.Any(resource => resource.IsWanted && resource.Running.Disks.Any(disk => disk.Storage == storage.Key))
+        where !Stranded(state, seen, all: true).Any(stranded => stranded.Storage == storage.Key && stranded.Resource.Owner?.Node == node.Name)
+        select $"{node.Name} does not reach the storage {storage.Key}, so it takes no guest with a disk there. 'akkaha storage status' says why";
+
+    private static IEnumerable<string> LeftGuests(ClusterState state, Observations seen) =>
         from stranded in Stranded(state, seen, all: true)
         let resource = stranded.Resource
         select $"{resource.Id} is left on {resource.Owner!.Value.Node}, which does not reach its storage {stranded.Storage}: "

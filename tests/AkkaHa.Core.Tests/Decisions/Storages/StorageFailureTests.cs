@@ -89,6 +89,19 @@ public sealed class StorageFailureTests
     }
 
     [Fact]
+    public void A_node_without_guests_that_has_lost_their_storage_is_told_of()
+    {
+        var cluster = Nodes(2);
+        cluster.Add(1, on: 1).Run();
+        cluster.See(2, "nfs", Down);
+        Assert.Empty(StorageFailures.Problems(cluster.State, cluster.Seen()));
+
+        cluster.See(2, "nfs", Failed);
+
+        Assert.StartsWith("pve2 does not reach the storage nfs", Assert.Single(StorageFailures.Problems(cluster.State, cluster.Seen())), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_guest_that_is_to_be_left_alone_is_left_alone_and_told_of()
     {
         var cluster = Nodes(2);
