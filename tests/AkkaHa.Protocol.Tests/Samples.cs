@@ -240,6 +240,7 @@ internal static class Samples
             MayHaveMoved = true,
             IsMovedByHand = true,
             WasInError = true,
+            IsNewlyWanted = true,
             AwaitedHosts = [_boot],
             IsStartInDoubt = true,
             UnseenSince = _time,

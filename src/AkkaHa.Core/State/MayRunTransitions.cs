@@ -25,6 +25,7 @@ internal static class MayRunTransitions
         IsMovedByHand = false,
         MayHaveMoved = false,
         IsAskedTwice = false,
+        IsNewlyWanted = false,
         // Where a copy of an earlier order may be alive, that one is asked to go on.
         StartedAs = resource.MayRun.IsEmpty ? null : resource.StartedAs,
         IsStartInDoubt = resource.IsStartInDoubt && !resource.MayRun.IsEmpty,
@@ -36,6 +37,7 @@ internal static class MayRunTransitions
         AwaySince = null,
         UnseenSince = null,
         WasInError = false,
+        IsNewlyWanted = false,
         AwaitedHosts = [],
         Actual = ActualState.Started,
         Owner = session,
@@ -257,8 +259,7 @@ internal static class MayRunTransitions
         Leave(state, entry, EndedUnnoticed(resource, boot) ? resource.LongUnseen() : IsUnanswered(resource, boot) ? resource with { AwaitedHosts = resource.AwaitedHosts.Add(boot) } : resource, boot, isWhole: false);
 
     // An operator has asked for it, and that node may never have heard of it. Then neither its lease nor its watchdog has ended a copy there.
-    private static bool IsUnanswered(ResourceRecord resource, Boot boot) =>
-        resource is { Owner: null, UnseenSince: not null } && resource.ChangedIndex > resource.Token.Index && resource.Unheard.Contains(boot);
+    private static bool IsUnanswered(ResourceRecord resource, Boot boot) => resource.IsNewlyWanted && resource.Unheard.Contains(boot);
 
     // Its boot was never taken for lost, as when all nodes were without power: nobody knows when it went.
     private static bool EndedUnnoticed(ResourceRecord resource, Boot boot) => resource.Actual == ActualState.Started && resource.Owner?.Boot == boot;

@@ -33,6 +33,7 @@ internal static class OperatorTransitions
             LastNode = command.Node ?? known?.LastNode,
             ChangedIndex = entry.Index,
             RequestEnd = null,
+            IsNewlyWanted = added.Owner is null,
             IsAskedTwice = added.IsAskedTwice || (command.AsksTwice && added.Owner is null),
         };
         added = added.Owner is null ? added with { Actual = MayRunTransitions.Standing(state, added) } : added;
@@ -120,6 +121,8 @@ internal static class OperatorTransitions
             ChangedIndex = entry.Index,
             RequestEnd = until is { } end ? new RequestEnd(end, before == RequestedState.Ignored ? resource.RequestEnd?.Then ?? RequestedState.Started : before) : null,
         };
+        if (before != RequestedState.Started && requested == RequestedState.Started)
+            next = next with { IsNewlyWanted = next.Owner is null };
         if (!wasWatched && requested is RequestedState.Started or RequestedState.Stopped)
             // Nodes of an earlier version do not say whether they take moved guests, and were asked once.
             next = MayRunTransitions.Unwatched(state, next, entry.Index) with { IsAskedTwice = state.Nodes.Values.Any(node => node.TakesMovedGuests) };

@@ -115,7 +115,11 @@ public sealed record BeginWait(ResourceId Id, DateTimeOffset At) : LogCommand;
 
 /// <summary>The resource is due for a start, and was away for so long that somebody may have started it by hand: hosts that may be on and answer nobody must say first that it is not there.</summary>
 /// <param name="Id">The resource.</param>
-public sealed record SeekGuest(ResourceId Id) : LogCommand;
+public sealed record SeekGuest(ResourceId Id) : LogCommand
+{
+    /// <summary>Whether its <see cref="ResourceRecord.AwaitedHosts"/> are asked, too; false in an entry of an earlier version.</summary>
+    public bool AsksAwaited { get; init; } = true;
+}
 
 /// <summary>A process that is no guest of HA writes a disk of a resource that waits for its start.</summary>
 /// <param name="Id">The resource.</param>

@@ -110,9 +110,12 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     /// <summary>Whether it has been in error since it last ran. That is when people start a guest by hand. It only decides whose answers a start waits for.</summary>
     public bool WasInError { get; init; }
 
+    /// <summary>Whether an operator has added it, or wants it again, and no start was ordered since. No entry is refused for it.</summary>
+    public bool IsNewlyWanted { get; init; }
+
     /// <summary>
     /// The boots of which time and a clean leave prove nothing for it: a process that is no guest of HA has written a disk of it there, or the node fell silent before it had
-    /// answered for a guest that an operator had just asked for. Each answers before a start, or is proven to be off. Empty once it runs.
+    /// answered for a guest that <see cref="IsNewlyWanted"/>. Each answers before a start, or is proven to be off. Empty once it runs.
     /// </summary>
     public ImmutableSortedSet<Boot> AwaitedHosts { get; init; } = [];
 

@@ -35,6 +35,7 @@ internal static class ResourceRecordMapping
             MayHaveMoved = resource.MayHaveMoved,
             MovedByHand = resource.IsMovedByHand,
             WasInError = resource.WasInError,
+            NewlyWanted = resource.IsNewlyWanted,
             StartInDoubt = resource.IsStartInDoubt,
         };
         wire.MayRun.AddRange(resource.MayRun.Select(b => b.ToWire()));
@@ -110,6 +111,7 @@ internal static class ResourceRecordMapping
         MayHaveMoved = wire.MayHaveMoved,
         IsMovedByHand = wire.MovedByHand,
         WasInError = wire.WasInError,
+        IsNewlyWanted = wire.NewlyWanted,
         AwaitedHosts = [.. wire.AwaitedHosts.Select(b => b.FromWire())],
         IsStartInDoubt = wire.StartInDoubt,
         LostStorage = wire.HasLostStorage ? wire.LostStorage : null,

@@ -1,3 +1,4 @@
+using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Simulation.Runs;
@@ -41,6 +42,30 @@ public sealed class ForeignWriterTests
         world.RunFor(TimeSpan.FromSeconds(seconds));
         add();
     });
+
+    [SimulatedFact]
+    public void A_guest_that_was_changed_while_it_ran_waits_for_no_such_node_after_a_power_cut()
+    {
+        var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes], HasBmcs = false, NodeConfiguration = "watchdog.device = simulated" });
+        var client = new OperatorClient(world);
+        Machine? Runner() => world.Machines.Values.SingleOrDefault(machine => machine.Guests.GetValueOrDefault(_vm)?.State == RunState.Running);
+        world.PowerOn();
+        Assert.True(world.RunUntil(() => client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == 3, TimeSpan.FromSeconds(60)));
+        foreach (var command in new LogCommand[] { new AddResource(OperatorClient.Definition(_vm, 512), RequestedState.Started), new SetRequested(_vm, RequestedState.Ignored), new SetRequested(_vm, RequestedState.Started) })
+        {
+            client.Submit(_nodes[0], command);
+            world.RunFor(TimeSpan.FromSeconds(5));
+        }
+
+        var home = Assert.IsType<Machine>(Runner());
+        var dead = world.Machines.Values.First(machine => machine != home);
+        foreach (var machine in world.Machines.Values)
+            machine.Unplug();
+        foreach (var machine in world.Machines.Values.Where(machine => machine != dead))
+            machine.PlugIn();
+
+        Assert.True(world.RunUntil(() => Runner() is not null, TimeSpan.FromSeconds(180)), string.Join('\n', world.Trace.Tail));
+    }
 
     private static void StartsOnlyAfterReturnOf(string node, Action<SimulatedWorld, Machine, Action> fault)
     {

@@ -18,7 +18,7 @@ internal sealed class Auditor
     private sealed record Question(ImmutableSortedDictionary<NodeName, (Session Session, long Sequence)> Before, bool IsSecond, bool WasArmed)
     {
         /// <summary>A disarmed cluster may have had its answers for long. No guest is ended for them: all are asked anew once it is armed.</summary>
-        public bool HoldsIn(ClusterState state) => WasArmed || !state.IsArmed;
+        public bool HoldsIn(ClusterState state) => WasArmed == state.IsArmed;
 
         public bool IsAnswered(IReadOnlyDictionary<NodeName, NodeReport> reports) => Before.All(first =>
             !reports.TryGetValue(first.Key, out var now) || now.Session != first.Value.Session || now.Sequence > first.Value.Sequence);
