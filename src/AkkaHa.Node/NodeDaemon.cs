@@ -267,10 +267,11 @@ public sealed class NodeDaemon
     {
         try
         {
+            var began = _time.GetTimestamp();
             var guests = await vmHost.ListAsync().ConfigureAwait(false);
             if (guests.Count == 0)
                 return false;
-            var isLong = !isHostStopping && await RestartLeases.TryAsync(system, lease, _settings.Lease.RestartTtl).ConfigureAwait(false);
+            var isLong = !isHostStopping && await RestartLeases.TryAsync(system, lease, _settings.Lease.RestartTtl, _time.GetElapsedTime(began)).ConfigureAwait(false);
             var (ttl, watchdog) = (isLong ? _settings.Lease.RestartTtl : _settings.Lease.NodeTtl, lease.Terms.WatchdogTimeout);
             await Console.Error.WriteLineAsync(StopNotice.Text(
                 _settings.Node,

@@ -14,8 +14,12 @@ internal static class RestartLeases
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Has the node admitted with a longer lease, and asks for it.</summary>
+    /// <param name="system">The node's actors.</param>
+    /// <param name="guard">Its lease guard.</param>
+    /// <param name="ttl">How long the lease is to last.</param>
+    /// <param name="listing">How long the hypervisor takes to list the guests. The voters are asked only after that, and a guest's command that hangs is no missing majority.</param>
     /// <returns>Whether it is held; false if no majority of the voters grants it in time, and the guests live by the lease that there is.</returns>
-    public static async Task<bool> TryAsync(ActorSystem system, ILeaseGuard guard, TimeSpan ttl)
+    public static async Task<bool> TryAsync(ActorSystem system, ILeaseGuard guard, TimeSpan ttl, TimeSpan listing = default)
     {
         if (system.WhenTerminated.IsCompleted || AkkaCluster.Get(system).SelfMember.Status != MemberStatus.Up || await guard.PrepareRestartAsync(ttl).ConfigureAwait(true) is not null)
             return false;
@@ -23,7 +27,7 @@ internal static class RestartLeases
         system.ActorSelection($"/user/{ActorNames.Lrm}/{NodeActors.LrmManager}").Tell(PoisonPill.Instance);
         try
         {
-            await system.ActorSelection($"/user/{ActorNames.Lease}").Ask<RestartLease>(new RestartLeaseRequest(guard.Terms), Timeout).ConfigureAwait(true);
+            await system.ActorSelection($"/user/{ActorNames.Lease}").Ask<RestartLease>(new RestartLeaseRequest(guard.Terms), Timeout + listing).ConfigureAwait(true);
             return true;
         }
         catch (AskTimeoutException)
