@@ -38,6 +38,8 @@ public sealed record Confirmation(BoundCase Case, string By, Configuration Confi
     public static string? Refusal(ClusterState committed, NodeName name, BootId boot) =>
         !committed.Nodes.TryGetValue(name, out var node) || node.Admitted is not { } admitted
             ? committed.NoSuchHost(name)
+        : node.Condition == NodeCondition.Online && !committed.IsArmed
+            ? $"{name}: the cluster is disarmed and takes no node for lost, so none can be confirmed as off. Type 'akkaha arm' first."
         : node.Condition == NodeCondition.Online
             ? $"{name}: it is online. Only a node that is lost can be confirmed as off; a moment after it lost its power it is."
         : admitted.Id != boot

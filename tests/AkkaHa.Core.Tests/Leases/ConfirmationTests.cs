@@ -61,6 +61,7 @@ public class ConfirmationTests
         var cluster = new Cluster(3);
         var seen = cluster.State.Nodes[Cluster.Node(3)].Admitted!.Value.Id;
         Assert.Contains("it is online", Confirmation.Refusal(cluster.State, Cluster.Node(3), seen), StringComparison.Ordinal);
+        Assert.Contains("akkaha arm", Confirmation.Refusal(cluster.State with { DisarmedSince = 1 }, Cluster.Node(3), seen), StringComparison.Ordinal);
         cluster.Lose(3);
         Assert.Null(Confirmation.Refusal(cluster.State, Cluster.Node(3), seen));
         Assert.Contains("no node of this cluster", Confirmation.Refusal(cluster.State, Cluster.Node(7), seen), StringComparison.Ordinal);
