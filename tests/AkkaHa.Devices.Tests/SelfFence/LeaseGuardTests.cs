@@ -209,9 +209,11 @@ public sealed class LeaseGuardTests : IDisposable
             _host.Guests = guests;
         else
             _host.Strangers = Task.FromResult(guests);
-        var closings = await Real.EventuallyAsync(ClosingsLater, closings => closings > 1, "the end of what was started by hand");
+        await Real.EventuallyAsync(ClosingsLater, closings => closings > 1, "the end of what was started by hand");
 
         await guard.HoldAsync(Now + TimeSpan.FromHours(1));
+        // Only now: until the lease is held, a look that is under way may close the gate once more.
+        var closings = _host.Closings;
         Assert.Equal(closings, ClosingsLater());
 
         int ClosingsLater()
