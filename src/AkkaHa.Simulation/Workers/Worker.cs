@@ -50,8 +50,23 @@ internal static class Worker
         Console.SetOut(Console.Error);
         while (Console.In.ReadLine() is { } line)
         {
-            answers.WriteLine(OwnThread.Run(() => work(line)));
+            answers.WriteLine(OnOwnThread(() => work(line)));
             answers.Flush();
+            // Hardly anything lives now. A collection in the midst of a run would keep a whole world and carry it along.
+            MachineCalls.Machine = null;
+            GC.Collect(0);
         }
+    }
+
+    /// <summary>Akka.NET keeps what belongs to an actor system in the thread's own storage: with the thread it goes, or a long run would keep all of its worlds.</summary>
+    private static string OnOwnThread(Func<string> work)
+    {
+        var answer = "";
+#pragma warning disable RS0030 // It is alone: the one before waits for it.
+        var thread = new Thread(() => answer = work(), 16 << 20);
+#pragma warning restore RS0030
+        thread.Start();
+        thread.Join();
+        return answer;
     }
 }

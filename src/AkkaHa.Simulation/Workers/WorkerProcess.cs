@@ -20,8 +20,8 @@ internal sealed class WorkerProcess : IDisposable
         };
         // A run makes garbage quickly, mostly less than this, and keeps little of it: it is collected between the runs.
         start.Environment["DOTNET_GCgen0size"] = "0x10000000";
-        // A swarm runs the same code for long, and so do the tests: measured and compiled a third time, it goes half as fast again.
-        start.Environment["DOTNET_TieredPGO"] = kind == Worker.FalseAlarms ? "0" : "1";
+        // A swarm runs the same code for long: measured and compiled a third time, it goes half as fast again.
+        start.Environment["DOTNET_TieredPGO"] = kind == Worker.Swarm ? "1" : "0";
         _process = Process.Start(start) ?? throw new InvalidOperationException($"{program[0]} did not start.");
     }
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using AkkaHa.Simulation.Faults;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Processes;
-using AkkaHa.Simulation.Workers;
 using Xunit.Abstractions;
 
 namespace AkkaHa.Simulation.Tests.Runs;
@@ -24,7 +23,7 @@ public sealed class SwarmTests(ITestOutputHelper output)
         var summary = new SwarmSummary();
         foreach (var seed in Enumerable.Range(first, SeedsInARow))
         {
-            var result = OwnThread.Run(() => Run.Of(Swarm.Draw(seed, new SwarmOptions { SafetySeconds = 150 })));
+            var result = Run.Of(Swarm.Draw(seed, new SwarmOptions { SafetySeconds = 150 }));
             summary.Add(result);
             Assert.True(result.Violation is null, $"seed {seed}: {result.Violation}\n{string.Join('\n', result.Tail)}\n{result.Plan.ToJson()}");
         }
