@@ -74,7 +74,7 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
         return guests;
     }
 
-    /// <summary>The same for one guest that is known to have ended.</summary>
+    /// <summary>Waits a moment for the last writes of one guest that has ended, and forgets it if they are over.</summary>
     public Task SettleAsync(ResourceId ended) => _marks.TryGetValue(ended, out var mark) ? SettleAsync([KeyValuePair.Create(ended, mark)]) : Task.CompletedTask;
 
     private async Task SettleAsync(List<KeyValuePair<ResourceId, Mark>> ended)

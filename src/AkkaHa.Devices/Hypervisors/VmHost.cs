@@ -360,7 +360,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
         Strays.NoteEnding(id);
         var outcome = await byDriver().ConfigureAwait(false) is { Verdict: not StopVerdict.NotRunning } ended ? ended : await EndStraysAsync(id, timeout, cancellationToken).ConfigureAwait(false);
         await Strays.EndsToldAsync().ConfigureAwait(false);
-        // At once, for the share of a node that was emptied may be unmounted next. Nobody waits for it: a guest that is migrated stands still meanwhile.
+        // An operator may unmount the share right after a node is emptied, so its files are written out now. This is not awaited: a migrating guest would stand still for it.
         if (outcome.IsGone)
             _ = Shares.SettleAsync(id);
         return _departures.Note(id, outcome);

@@ -344,13 +344,13 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         if (!await EndRestOfStartAsync(record).ConfigureAwait(false))
             return StartGoesOn(record.Definition.Id);
         var isAnswered = await LibvirtStarts.AwaitAsync(record, _settings.RunDirectory, timeout < _settings.KillTimeout ? timeout : _settings.KillTimeout, _time).ConfigureAwait(false);
-        // It is called all the same: the domain may run already.
+        // The guest is stopped even without libvirt's answer: its domain may run already.
         var (result, problem) = await CallAsync(action, record, timeout, CancellationToken.None).ConfigureAwait(false);
         var hasEnded = result is { Succeeded: true };
         // Before the question: none may start the guest after the answer.
         if (!await Launchers.EndAsync(record, _settings.RunDirectory, _settings.KillTimeout, _time).ConfigureAwait(false))
             return StartGoesOn(record.Definition.Id);
-        // A launcher may have made another call since.
+        // A launcher may have called virsh again during the stop.
         if (!isAnswered || LibvirtStarts.Open(record, _settings.RunDirectory).Count > 0)
             return new StopOutcome(StopVerdict.Failed, $"{record.Definition.Id} must be taken for running: libvirt has not answered the virsh that starts it. Look at libvirt on this node.");
         // What a call that failed has done is not known; an own command may call it a failure that nothing runs.
