@@ -28,5 +28,5 @@ public static class LivingGuests
 
     /// <summary>Whether a QEMU lives that nobody can ask which guest it runs. One that was killed has lost its command line, and may still be writing.</summary>
     public static bool AnyUntold() => ProcessStat.ReadAll()
-        .Any(process => !process.IsDead && process.Arguments() is { } arguments && ProcessStat.IsNameAlone(arguments) && TraitBook.IsQemu(arguments));
+        .Any(process => !process.IsDead && process.Arguments() is { } arguments && ProcessStat.IsNameAlone(arguments) && TraitBook.IsQemu(process.Id, arguments));
 }

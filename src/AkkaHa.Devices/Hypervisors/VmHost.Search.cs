@@ -169,7 +169,7 @@ public sealed partial class VmHost
             var guests = await Shares.SettleAsync(() => ListAsync(copies, CancellationToken.None)).ConfigureAwait(false);
             // After the list: a guest that is not on it has left all that it will leave.
             var isSent = !disks.Exists(disk => UnsentWrites.IsOnNetwork(disk.Path)) || UnsentWrites.Drop(Traits().SelectMany(guest => guest.Disks));
-            return new Sight(guests, [.. writers, (Kernel, guest => Shares.AnyOf(guest) || QueuedWrites.AnyOf(guest) || (!isSent && guest.Disks.Any(UnsentWrites.IsOnNetwork)))]);
+            return new Sight(guests, [.. writers, .. OtherWriters.Of(Traits()), (Kernel, guest => Shares.AnyOf(guest) || QueuedWrites.AnyOf(guest) || (!isSent && guest.Disks.Any(UnsentWrites.IsOnNetwork)))]);
         }
     }
 

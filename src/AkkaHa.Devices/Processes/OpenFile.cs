@@ -14,14 +14,19 @@ internal sealed record OpenFile(string Path, string Link, FileAccess Access)
     public bool IsWritten => Access != FileAccess.Read;
 
     /// <summary>Whether it may be a disk that is written. Logs and pidfiles are open for writing alone.</summary>
-    public bool MayBeWrittenDisk => Access == FileAccess.ReadWrite && !_noDisks.Any(start => Path.StartsWith(start, StringComparison.Ordinal));
+    public bool MayBeWrittenDisk => Access == FileAccess.ReadWrite && MayBeDisk(Path);
+
+    public static bool MayBeDisk(string path) => !_noDisks.Any(start => path.StartsWith(start, StringComparison.Ordinal));
 
     /// <summary>All files of a process; none if it is gone or does not let itself be read.</summary>
-    public static IEnumerable<OpenFile> Of(int pid)
+    public static IEnumerable<OpenFile> Of(int pid) => Of(pid, _ => true);
+
+    /// <summary>Those of them whose path is asked for.</summary>
+    public static IEnumerable<OpenFile> Of(int pid, Func<string, bool> isMeant)
     {
         foreach (var (info, link, target) in Links(pid))
         {
-            if (target is ['/', ..] && AccessOf(info) is { } access)
+            if (target is ['/', ..] && isMeant(target) && AccessOf(info) is { } access)
                 yield return new OpenFile(target, link, access);
         }
     }

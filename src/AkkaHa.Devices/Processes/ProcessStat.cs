@@ -77,6 +77,20 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
         }
     }
 
+    /// <summary>The name of the file that a process runs, by whatever link it was started; null where it has none or does not tell.</summary>
+    internal static string? ProgramOf(int pid)
+    {
+        try
+        {
+            // An upgrade has replaced the file of many a process.
+            return Path.GetFileName(new FileInfo(FormattableString.Invariant($"/proc/{pid}/exe")).LinkTarget?.Replace(" (deleted)", "", StringComparison.Ordinal));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsBehind(e))
+        {
+            return null;
+        }
+    }
+
     /// <summary>Whether such a command line is a short name, and nobody can tell what else stood there.</summary>
     internal static bool IsNameAlone(string[] arguments) => arguments.Length == 1;
 

@@ -12,7 +12,7 @@ using AkkaHa.Devices.Watchdog;
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
 /// <summary>Copies of HA's guests that somebody has started with QEMU itself, past the hypervisor's driver.</summary>
-public sealed class CopiesByHandTests : IDisposable
+public sealed partial class CopiesByHandTests : IDisposable
 {
     private static readonly ResourceId Id = ResourceId.Vm(4711);
     private static readonly Guid Uuid = Guid.Parse("6a3ff6a5-6f0a-4e4c-b9c1-0d1c3d6e4711");

@@ -158,6 +158,29 @@ public sealed class OcfHypervisorTests : IDisposable
         Assert.Contains("cannot be asked", Assert.Single(await OcfAgentCheck.ProblemsAsync("/nowhere/agent", [], Real.Tools)), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_agent_that_is_not_installed_runs_no_guest_unless_it_has_answered_before(bool isRemoved)
+    {
+        void Uninstall()
+        {
+            _folder.Script("agent", "exit 5");
+            if (isRemoved)
+                File.Delete(_folder["agent"]);
+        }
+
+        await using var hypervisor = Make(new OcfCommands(_folder["agent"], new Dictionary<string, string>()));
+        Uninstall();
+        Assert.Null(await hypervisor.SearchAsync(Definition, isPlaced: false));
+        Agent();
+        Assert.Null(await hypervisor.SearchAsync(Definition, isPlaced: false));
+
+        Uninstall();
+
+        await Assert.ThrowsAsync<IOException>(() => hypervisor.SearchAsync(Definition, isPlaced: false));
+    }
+
     private string Agent()
     {
         _folder.Write("agent", """

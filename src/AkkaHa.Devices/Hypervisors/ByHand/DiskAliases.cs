@@ -57,7 +57,7 @@ internal sealed class DiskAliases(TimeProvider time)
     /// <summary>The paths that QEMU processes write, by the keys of what is behind them.</summary>
     private static ILookup<string, (int Process, string Path)> OpenFiles() =>
         (from process in ProcessStat.ReadAll()
-         where !process.IsDead && process.Arguments() is { } arguments && TraitBook.IsQemu(arguments) && !MachineMark.IsOfAnother(process.Id)
+         where !process.IsDead && process.Arguments() is { } arguments && TraitBook.IsQemu(process.Id, arguments) && !MachineMark.IsOfAnother(process.Id)
          from file in OpenFile.Of(process.Id)
          where file.IsWritten
          from identity in DiskSight.Look(file.Link, isImage: false)

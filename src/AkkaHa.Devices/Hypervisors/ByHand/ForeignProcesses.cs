@@ -20,7 +20,7 @@ internal static partial class ForeignProcesses
         from process in ProcessStat.ReadAll()
         where !process.IsDead
         let arguments = process.Arguments()
-        where arguments is not null && !ProcessStat.IsNameAlone(arguments) && TraitBook.IsQemu(arguments) && !MachineMark.IsOfAnother(process.Id) && ProcessStat.IsOfThisHost(process.Id)
+        where arguments is not null && !ProcessStat.IsNameAlone(arguments) && TraitBook.IsQemu(process.Id, arguments) && !MachineMark.IsOfAnother(process.Id) && ProcessStat.IsOfThisHost(process.Id)
         let guest = Read(arguments, TraitBook.WrittenBy(process.Id))
         where guest is not null && !described.Contains(guest.Definition.Uuid)
         select guest;

@@ -20,10 +20,12 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
     // QEMU forks while it starts, and one that finds its disk locked ends by itself.
     private static readonly TimeSpan Settled = TimeSpan.FromSeconds(3);
 
+    private static readonly TimeSpan OpensDisksWithin = TimeSpan.FromMinutes(1);
+
     private readonly ConcurrentDictionary<(int Process, ResourceId Id), Stray> _strays = new();
     private readonly ConcurrentDictionary<KnownProcess, ResourceId> _remembered = new();
     private readonly ExitWatchers _watchers = new();
-    private readonly Dictionary<int, (long StartTicks, GuestTraits? Guest, bool IsUntold, bool IsQemu)> _looked = [];
+    private readonly Dictionary<int, Looked> _looked = [];
     private readonly Lock _looking = new();
     private TraitBook _book = TraitBook.Empty;
     private bool _hasMetStranger;
@@ -77,14 +79,14 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
             List<(int, GuestTraits)> copies = [];
             foreach (var (pid, process) in alive)
             {
-                // Disks are opened a moment after the process begins, and one that did not let itself be read may do so later.
-                if (!_looked.TryGetValue(pid, out var looked) || looked.StartTicks != process.StartTicks
-                    || (looked.Guest is null && (looked.IsUntold || (isAfresh && looked.IsQemu) || process.Uptime() < TimeSpan.FromMinutes(1))))
-                {
-                    var arguments = process.Arguments();
-                    _looked[pid] = looked = (process.StartTicks, _book.Of(pid, arguments), arguments is not null && ProcessStat.IsNameAlone(arguments), arguments is not null && TraitBook.IsQemu(arguments));
-                    _hasMetStranger |= looked is { IsQemu: true, Guest: null };
-                }
+                if (!_looked.TryGetValue(pid, out var looked) || looked.StartTicks != process.StartTicks)
+                    _looked[pid] = looked = LookAt(process, time.GetTimestamp());
+                // A script may become QEMU at any age.
+                else if (looked.Guest is null && (looked.Name != process.Name || looked.Program != ProcessStat.ProgramOf(pid)))
+                    _looked[pid] = looked = LookAt(process, time.GetTimestamp());
+                // Disks are opened a moment after QEMU begins, and a process that did not let itself be read may do so later.
+                else if (looked.Guest is null && (looked.IsUntold || (looked.IsQemu && (isAfresh || time.GetElapsedTime(looked.Since) < OpensDisksWithin))))
+                    _looked[pid] = looked = LookAt(process, looked.Since);
 
                 if (looked.Guest is { } copied)
                     copies.Add((pid, copied));
@@ -92,6 +94,19 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
 
             return copies;
         }
+    }
+
+    private Looked LookAt(ProcessStat process, long since)
+    {
+        // The program first: if the process changes it in between, the next look finds another one.
+        var (program, arguments) = (ProcessStat.ProgramOf(process.Id), process.Arguments());
+        var looked = new Looked(process.StartTicks, process.Name, program, since, _book.Of(process.Id, arguments))
+        {
+            IsQemu = arguments is not null && TraitBook.IsQemu(process.Id, arguments),
+            IsUntold = arguments is null || ProcessStat.IsNameAlone(arguments),
+        };
+        _hasMetStranger |= looked is { IsQemu: true, Guest: null };
+        return looked;
     }
 
     /// <summary>The guests of the driver, and those copies that it does not know.</summary>
@@ -248,5 +263,13 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
             // Only now: a look that misses it must find its departure noted.
             _strays.TryRemove((stray.Process.Id, stray.Id), out _);
         }
+    }
+
+    /// <summary>What the last look at a process has shown, and since when it is seen to run this program.</summary>
+    private sealed record Looked(long StartTicks, string Name, string? Program, long Since, GuestTraits? Guest)
+    {
+        public bool IsQemu { get; init; }
+
+        public bool IsUntold { get; init; }
     }
 }

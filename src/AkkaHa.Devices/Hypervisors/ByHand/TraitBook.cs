@@ -37,7 +37,8 @@ internal sealed class TraitBook
     /// <returns>Null where it is none, or no QEMU.</returns>
     public GuestTraits? Of(int pid, string[]? arguments)
     {
-        if (IsEmpty || arguments is null || !IsQemu(arguments) || MachineMark.IsOfAnother(pid))
+        // One that was killed tells its program no more, and may still write.
+        if (IsEmpty || arguments is null || !(IsQemu(pid, arguments) || WasRecognized(pid)) || MachineMark.IsOfAnother(pid))
             return null;
         var hasUuid = Guid.TryParse(After(arguments, "-uuid"), out var uuid);
         if (hasUuid && _byUuid.TryGetValue(uuid, out var twin))
@@ -52,6 +53,8 @@ internal sealed class TraitBook
         return _byId.Values.FirstOrDefault(Writes(pid, arguments, BootedWith(pid, arguments, written)))
             ?? (_removed.Count > 0 && KnownProcess.Of(pid) is { } left ? _removed.GetValueOrDefault(left) : null);
     }
+
+    private bool WasRecognized(int pid) => _byProcess.Keys.Concat(_removed.Keys).Any(process => process.Id == pid && process == KnownProcess.Of(pid));
 
     /// <summary>
     /// Those of the files that a process writes which it was started with. A disk that somebody has attached since, as for a repair, makes it no copy of that disk's guest.
@@ -118,8 +121,11 @@ internal sealed class TraitBook
     private static string[] WithFirstDisk(string[] arguments) =>
         [.. arguments.SelectMany((argument, i) => i > 0 && new VmDisk(argument).IsRemote && arguments[i - 1].TrimStart('-') is not ("cdrom" or "fda" or "fdb") ? ["-hda", argument] : new[] { argument })];
 
-    internal static bool IsQemu(string[] arguments) =>
-        Path.GetFileName(arguments[0]) is var program && (program.StartsWith("qemu-system-", StringComparison.Ordinal) || program is "qemu-kvm" or "kvm");
+    /// <summary>Whether a process is QEMU, by what it was called or by the file that it runs.</summary>
+    internal static bool IsQemu(int pid, string[] arguments) => IsQemu(Path.GetFileName(arguments[0])) || (ProcessStat.ProgramOf(pid) is { } program && IsQemu(program));
+
+    // A wrapper often takes the program's place, and leaves it as 'kvm.real' or the like.
+    private static bool IsQemu(string program) => program.StartsWith("qemu-system-", StringComparison.Ordinal) || program.Split('.')[0] is "qemu-kvm" or "kvm" or "qemu";
 
     internal static string? After(string[] arguments, string option)
     {
@@ -132,7 +138,7 @@ internal sealed class TraitBook
 
     // Devices have many names, and the kernel tells the one that all the others lead to. Volumes come and go with their guests, and the next one gets the
     // number of one that went: what a name leads to holds at this moment alone. Looking it up touches no storage.
-    private static string Resolved(string disk)
+    internal static string Resolved(string disk)
     {
         try
         {

@@ -209,13 +209,12 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
 
     private async Task<RunningGuest?> SearchStrangerAsync(GuestRecord record, Turn turn, CancellationToken cancellationToken)
     {
-        // A node that lacks what runs the guests need not be asked whether somebody has started one with it. One that cannot start a process just now must be.
-        if (ToolPath.Find(_commands.Call(GuestAction.Status, record, _settings.StatusTimeout).Program) is null)
-            return null;
         var (first, problem) = await CallAsync(GuestAction.Status, record, _settings.StatusTimeout, cancellationToken).ConfigureAwait(false);
-        if (first is not null && _commands.IsNotInstalled(first))
-            return null;
-        var status = first is null ? GuestStatus.Unknown : _commands.StatusOf(first);
+        var isMissing = first is null ? ToolPath.Find(_commands.Call(GuestAction.Status, record, _settings.StatusTimeout).Program) is null : _commands.IsNotInstalled(first);
+        // Nobody has started the guest with what this node never had. What it had may be gone only since then, as during an upgrade.
+        if (isMissing)
+            return turn.WasInstalled ? throw new IOException($"whether {record.Definition.Id} was started by hand cannot be told. {problem} If that is meant to be so, restart the daemon.") : null;
+        var status = StatusOf(record, first);
         if (status is GuestStatus.NotRunning or GuestStatus.Failed)
             (status, problem) = await AskAgainAsync(record, cancellationToken).ConfigureAwait(false);
         return status switch
@@ -400,8 +399,16 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
     private async Task<(GuestStatus Status, string Problem)> StatusAsync(GuestRecord record, CancellationToken cancellationToken)
     {
         var (result, problem) = await CallAsync(GuestAction.Status, record, _settings.StatusTimeout, cancellationToken).ConfigureAwait(false);
-        var status = result is null ? GuestStatus.Unknown : _commands.StatusOf(result);
+        var status = StatusOf(record, result);
         return (status, status == GuestStatus.Unknown ? problem : "");
+    }
+
+    private GuestStatus StatusOf(GuestRecord record, ToolResult? result)
+    {
+        var status = result is null ? GuestStatus.Unknown : _commands.StatusOf(result);
+        if (status != GuestStatus.Unknown)
+            Turn(record.Definition.Id).WasInstalled = true;
+        return status;
     }
 
     private async Task<(ToolResult? Result, string Problem)> CallAsync(

@@ -39,16 +39,5 @@ internal static class Launchers
         return [.. left.Values.Where(process => IsShell(process) && !IsServed(process)).Select(process => WatchedProcess.Open(process.Id)).OfType<WatchedProcess>()];
     }
 
-    private static bool IsShell(ProcessStat process)
-    {
-        try
-        {
-            var program = new FileInfo(process.Folder + "exe").LinkTarget?.Replace(" (deleted)", "", StringComparison.Ordinal);
-            return Path.GetFileName(program) is "sh" or "dash" or "bash" or "zsh" or "ksh" or "busybox";
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsBehind(e))
-        {
-            return false;
-        }
-    }
+    private static bool IsShell(ProcessStat process) => ProcessStat.ProgramOf(process.Id) is "sh" or "dash" or "bash" or "zsh" or "ksh" or "busybox";
 }

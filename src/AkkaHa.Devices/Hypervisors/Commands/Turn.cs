@@ -31,6 +31,9 @@ internal sealed class Turn : IDisposable
     /// <summary>Whether this daemon made the guest's record: then it knows itself how far its start is.</summary>
     public bool IsOwn { get; set; }
 
+    /// <summary>Whether its command has ever told this daemon how the guest stands.</summary>
+    public bool WasInstalled { get; set; }
+
     /// <summary>Whether a start is under way.</summary>
     public bool IsStarting => _start is not null;
 

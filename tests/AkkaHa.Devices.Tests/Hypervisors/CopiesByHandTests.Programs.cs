@@ -1,0 +1,64 @@
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Tests.Hypervisors;
+
+// Copies and writers whose command line does not begin with a name of QEMU.
+public sealed partial class CopiesByHandTests
+{
+    private const string NamedGuest = "-accel tcg,tb-size=8 -M pc -m 16 -nodefaults -display none -name vm-4711";
+
+    [Theory]
+    [InlineData("exec ./link")]
+    [InlineData("exec -a web01 qemu-system-i386")]
+    public async Task One_is_found_whatever_its_program_was_called(string call)
+    {
+        await using var host = Host();
+        File.CreateSymbolicLink(_folder["link"], ToolPath.Require("qemu-system-i386"));
+
+        StartShell($"{call} {NamedGuest}");
+
+        Assert.Equal(Id, (await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the copy"))[0].Id);
+    }
+
+    [Fact]
+    public async Task One_is_found_whose_process_was_a_script_at_the_last_look()
+    {
+        await using var host = Host();
+        await Real.RunAsync("mkfifo", _folder["go"]);
+        await OpensAsync(StartShell($"exec 3<>go; read -u 3; exec qemu-system-i386 {NamedGuest}"), _folder["go"]);
+        Assert.Empty(await host.ListAsync());
+
+        await Real.RunAsync("sh", "-c", $"echo >{_folder["go"]}");
+
+        Assert.Equal(Id, (await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the copy"))[0].Id);
+    }
+
+    [Fact]
+    public async Task Another_program_that_writes_the_disk_is_named_before_a_start_and_outlives_the_lease()
+    {
+        await using var host = Host();
+        var writer = StartShell($"exec qemu-nbd -f raw -k {_folder["nbd"]} d.raw");
+        await WritesAsync(writer, _folder["d.raw"]);
+
+        Assert.Equal($"the process {writer.Process.Id} (qemu-nbd)", (await host.SearchAsync(Definition(Id, Uuid), isPlaced: false))?.Name);
+        Assert.Empty((await host.CloseGateAsync("lease ended", Real.Patience)).Killed);
+        Assert.False(writer.Process.HasExited);
+    }
+
+    [Theory]
+    [InlineData("exec sleep 1000 <d.raw")]
+    [InlineData("cp /bin/bash smbd; mkfifo never; exec ./smbd -c 'exec 3<>d.raw; read <>never'")]
+    public async Task A_program_that_only_reads_the_disk_or_serves_it_to_other_nodes_holds_no_start_up(string script)
+    {
+        await using var host = Host();
+        await OpensAsync(StartShell(script), _folder["d.raw"]);
+
+        Assert.Null(await host.SearchAsync(Definition(Id, Uuid), isPlaced: false));
+    }
+
+    private ChildProcess StartShell(string script)
+    {
+        _byHand.Add(ChildProcess.Start(new ChildOptions("bash", ["-c", $"cd {_folder.Path}; {script}"])));
+        return _byHand[^1];
+    }
+}
