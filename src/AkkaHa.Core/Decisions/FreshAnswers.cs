@@ -22,7 +22,7 @@ public static class FreshAnswers
     private const int TimeBits = 40;
 
     /// <summary>Names a question by the CRM that asks and by its time; the answers repeat it. It is never negative: a report leaves such a name out.</summary>
-    public static long Round(Observations seen) => ((seen.Epoch.Number << TimeBits) & long.MaxValue) | (long)seen.Now.TotalMilliseconds;
+    public static long Round(Observations seen) => Round(seen, seen.Now);
 
     /// <summary>The guests that were started though a node had not answered in time. It is asked until it does: a second copy may live there.</summary>
     public static IEnumerable<ResourceRecord> AskedOn(ClusterState state, Observations seen) =>
@@ -39,7 +39,7 @@ public static class FreshAnswers
     /// <param name="provenAt">The <see cref="NewestProof"/>.</param>
     internal static bool IsMissing(NodeReport report, ResourceRecord resource, Observations seen, long provenAt) =>
         report.HidesStrangers && (report.Of(resource.Id) is not { } guest
-            || (guest.IsReleased && !(guest.SearchedAsOf >= Math.Max(provenAt, Math.Max(resource.ChangedIndex, resource.Token.Index)) && IsFresh(guest.SearchRound, seen))));
+            || (guest.IsReleased && !(guest.SearchedAsOf >= Math.Max(provenAt, Math.Max(resource.ChangedIndex, resource.Token.Index)) && IsFresh(guest.SearchRound, resource.Id, seen))));
 
     /// <summary>The entry that has last proven a node off.</summary>
     internal static long NewestProof(ClusterState state) => state.Nodes.Values.Select(node => node.ProvenIndex).DefaultIfEmpty().Max();
@@ -99,9 +99,12 @@ public static class FreshAnswers
         let node = report.Session.Node
         select writer == GuestReport.KernelAsWriter
             ? $"the kernel of {node} still holds writes to a disk of it; it starts once {node} reaches that storage again, or is switched off: akkaha fence off {node}"
-            : $"{writer} on {node} writes a disk of it, or may write an overlay on one; it starts once that disk is detached there, or that guest is stopped").FirstOrDefault();
+            : $"{writer} on {node} writes a disk of it, or may write an overlay on one; it starts once that disk is detached there, or that writer has ended").FirstOrDefault();
+
+    private static long Round(Observations seen, TimeSpan at) => ((seen.Epoch.Number << TimeBits) & long.MaxValue) | (long)at.TotalMilliseconds;
 
     // A name holds only the low bits of the epoch's number, which a CRM of another generation may share. Its clock is another one, and may be ahead.
-    private static bool IsFresh(long round, Observations seen) =>
-        round >> TimeBits == Round(seen) >> TimeBits && round <= Round(seen) && Round(seen) - round <= (long)Age.TotalMilliseconds;
+    private static bool IsFresh(long round, ResourceId id, Observations seen) =>
+        round >> TimeBits == Round(seen) >> TimeBits && round <= Round(seen) && Round(seen) - round <= (long)Age.TotalMilliseconds
+        && !(seen.VanishedWriters.At.TryGetValue(id, out var vanishedAt) && round < Round(seen, vanishedAt));
 }

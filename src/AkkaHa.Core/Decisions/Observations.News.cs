@@ -16,6 +16,8 @@ public sealed partial record Observations
     // When the CRM's own node looked last.
     private TimeSpan LookedAt { get; init; }
 
+    internal VanishedWriters VanishedWriters { get; private init; } = VanishedWriters.None;
+
     /// <summary>The same look without its time: two are equal while nothing but time has passed.</summary>
     public Observations Timeless => this with
     {
@@ -62,7 +64,7 @@ public sealed partial record Observations
             return this;
         var next = this with { Newest = Newest.SetItem(name, report.Sequence), HeardAt = HeardAt.SetItem(name, now), LastReportAt = LastReportAt.SetItem(name, now) };
         // One that says nothing new leaves what is seen as it was, so that it costs no decision.
-        return known?.SaysTheSameAs(report) == true && !isAwaited ? next : next with { Reports = Reports.SetItem(name, report) };
+        return known?.SaysTheSameAs(report) == true && !isAwaited ? next : next with { Reports = Reports.SetItem(name, report), VanishedWriters = VanishedWriters.With(report, now) };
     }
 
     /// <summary>

@@ -28,7 +28,7 @@ public sealed partial record LocalManager
     {
         var found = (
             from guest in guests
-            where guest is { Id: not null, SecondCopy: not null, State: RunState.Running or RunState.Unknown } && Guests.GetValueOrDefault(guest.Id.Value)?.State == GuestState.Running
+            where guest is { Id: not null, SecondCopy: not null } && IsFirstCopy(guest.Id.Value, guest)
             select new SecondCopy(guest.Id!.Value, guest.SecondCopy!.Value)).ToList();
         return found.Count == 0 ? Do() : (this with { SecondCopies = [.. SecondCopies.Union(found).TakeLast(MostSecondCopies)] }).Do(
         [
@@ -36,6 +36,15 @@ public sealed partial record LocalManager
             .. found.Where(_ => isArmed).Select(copy => new LocalEffect.EndSecondCopy(copy.ProcessId)),
         ]);
     }
+
+    // A process that waits is the guest only where HA is migrating that: any other may wait in vain, beside the only copy that runs.
+    private bool IsFirstCopy(ResourceId id, RunningGuest guest) => Guests.GetValueOrDefault(id)?.State switch
+    {
+        GuestState.Running => guest.State is RunState.Running or RunState.Unknown || Standstills.GoesOn(guest.Standstill),
+        GuestState.Sending or GuestState.AtSwitchOver => true,
+        GuestState.Incoming => !Arriving.Contains(id),
+        _ => false,
+    };
 
     /// <summary>It is time to ask for all guests of HA. Commands that hang may still be answering the last time.</summary>
     public LocalStep Seek() => IsClosed || IsSeeking ? Do() : (this with { IsSeeking = true }).Do(new LocalEffect.FindStrangers(Guests, IsLeaving: false));

@@ -27,7 +27,11 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     /// <summary>The disks that it writes: its own, and what somebody has attached by hand.</summary>
     public IEnumerable<string> Disks => definition.Disks.Concat(Attached).Select(disk => SharedDisks.Behind(disk.Path));
 
-    public IReadOnlyList<VmDisk> Attached { get; set; } = [];
+    /// <summary>A copy that is moved by hand shares this list with its source.</summary>
+    public List<VmDisk> Attached { get; set; } = [];
+
+    /// <summary>Whether somebody has paused it, for no migration.</summary>
+    public bool IsSuspended { get; set; }
 
     /// <summary>Where its migration away stands.</summary>
     public MigrationStage Stage { get; set; }

@@ -141,7 +141,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(300)));
         if (machine.IsHypervisorSilent)
             throw new IOException($"whether {definition.Id} runs on {machine.Name} cannot be told: its hypervisor does not answer");
-        if (!machine.Guests.ContainsKey(definition.Id) && definition.Disks.Any(disk => machine.AttachedDisks.Contains(disk.Path)))
+        if (!machine.Guests.ContainsKey(definition.Id) && machine.Rescues(definition))
             return new RunningGuest("a rescue system", Guid.Empty, 0, RunState.Running);
         if (!machine.Guests.TryGetValue(definition.Id, out var guest))
             return machine.Guests.Values.FirstOrDefault(other => other.Disks.Intersect(definition.Disks.Select(disk => SharedDisks.Behind(disk.Path))).Any()) is { } writer ? Seen(writer) : null;
@@ -253,7 +253,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     private RunningGuest Seen(Guest guest) => new(guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId, machine.IsHypervisorSilent ? RunState.Unknown : guest.State)
     {
         Token = guest.Token,
-        Standstill = guest.IsLeftPaused ? Standstill.Leaving : Standstill.None,
+        Standstill = guest.IsLeftPaused ? Standstill.Leaving : guest.IsSuspended ? Standstill.Paused : Standstill.None,
         Uptime = World.Elapsed - guest.SpawnedAt,
     };
 

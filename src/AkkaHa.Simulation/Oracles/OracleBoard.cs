@@ -153,7 +153,8 @@ internal sealed class OracleBoard
                 _writers.Proven(proven.Proof);
                 break;
             // A real second copy has ended the run before this, so HA gives up a guest that ran once. A silent hypervisor is left out: its guests count as running.
-            case DeclareSplit split when !split.Copies.Exists(s => _world.Machine(s.Node).IsHypervisorSilent):
+            // A copy that is suspended is a real one, though it has ended no run.
+            case DeclareSplit split when !split.Copies.Select(s => _world.Machine(s.Node)).Any(m => m.IsHypervisorSilent || m.Guests.GetValueOrDefault(split.Id)?.IsSuspended == true):
                 Violated("L1", $"{split.Id} is said to have run on {string.Join(" and ", split.Copies.Select(s => s.Node))} at once, and did not.");
                 break;
             case Genesis genesis:

@@ -70,6 +70,8 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
         var disks = DisksOf(guest);
         foreach (var other in world.Machines.Values)
         {
+            if (other.Rescues(guest.Definition))
+                board.Violated("S1", $"{guest.Id} runs on {machine.Name} while a rescue system on {other.Name} writes its disk.");
             foreach (var writer in other.Guests.Values)
             {
                 if (writer.Id != guest.Id && writer.State == RunState.Running && disks.Overlaps(DisksOf(writer)))

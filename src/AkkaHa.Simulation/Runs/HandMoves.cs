@@ -14,8 +14,10 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
 {
     private const double ShareMovedOn = 0.3;
     private const double ShareLeftPaused = 0.3;
+    private const double ShareSilenced = 0.7;
 
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
+    private static readonly FaultKind[] Silences = [FaultKind.Partition, FaultKind.Freeze, FaultKind.DaemonCrash, FaultKind.DaemonRestart];
 
     private readonly Chance _chance = new(world.Settings.Seed, "hand moves");
     private readonly Chance _telling = new(world.Settings.Seed, "ends of hand moves");
@@ -99,8 +101,36 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
             if (isStopped && IsLeftStopped(id) && Takes(world.Machine(on), guest) && world.Machine(on).Guests.Values.FirstOrDefault(g => g.State == RunState.Running) is { } repairer)
             {
                 world.Trace.Add("operator", $"the disks of {id} are attached by hand to {repairer.Id} on {on}");
-                repairer.Attached = guest.Definition.Disks;
-                world.Loop.After(_chance.Span(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(40)), () => repairer.Attached = []);
+                repairer.Attached.AddRange(guest.Definition.Disks);
+                if (_chance.Is(ShareMovedOn))
+                    world.Loop.After(_chance.Span(TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(15)), () => Move(repairer.Id, through));
+                world.Loop.After(_chance.Span(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(40)), repairer.Attached.Clear);
+            }
+
+            world.Loop.After(_chance.Span(TimeSpan.Zero, TimeSpan.FromSeconds(5)), () => client.Submit(through, new SetRequested(id, RequestedState.Started)));
+        });
+    }
+
+    /// <summary>
+    /// Has HA stop the guest, and gives its disks to a rescue system on a node, which no lease ends. HA is to run the guest again while that still works, and the node may fall
+    /// silent before or after it has told of the writer.
+    /// </summary>
+    public void Rescue(NodeName through, ResourceId id, NodeName on)
+    {
+        if (Copy(id) is not { } guest)
+            return;
+        var host = world.Machine(on);
+        client.Submit(through, new SetRequested(id, RequestedState.Stopped));
+        world.When(() => Copy(id) is null, StopTimeout, isStopped =>
+        {
+            if (isStopped && IsLeftStopped(id) && Takes(host, guest))
+            {
+                world.Trace.Add("operator", $"a rescue system on {on} writes the disks of {id}");
+                var disks = guest.Definition.Disks.Select(disk => disk.Path).ToList();
+                host.AttachedDisks.UnionWith(disks);
+                world.Loop.After(_chance.Span(TimeSpan.FromSeconds(20), TimeSpan.FromSeconds(60)), () => host.AttachedDisks.ExceptWith(disks));
+                if (_chance.Is(ShareSilenced))
+                    faults.Schedule(new Fault(_chance.Of(Silences), _chance.NextDouble() * 10, 30, [on.Value]));
             }
 
             world.Loop.After(_chance.Span(TimeSpan.Zero, TimeSpan.FromSeconds(5)), () => client.Submit(through, new SetRequested(id, RequestedState.Started)));
@@ -140,7 +170,7 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
     private void StartByHand(Machine host, Guest stopped)
     {
         // Who has lent its disks to another guest knows that.
-        if (world.Machines.Values.SelectMany(m => m.Guests.Values).Any(other => other.Disks.Intersect(stopped.Disks).Any()))
+        if (world.Machines.Values.Any(m => m.Rescues(stopped.Definition) || m.Guests.Values.Any(other => other.Disks.Intersect(stopped.Disks).Any())))
             return;
         world.Trace.Add("operator", $"{stopped.Id} is started by hand on {host.Name}");
         var guest = host.Spawn(stopped.Definition, Token.None);
@@ -161,7 +191,7 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
             client.Submit(through, new SetRequested(stopped.Id, RequestedState.Started));
             // Only in this moment does it matter that the node cannot say what it runs.
             if (_chance.Is(0.5))
-                faults.Schedule(new Fault(_chance.Of([FaultKind.Partition, FaultKind.Freeze, FaultKind.DaemonCrash, FaultKind.DaemonRestart]), _chance.NextDouble() * 0.2, 20, [on.Value]));
+                faults.Schedule(new Fault(_chance.Of(Silences), _chance.NextDouble() * 0.2, 20, [on.Value]));
         });
     });
 
@@ -178,6 +208,7 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
         var target = world.Machine(to);
         var copy = target.Spawn(guest.Definition, Token.None);
         copy.State = RunState.Incoming;
+        copy.Attached = guest.Attached;
         copy.IsForgotten = world.Settings.StartsByCommand;
         world.Trace.Add("operator", $"{id} is moved by hand from {source.Name} to {to}");
         world.Loop.After(_chance.Span(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(5)), () =>

@@ -204,6 +204,7 @@ public sealed class Run
             "start-without-daemon" => () => _byHand.StartWithoutDaemon(node, Id(), To(), isShutDown: false),
             "start-after-shutdown" => () => _byHand.StartWithoutDaemon(node, Id(), To(), isShutDown: true),
             "move-without-daemon" => () => _byHand.MoveWithoutDaemon(Id(), To()),
+            "rescue" => () => _byHand.Rescue(node, Id(), To()),
             "lend-disks" => () => _byHand.LendDisks(node, Id(), To()),
             _ => () => _operator.Submit(node, Command(step, Id, To)),
         };

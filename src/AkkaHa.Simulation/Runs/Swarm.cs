@@ -60,6 +60,9 @@ public static class Swarm
     // And start them.
     private const double ShareWithHandStarts = 0.25;
 
+    // And repair the disk of one with a rescue system.
+    private const double ShareWithRescue = 0.15;
+
     // Clusters that are drilled while real faults happen.
     private const double ShareWithDrills = 0.25;
 
@@ -140,6 +143,9 @@ public static class Swarm
         // Who has given a guest's disk away starts it no more. And a hypervisor that is silent for long cannot say what was started by hand.
         if (starts.Is(ShareWithHandStarts) && plan.Operator.All(step => step.Verb != "disk") && plan.Faults.All(fault => fault.Kind != FaultKind.HypervisorSilent))
             plan = plan with { Operator = [.. plan.Operator, .. StartsByHand(starts, plan, names)] };
+        var rescue = new Chance(seed, "rescue system");
+        if (rescue.Is(ShareWithRescue) && plan.Operator.All(step => step.Verb != "disk"))
+            plan = plan with { Operator = [.. plan.Operator, DrawStep(rescue, Math.Round(15 + (rescue.NextDouble() * plan.SafetySeconds * 0.3), 3), names, vms) with { Verb = "rescue" }] };
         plan = WithLostMajority(plan, new Chance(seed, "lost majority"), names);
         plan = WithRollback(plan, new Chance(seed, "rolled back"), names);
         var stranger = new Chance(seed, "controller of a stranger");
@@ -164,10 +170,10 @@ public static class Swarm
     private static bool ShowsPowerReturn(RunPlan plan) => !Has(plan, FaultKind.HypervisorSilent) && (IsNetworkWhole(plan)
         || (plan.HasBmcs && !Has(plan, FaultKind.BmcDead, FaultKind.BmcSlow, FaultKind.BmcLate, FaultKind.BmcReset, FaultKind.BmcsCrossed, FaultKind.FencePathCut)));
 
-    // Drills cut links, too, and so does the trouble that follows a start by hand.
+    // Drills cut links, too, and so does the trouble that follows a start by hand or a rescue.
     private static bool IsNetworkWhole(RunPlan plan) =>
         !Has(plan, FaultKind.Partition, FaultKind.OneWay, FaultKind.LinkCut, FaultKind.Flap, FaultKind.HostPause)
-        && !plan.Operator.Any(step => step.Verb is "drill" or "drill-all" or "start-by-hand");
+        && !plan.Operator.Any(step => step.Verb is "drill" or "drill-all" or "start-by-hand" or "rescue");
 
     private static bool Has(RunPlan plan, params FaultKind[] kinds) => plan.Faults.Any(fault => kinds.Contains(fault.Kind));
 

@@ -119,6 +119,9 @@ internal sealed class Machine
     /// <summary>The disks that a process writes which is no guest of HA, as a rescue system does. Only the loss of power ends it.</summary>
     public HashSet<string> AttachedDisks { get; } = [];
 
+    /// <summary>Whether a disk of a guest is among the <see cref="AttachedDisks"/>.</summary>
+    public bool Rescues(VmDefinition guest) => guest.Disks.Any(disk => AttachedDisks.Contains(disk.Path));
+
     /// <summary>Whether this machine reaches none of the power devices, which are well.</summary>
     public bool IsFencePathCut { get; set; }
 

@@ -63,6 +63,26 @@ public sealed class LocalManagerTests
         Assert.Empty(running.EndSecondCopies([guest with { State = RunState.Incoming }], isArmed).Effects);
     }
 
+    [Theory]
+    [InlineData(GuestState.Running, RunState.Paused, Standstill.Paused)]
+    [InlineData(GuestState.Sending, RunState.Running, Standstill.None)]
+    [InlineData(GuestState.Incoming, RunState.Incoming, Standstill.Unsaid)]
+    public void A_second_copy_is_also_ended_beside_a_guest_that_is_suspended_or_that_HA_migrates(GuestState ordered, RunState state, Standstill standstill)
+    {
+        var guest = new RunningGuest("vm-101", Guid.Empty, 7, state) { Standstill = standstill, SecondCopy = 8 };
+        var manager = _manager.Change(new GuestReport(guest.Id!.Value, Guid.Empty, ordered, Token.None)).Next;
+
+        Assert.Contains(new LocalEffect.EndSecondCopy(8), manager.EndSecondCopies([guest], isArmed: true).Effects);
+    }
+
+    [Fact]
+    public void No_copy_is_ended_for_one_that_waits_and_that_nobody_has_ordered()
+    {
+        var waiting = new RunningGuest("vm-101", Guid.Empty, 7, RunState.Incoming) { SecondCopy = 8 };
+
+        Assert.Empty(_manager.Looking().Looked([waiting]).Next.EndSecondCopies([waiting], isArmed: true).Effects);
+    }
+
     [Fact]
     public void Before_it_is_known_what_lives_there_a_node_does_not_leave_and_waits_longer_for_the_list_of_guests()
     {

@@ -67,6 +67,45 @@ public sealed class ForeignWriterTests
         Assert.True(world.RunUntil(() => Runner() is not null, TimeSpan.FromSeconds(180)), string.Join('\n', world.Trace.Tail));
     }
 
+    [SimulatedFact]
+    public void A_guest_goes_on_waiting_while_the_writer_is_moved_from_node_to_node()
+    {
+        var cluster = new OneGuestCluster(hasBmcs: true);
+        var (machines, disk) = (cluster.World.Machines.Values.ToList(), cluster.Guest.Definition.Disks[0].Path);
+        cluster.Client.Submit(cluster.Other, new SetRequested(_vm, RequestedState.Stopped));
+        Assert.True(cluster.World.RunUntil(() => !cluster.Runs, TimeSpan.FromSeconds(60)));
+        machines[0].AttachedDisks.Add(disk);
+        cluster.Client.Submit(cluster.Other, new SetRequested(_vm, RequestedState.Started));
+
+        for (var move = 1; move <= 12; move++)
+        {
+            Assert.False(cluster.World.RunUntil(() => cluster.Runs, TimeSpan.FromSeconds(9.7)), string.Join('\n', cluster.World.Trace.Tail));
+            machines.ForEach(machine => machine.AttachedDisks.Clear());
+            machines[move % machines.Count].AttachedDisks.Add(disk);
+            // From then on that node is asked at other times than the rest.
+            if (move == 1)
+                machines.First(machine => machine.AttachedDisks.Count == 0 && machine != machines[0]).CrashDaemon(TimeSpan.FromSeconds(1));
+        }
+
+        machines.ForEach(machine => machine.AttachedDisks.Clear());
+        Assert.True(cluster.World.RunUntil(() => cluster.Runs, TimeSpan.FromSeconds(20)));
+    }
+
+    [SimulatedFact]
+    public void A_guest_that_has_crashed_goes_on_waiting_because_the_log_knows_of_the_writer()
+    {
+        var cluster = new OneGuestCluster(hasBmcs: false, hasWatchdogs: true);
+        var host = cluster.World.Machine(cluster.Other);
+        cluster.Home.EndGuest(cluster.Guest, GuestExitReason.Crashed, "somebody has destroyed it");
+        host.AttachedDisks.Add(cluster.Guest.Definition.Disks[0].Path);
+        Assert.True(cluster.World.RunUntil(() => cluster.Resource.AwaitedHosts.Contains(host.Boot), TimeSpan.FromSeconds(5)));
+
+        cluster.CutOff(host.Name);
+
+        Assert.False(cluster.World.RunUntil(() => cluster.Runs, TimeSpan.FromSeconds(60)));
+        Assert.Equal(ProofKind.Bound, cluster.World.Oracles.State.Nodes[host.Name].Proof?.Kind);
+    }
+
     private static void StartsOnlyAfterReturnOf(string node, Action<SimulatedWorld, Machine, Action> fault)
     {
         var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes], HasBmcs = false, NodeConfiguration = "watchdog.device = simulated" });

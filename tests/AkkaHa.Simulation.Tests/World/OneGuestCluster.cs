@@ -13,9 +13,9 @@ internal sealed class OneGuestCluster
 
     private static readonly NodeName[] _nodes = [new("n1"), new("n2"), new("n3")];
 
-    public OneGuestCluster(bool hasBmcs, bool hasSbd = false)
+    public OneGuestCluster(bool hasBmcs, bool hasSbd = false, bool hasWatchdogs = false)
     {
-        World = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes], HasBmcs = hasBmcs, HasSbd = hasSbd });
+        World = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes], HasBmcs = hasBmcs, HasSbd = hasSbd, NodeConfiguration = hasWatchdogs ? "watchdog.device = simulated" : "" });
         Client = new OperatorClient(World);
         World.PowerOn();
         Assert.True(World.RunUntil(() => Client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == 3, TimeSpan.FromSeconds(60)));

@@ -24,7 +24,7 @@ public static class Copies
                 continue;
             foreach (var (_, guest) in report.Guests)
             {
-                if (state.Resources.TryGetValue(guest.Id, out var resource) && IsAlive(guest, resource, node) && !(once ??= []).Add(guest.Id))
+                if (state.Resources.ContainsKey(guest.Id) && IsAlive(guest) && !(once ??= []).Add(guest.Id))
                     twice = twice.Add(guest.Id);
             }
         }
@@ -181,12 +181,12 @@ public static class Copies
         [.. from node in state.Nodes.Values
             where node.IsOnline
             let guest = seen.ReportOf(node)?.Of(id)
-            where guest is not null && state.Resources.TryGetValue(id, out var resource) && IsAlive(guest, resource, node)
+            where guest is not null && state.Resources.ContainsKey(id) && IsAlive(guest)
             select node.Session!.Value];
 
     // What stands still writes nothing: while somebody migrates a guest by hand, both nodes have a process of it, and one of them runs.
-    // But the owner's copy that is only paused would go on, over what the other one has written.
-    private static bool IsAlive(GuestReport guest, ResourceRecord resource, NodeRecord node) =>
-        (!guest.IsStill || (Standstills.GoesOn(guest.Standstill) && resource.Owner == node.Session))
+    // But a copy that is only paused would go on, over what the other one has written.
+    private static bool IsAlive(GuestReport guest) =>
+        (!guest.IsStill || Standstills.GoesOn(guest.Standstill))
         && guest.State is GuestState.Running or GuestState.Stopping or GuestState.StopFailed or GuestState.Sending or GuestState.AtSwitchOver;
 }

@@ -124,7 +124,9 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
             stray.IsOfCommand &= stray.Process.HasExited || IsDrivers(stray.Process.Id, stray.Id);
         }
 
-        var strays = _strays.Values.Where(stray => !stray.Process.HasExited && !IsDrivers(stray.Process.Id, stray.Id)).Select(stray => stray.Look()).OrderByDescending(guest => guest.Uptime).ToList();
+        // One process speaks for each guest. One that stands still must not hide one that runs.
+        var strays = _strays.Values.Where(stray => !stray.Process.HasExited && !IsDrivers(stray.Process.Id, stray.Id)).Select(stray => stray.Look())
+            .OrderByDescending(guest => guest.State == RunState.Running).ThenByDescending(guest => guest.Uptime).ToList();
         var byGuest = copies.ToLookup(copy => copy.Guest.Id);
         return
         [
@@ -211,9 +213,12 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
             let arguments = process.Arguments()
             where arguments is not null && !ProcessStat.IsNameAlone(arguments) && TraitBook.Writes(process.Id, arguments)(copy.Guest)
             orderby process.Id == guest.ProcessId descending, process.StartTicks
-            select (process.Id, process.ParentId, MayWait: MayWaitForGuest(arguments))).ToList();
+            select (process.Id, process.ParentId, process.StartTicks, MayWait: MayWaitForGuest(arguments), IsSent: TraitBook.After(arguments, "-incoming") is not null)).ToList();
+        // Beside a guest that stands still, only one that has booted since is a second copy: any other may be the other end of its migration.
+        var others = guest.State is RunState.Running or RunState.Unknown ? writers.Skip(1)
+            : writers.Where(writer => !writer.IsSent && writer.ParentId != guest.ProcessId && writer.StartTicks > ProcessStat.Read(guest.ProcessId)?.StartTicks);
         // A guest can be migrated within its host, and QEMU has helpers that bear its command line.
-        return writers.Skip(1).Where(writer => !writer.MayWait && !writers.Exists(parent => parent.Id == writer.ParentId)).Select(writer => (int?)writer.Id).FirstOrDefault();
+        return others.Where(writer => !writer.MayWait && !writers.Exists(parent => parent.Id == writer.ParentId)).Select(writer => (int?)writer.Id).FirstOrDefault();
     }
 
     // One that waits for a migration opens the files of -drive for writing only when it goes on. Those of -blockdev it may open so at once, and of the network nothing is seen.

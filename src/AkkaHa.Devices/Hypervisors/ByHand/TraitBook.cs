@@ -83,7 +83,9 @@ internal sealed class TraitBook
     {
         var open = OpenFile.Of(pid).ToList();
         var hasOverlay = open.Exists(file => file.MayBeWrittenDisk);
-        return Writes(pid, arguments, [.. open.Where(file => file.IsWritten || hasOverlay).Select(file => file.Path)]);
+        // At either end of a migration QEMU only reads the disks that it is to write.
+        var isToWrite = DiskUse.WrittenBy(arguments).Any(disk => disk.Path is not null);
+        return Writes(pid, arguments, [.. open.Where(file => file.IsWritten || hasOverlay || isToWrite).Select(file => file.Path)]);
     }
 
     /// <summary>

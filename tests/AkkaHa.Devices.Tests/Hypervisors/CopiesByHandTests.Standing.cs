@@ -1,0 +1,56 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.ByHand;
+
+namespace AkkaHa.Devices.Tests.Hypervisors;
+
+// What a process that waits for a migration must not hide.
+public sealed partial class CopiesByHandTests
+{
+    private const string UnlockedDisk = "format=raw,if=ide,file.locking=off,file={disk}";
+
+    [Fact]
+    public async Task One_that_runs_speaks_for_the_guest_though_an_older_one_waits_for_a_migration()
+    {
+        await using var host = Host();
+        Start("-name", "vm-4711", "-incoming", "defer", "-drive", UnlockedDisk);
+        await Real.EventuallyAsync(() => host.ListAsync(), guests => guests is [{ State: RunState.Paused }], "the copy that waits");
+        Start("-name", "vm-4711", "-drive", UnlockedDisk);
+        await WritesAsync(_byHand[1], _folder["d.raw"]);
+
+        var listed = Assert.Single(await host.ListAsync());
+
+        Assert.Equal((RunState.Running, _byHand[1].Process.Id), (listed.State, listed.ProcessId));
+    }
+
+    [Fact]
+    public async Task One_that_boots_beside_the_destination_of_a_migration_is_a_second_copy()
+    {
+        await using var host = Host();
+        Assert.True(host.OpenGate(TimeSpan.MaxValue));
+        try
+        {
+            Assert.NotNull((await host.PrepareIncomingAsync(Definition(Id, Uuid), Real.Token(1), "tcp:127.0.0.1:0")).Address);
+            Start("-name", "vm-4711", "-drive", UnlockedDisk);
+
+            var listed = Assert.Single(await Real.EventuallyAsync(() => host.ListAsync(), guests => guests[0].SecondCopy is not null, "the second copy"));
+
+            Assert.Equal((RunState.Incoming, _byHand[0].Process.Id), (listed.State, listed.SecondCopy));
+        }
+        finally
+        {
+            await host.CloseGateAsync("the test is over", Real.Patience);
+        }
+    }
+
+    [Fact]
+    public async Task Another_guest_that_is_about_to_arrive_with_the_disk_is_named_before_a_start()
+    {
+        await using var host = Host();
+        var other = new GuestTraits(ResourceId.Vm(4712), Guid.NewGuid(), [_folder["other.raw"]]);
+        host.KnowAlso([other]);
+        Start("-uuid", other.Uuid.ToString(), "-incoming", "defer", "-drive", UnlockedDisk);
+        await OpensAsync(_byHand[0], _folder["d.raw"]);
+
+        Assert.Equal(other.Id, (await host.SearchAsync(Definition(Id, Uuid), isPlaced: false))?.Id);
+    }
+}
