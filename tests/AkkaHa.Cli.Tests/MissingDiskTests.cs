@@ -26,6 +26,16 @@ public sealed class MissingDiskTests : IDisposable
     }
 
     [Theory]
+    [InlineData("/dev/sdb", true)]
+    [InlineData("/dev/nvme1n2p3", true)]
+    [InlineData("/dev/mapper/mpatha-part1", true)]
+    [InlineData("/dev/dm-3", true)]
+    [InlineData("/dev/disk/by-id/wwn-0x6001405", false)]
+    [InlineData("/dev/sdata/vm-100", false)]
+    [InlineData("/dev/rbd/pool/vm-100", false)]
+    public void A_device_that_each_host_numbers_by_itself_is_warned_of(string path, bool isWarned) => Assert.Equal(isWarned, CountedDevices.Warnings(Guest($"san:{path}")).Any());
+
+    [Theory]
     [InlineData("nbd://10.0.0.1/disk")]
     [InlineData("rbd:pool/image")]
     [InlineData("/dev/null")]

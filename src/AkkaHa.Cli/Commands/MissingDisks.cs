@@ -16,14 +16,16 @@ internal static class MissingDisks
     // A storage that hangs holds up nobody.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
-    /// <summary>Looks, and writes to standard error what is missing and what to type.</summary>
+    /// <summary>Looks, and writes to standard error what is missing or badly named, and what to type.</summary>
     public static async Task Tell(OperatorClient client, NodeEndpoint endpoint, ResourceId id)
     {
-        if (!endpoint.IsThisHost)
-            return;
         try
         {
             var guest = (await client.Resources(endpoint, id, StatusCommand.Timeout).ConfigureAwait(false)).Resources[0];
+            foreach (var warning in CountedDevices.Warnings(guest.Definition))
+                await Console.Error.WriteLineAsync(warning).ConfigureAwait(false);
+            if (!endpoint.IsThisHost)
+                return;
             var missing = await new DeviceThread("disks").RunAsync(() => Of(guest.Definition), Patience, SystemClock.Instance).ConfigureAwait(false);
             if (missing.Count == 0)
                 return;

@@ -75,7 +75,7 @@ public sealed class DiskOwnership(Boot self, IEnumerable<StorageDefinition> stor
         {
             if (!_records.TryGetValue(disk.Storage, out var records) || silent.Contains(disk.Storage))
                 continue;
-            var outcome = await records.TakeDiskAsync(definition.Id, disk, record, IsVoid, cancellationToken).ConfigureAwait(false);
+            var outcome = await records.TakeDiskAsync(definition.Id, disk, record, arrives, IsVoid, cancellationToken).ConfigureAwait(false);
             if (outcome.Verdict != OwnershipVerdict.Taken && !(arrives && outcome.Verdict == OwnershipVerdict.Unreachable))
                 return outcome;
         }
@@ -83,6 +83,6 @@ public sealed class DiskOwnership(Boot self, IEnumerable<StorageDefinition> stor
         return null;
 
         // Of an earlier boot of this node nothing is left.
-        bool IsVoid(OwnershipRecord found) => arrives || (found.Owner.Node == self.Node && found.Owner != self) || _forgotten.ContainsKey(found);
+        bool IsVoid(OwnershipRecord found) => (found.Owner.Node == self.Node && found.Owner != self) || _forgotten.ContainsKey(found);
     }
 }

@@ -8,6 +8,16 @@ namespace AkkaHa.Devices.Storage;
 /// <summary>The name of a disk's ownership record: the same on every node, whatever the disk is called.</summary>
 internal static class DiskRecordName
 {
+    // Links that follow from what a device is. Those that follow from its content are the same for its clones.
+    private static readonly string[] _lasting = ["/dev/disk/by-id/wwn-", "/dev/disk/by-id/nvme-eui.", "/dev/disk/by-id/dm-uuid-"];
+
+    /// <summary>The further records of a block device, by what it is. A path such as <c>/dev/sdb</c> may lead to another device on each node.</summary>
+    public static List<string> OfDevice(StorageDefinition storage, VmDisk disk) => disk.Path.StartsWith('/') && FileNumbers.Of(disk.Path)?.Device is { } device
+        ? [.. DiskSight.LinksOf(device).Where(IsLasting).Append(DiskSight.FileBehind(device)).OfType<string>().Select(path => Of(storage, disk with { Path = path })).Except([Of(storage, disk)])]
+        : [];
+
+    private static bool IsLasting(string link) => _lasting.Any(start => link.StartsWith(start, StringComparison.Ordinal));
+
     /// <summary>By the file's number where the disk is a file of that storage, else by what its name tells. May hang with the storage.</summary>
     public static string Of(StorageDefinition storage, VmDisk disk)
     {

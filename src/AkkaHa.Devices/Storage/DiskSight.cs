@@ -60,6 +60,13 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
         return [.. found.Values];
     }
 
+    /// <summary>The links that udev has made to a device.</summary>
+    internal static IEnumerable<string> LinksOf(DeviceNumber device) =>
+        Lines($"/run/udev/data/b{device}").Where(line => line.StartsWith("S:", StringComparison.Ordinal)).Select(line => "/dev/" + line[2..]);
+
+    /// <summary>The file of a loop device; null for any other device.</summary>
+    internal static string? FileBehind(DeviceNumber device) => Lines($"/sys/dev/block/{device}/loop/backing_file").FirstOrDefault();
+
     private static void LookAt(string path, bool isImage, bool isBelow, Dictionary<string, DiskIdentity> found, int depth)
     {
         if (depth > Deepest || FileNumbers.Of(path) is not { } file)
@@ -103,9 +110,9 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
         if (depth > Deepest || !Directory.Exists(folder))
             return;
         Add(new DiskIdentity($"device {device}", []), isBelow, found);
-        foreach (var link in Lines($"/run/udev/data/b{device}").Where(line => line.StartsWith("S:", StringComparison.Ordinal)))
-            Add(DiskNames.File("", "/dev/" + link[2..]), isBelow, found);
-        if (Lines(folder + "/loop/backing_file") is [var file, ..])
+        foreach (var link in LinksOf(device))
+            Add(DiskNames.File("", link), isBelow, found);
+        if (FileBehind(device) is { } file)
             LookAt(file, isImage: false, isBelow, found, depth + 1);
         var real = new DirectoryInfo(folder).ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? folder;
         var below = Directory.Exists(real + "/slaves") ? Directory.GetDirectories(real + "/slaves").Select(slave => slave + "/dev") : [];

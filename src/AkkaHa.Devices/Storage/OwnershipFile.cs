@@ -36,16 +36,33 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
     /// <param name="id">The guest.</param>
     /// <param name="disk">The disk.</param>
     /// <param name="wanted">The guest's record.</param>
+    /// <param name="arrives">Whether the guest runs already with a disk of that name.</param>
     /// <param name="isVoid">Whether another guest's record says nothing any more.</param>
     /// <param name="cancellationToken">Ends the attempt.</param>
-    public Task<OwnershipOutcome> TakeDiskAsync(ResourceId id, VmDisk disk, OwnershipRecord wanted, Func<OwnershipRecord, bool> isVoid, CancellationToken cancellationToken = default)
+    public async Task<OwnershipOutcome> TakeDiskAsync(
+        ResourceId id, VmDisk disk, OwnershipRecord wanted, bool arrives, Func<OwnershipRecord, bool> isVoid, CancellationToken cancellationToken = default)
     {
-        return TakeAsync(id, wanted with { Guest = id, Disk = disk.Path }, () => Path.Combine(Folder, DiskRecordName.Of(storage, disk) + ".owner"), Judge, cancellationToken);
+        List<string> ofDevice = [];
+        var outcome = await TakeRecordAsync(LookUp, isOwn: arrives).ConfigureAwait(false);
+        // The name of an arriving guest's disk may lead to another device here than on its source.
+        foreach (var name in ofDevice.TakeWhile(_ => outcome.Verdict == OwnershipVerdict.Taken))
+            outcome = await TakeRecordAsync(() => name, isOwn: false).ConfigureAwait(false);
+        return outcome;
 
-        OwnershipOutcome? Judge(string path, OwnershipRecord found) =>
+        // Runs on the storage's thread, since it may hang.
+        string LookUp()
+        {
+            ofDevice = DiskRecordName.OfDevice(storage, disk);
+            return DiskRecordName.Of(storage, disk);
+        }
+
+        Task<OwnershipOutcome> TakeRecordAsync(Func<string> name, bool isOwn) =>
+            TakeAsync(id, wanted with { Guest = id, Disk = disk.Path }, () => Path.Combine(Folder, name() + ".owner"), (path, found) => Judge(path, found, isOwn), cancellationToken);
+
+        OwnershipOutcome? Judge(string path, OwnershipRecord found, bool isOwn) =>
             IsForeign(wanted, found) ? Foreign(id, path, found)
             : found.Token > wanted.Token ? Newer(id, wanted, path, found)
-            : found.Guest == id || isVoid(found) ? null
+            : found.Guest == id || isOwn || isVoid(found) ? null
             : new OwnershipOutcome(
                 OwnershipVerdict.Held,
                 $"its disk {disk.Path}{(found.Disk == disk.Path ? "" : $", which is {found.Disk},")} belongs to {found.Guest}, which was started with it on {found.Owner.Node} and may still run, says {path}", found);

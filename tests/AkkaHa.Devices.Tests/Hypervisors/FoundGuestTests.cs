@@ -72,6 +72,7 @@ public sealed class FoundGuestTests
 
     [Theory]
     [InlineData("<hostdev mode='subsystem' type='pci'/>", "has a device of this host")]
+    [InlineData("<disk type='file'><source file='/mnt/vm/data.raw'/><shareable/></disk>", "has a disk that it shares with other guests")]
     [InlineData("<tpm model='tpm-crb'/>", "has a TPM, whose keys lie on this host")]
     [InlineData("<interface type='direct'><mac address='52:54:00:12:34:57'/><source dev='eno1'/></interface>", "has a network card of the type direct")]
     public void What_no_other_node_could_give_it_keeps_a_domain_from_being_taken_over(string device, string reason) =>

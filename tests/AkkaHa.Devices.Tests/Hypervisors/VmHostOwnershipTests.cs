@@ -124,6 +124,28 @@ public sealed class VmHostOwnershipTests : IDisposable
         Assert.Equal(StartVerdict.NotOwned, (await pve1.Host.StartAsync(With(101, disk), Real.Token(5))).Verdict);
     }
 
+    [Network.NamespacesFact]
+    public async Task A_guest_neither_starts_nor_arrives_where_the_name_of_its_disk_leads_to_the_device_of_another()
+    {
+        var (pve1, pve2) = (Node("pve1"), Node("pve2"));
+        var device = (await Real.RunAsync("losetup", "--find", "--show", _folder.Write("lun", new string(' ', 4096)))).Output.Trim();
+        try
+        {
+            var (first, second) = (With(101, File.CreateSymbolicLink(_folder["sdb"], device).FullName), With(102, File.CreateSymbolicLink(_folder["sdc"], device).FullName));
+            Assert.True((await pve1.Host.StartAsync(first, Real.Token(5))).Runs);
+
+            Assert.Equal(Id, (await pve2.Host.StartAsync(second, Real.Token(6))).HeldBy?.Guest);
+            pve2.Hypervisor.Put(second, RunState.Paused);
+            Assert.Equal(StartVerdict.NotOwned, (await pve2.Host.ContinueIncomingAsync(second, Real.Token(7))).Verdict);
+            pve2.Hypervisor.Put(first, RunState.Paused);
+            Assert.True((await pve2.Host.ContinueIncomingAsync(first, Real.Token(8))).Runs);
+        }
+        finally
+        {
+            await Real.RunAsync("losetup", "--detach", device);
+        }
+    }
+
     [Fact]
     public async Task What_an_earlier_boot_of_the_node_held_is_free()
     {

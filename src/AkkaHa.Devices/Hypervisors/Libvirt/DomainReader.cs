@@ -87,6 +87,9 @@ internal static class DomainReader
         var path = Of(source, "file") ?? Of(source, "dev") ?? Network(source);
         if (path is null)
             obstacles.Add($"has a disk of the type {Of(disk, "type")}");
+        // HA would take each other guest on that disk for a copy of this one.
+        if (disk.Element("shareable") is not null && disk.Element("readonly") is null)
+            obstacles.Add("has a disk that it shares with other guests");
         var driver = disk.Element("driver");
         var format = Of(driver, "type") ?? "raw";
         if (!Enum.TryParse<DiskFormat>(format, ignoreCase: true, out var layout))

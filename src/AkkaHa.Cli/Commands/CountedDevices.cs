@@ -1,0 +1,21 @@
+using System.Text.RegularExpressions;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Cli.Commands;
+
+/// <summary>Devices that each host numbers in the order in which it finds them. On another node, or after a reboot, such a name may be another guest's disk.</summary>
+internal static partial class CountedDevices
+{
+    /// <summary>A warning for each disk of a guest that has such a name.</summary>
+    public static IEnumerable<string> Warnings(ResourceDefinition guest) =>
+        from use in DiskUse.Of(guest)
+        where use.Identity.Path is { } path && Counted().IsMatch(path)
+        select $"""
+            WARNING: {use.Identity.Path} may be another disk on another node, or after a reboot. {guest.Id} would write that one.
+              find a name that lasts:  udevadm info --query=symlink {use.Identity.Path}
+              and give it that:        akkaha set {guest.Id} --disk …
+            """;
+
+    [GeneratedRegex(@"\A/dev/((sd|vd|xvd|mapper/mpath)[a-z]+|(dm-|rbd|nbd|loop|nvme[0-9]+n)[0-9]+)((p|-part)?[0-9]+)?\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex Counted();
+}
