@@ -85,7 +85,8 @@ public static class FreshAnswers
 
     private static bool IsSilent(NodeReport? report, ResourceRecord resource, Observations seen, long provenAt) => report is null || IsMissing(report, resource, seen, provenAt);
 
-    private static bool IsOverdue(ResourceId id, Observations seen) => seen.SoughtSince.TryGetValue(id, out var since) && seen.Now - since >= Patience;
+    private static bool IsOverdue(ResourceId id, Observations seen) =>
+        seen.SoughtSince.TryGetValue(id, out var since) && seen.Now - since >= Patience && !(seen.Now - seen.VanishedWriters.Of(id) < Patience);
 
     private static string? WaitForAnswer(ClusterState state, ResourceRecord resource, Observations seen) => !IsOverdue(resource.Id, seen) ? null : (
         from node in state.Nodes.Values
@@ -106,5 +107,5 @@ public static class FreshAnswers
     // A name holds only the low bits of the epoch's number, which a CRM of another generation may share. Its clock is another one, and may be ahead.
     private static bool IsFresh(long round, ResourceId id, Observations seen) =>
         round >> TimeBits == Round(seen) >> TimeBits && round <= Round(seen) && Round(seen) - round <= (long)Age.TotalMilliseconds
-        && !(seen.VanishedWriters.At.TryGetValue(id, out var vanishedAt) && round < Round(seen, vanishedAt));
+        && !(seen.VanishedWriters.Of(id) is { } vanishedAt && round < Round(seen, vanishedAt));
 }

@@ -13,6 +13,9 @@ internal sealed record VanishedWriters(ImmutableHashSet<(NodeName Node, Resource
 {
     public static VanishedWriters None { get; } = new([], ImmutableSortedDictionary<ResourceId, TimeSpan>.Empty);
 
+    /// <summary>When a writer of that guest's disks has last vanished; null if none has.</summary>
+    public TimeSpan? Of(ResourceId id) => At.TryGetValue(id, out var at) ? at : null;
+
     /// <summary>A node reports.</summary>
     public VanishedWriters With(NodeReport report, TimeSpan now)
     {

@@ -43,8 +43,24 @@ public sealed partial class VmHost
             NoteWriters([TraitsOf(definition)]);
         else
             _departures.Forget(definition.Id);
-        if (hypervisor is IGuestSearch search && await search.SearchAsync(definition, isPlaced, cancellationToken).ConfigureAwait(false) is { } found)
-            return Strays.ByItsProcess(found, Strays.Look());
+        try
+        {
+            if (hypervisor is IGuestSearch search && await search.SearchAsync(definition, isPlaced, cancellationToken).ConfigureAwait(false) is { } found)
+                return Strays.ByItsProcess(found, Strays.Look());
+        }
+        catch (IOException) when (!isPlaced)
+        {
+            // Silence holds a failover up only for a while. A writer that is named does so until it ends.
+            if (await SearchProcessesAsync(definition).ConfigureAwait(false) is { } writer)
+                return writer;
+            throw;
+        }
+
+        return await SearchProcessesAsync(definition).ConfigureAwait(false);
+    }
+
+    private async Task<RunningGuest?> SearchProcessesAsync(VmDefinition definition)
+    {
         while (true)
         {
             KnowAlso(definition);

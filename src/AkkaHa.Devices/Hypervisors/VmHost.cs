@@ -118,7 +118,9 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
             // Again: a look in between did not find it yet, and took it for ended.
             NoteWriters([TraitsOf(definition)]);
             // One that the hypervisor made after the try before had been given up waits to be let run as well.
-            return spawned is { Verdict: StartVerdict.Started } or { Verdict: StartVerdict.AlreadyRunning, Guest.State: RunState.Prelaunch } ? await LetRunAsync(definition.Id, admission, spawned, cancellationToken).ConfigureAwait(false) : spawned;
+            return spawned is { Verdict: StartVerdict.Started } or { Verdict: StartVerdict.AlreadyRunning, Guest.State: RunState.Prelaunch }
+                ? await WithOwnDisksAsync(definition, await LetRunAsync(definition.Id, admission, spawned, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false)
+                : spawned;
         }
     }
 
@@ -134,6 +136,8 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
             return closed;
         try
         {
+            if (ownership is not null && await ownership.WrongDeviceAsync(definition, admission.Abort).ConfigureAwait(false) is { } wrong)
+                return new IncomingOutcome(new StartOutcome(StartVerdict.NotOwned, $"{definition.Id} is not received: {wrong}"));
             var incoming = await WithVolumesAsync(
                 definition,
                 () => Begin(admission, abort => migration.PrepareIncomingAsync(definition, token, listen, abort)) ?? Task.FromResult(closed),

@@ -17,6 +17,9 @@ public interface IDiskOwnership
     /// <param name="cancellationToken">Ends the attempt; what hangs in the kernel is left behind.</param>
     Task<OwnershipOutcome?> TakeAsync(VmDefinition definition, Token token, bool arrives, CancellationToken cancellationToken = default);
 
+    /// <summary>Why a running guest cannot come here: the name of a disk of it leads to another guest's device. Null where none does. Changes no record.</summary>
+    Task<string?> WrongDeviceAsync(VmDefinition definition, CancellationToken cancellationToken = default);
+
     /// <summary>The guest of that record does not run with the disk any more, says the CRM: the record keeps no other from it.</summary>
     void Forget(OwnershipRecord holder);
 
@@ -55,6 +58,18 @@ public sealed class DiskOwnership(Boot self, IEnumerable<StorageDefinition> stor
     public void Join(Guid cluster) => _cluster = new(cluster);
 
     /// <inheritdoc />
+    public async Task<string?> WrongDeviceAsync(VmDefinition definition, CancellationToken cancellationToken = default)
+    {
+        foreach (var disk in definition.Disks.Where(disk => _records.ContainsKey(disk.Storage)))
+        {
+            if ((await _records[disk.Storage].ReadDeviceAsync(disk, cancellationToken).ConfigureAwait(false)).Find(record => record.Guest != definition.Id) is { } other)
+                return $"on {self.Node} its disk {disk.Path} is the device that {other.Guest} had as {other.Disk} on {other.Owner.Node}. Name its disks by paths in /dev/disk/by-id.";
+        }
+
+        return null;
+    }
+
+    /// <inheritdoc />
     public async Task<OwnershipOutcome?> TakeAsync(VmDefinition definition, Token token, bool arrives, CancellationToken cancellationToken = default)
     {
         var record = new OwnershipRecord(token, self, time.GetUtcNow()) { Cluster = _cluster.Value };
@@ -75,7 +90,7 @@ public sealed class DiskOwnership(Boot self, IEnumerable<StorageDefinition> stor
         {
             if (!_records.TryGetValue(disk.Storage, out var records) || silent.Contains(disk.Storage))
                 continue;
-            var outcome = await records.TakeDiskAsync(definition.Id, disk, record, arrives, IsVoid, cancellationToken).ConfigureAwait(false);
+            var outcome = await records.TakeDiskAsync(definition.Id, disk, record, IsVoid, cancellationToken).ConfigureAwait(false);
             if (outcome.Verdict != OwnershipVerdict.Taken && !(arrives && outcome.Verdict == OwnershipVerdict.Unreachable))
                 return outcome;
         }
@@ -83,6 +98,6 @@ public sealed class DiskOwnership(Boot self, IEnumerable<StorageDefinition> stor
         return null;
 
         // Of an earlier boot of this node nothing is left.
-        bool IsVoid(OwnershipRecord found) => (found.Owner.Node == self.Node && found.Owner != self) || _forgotten.ContainsKey(found);
+        bool IsVoid(OwnershipRecord found) => arrives || (found.Owner.Node == self.Node && found.Owner != self) || _forgotten.ContainsKey(found);
     }
 }

@@ -8,8 +8,8 @@ namespace AkkaHa.Devices.Storage;
 /// <summary>The name of a disk's ownership record: the same on every node, whatever the disk is called.</summary>
 internal static class DiskRecordName
 {
-    // Links that follow from what a device is. Those that follow from its content are the same for its clones.
-    private static readonly string[] _lasting = ["/dev/disk/by-id/wwn-", "/dev/disk/by-id/nvme-eui.", "/dev/disk/by-id/dm-uuid-"];
+    // Links that follow from what a device is. Those that follow from its content are the same for its clones, and a logical volume has none yet when its guest starts.
+    private static readonly string[] _lasting = ["/dev/disk/by-id/wwn-", "/dev/disk/by-id/nvme-eui.", "/dev/disk/by-id/dm-uuid-mpath-"];
 
     /// <summary>The further records of a block device, by what it is. A path such as <c>/dev/sdb</c> may lead to another device on each node.</summary>
     public static List<string> OfDevice(StorageDefinition storage, VmDisk disk) => disk.Path.StartsWith('/') && FileNumbers.Of(disk.Path)?.Device is { } device

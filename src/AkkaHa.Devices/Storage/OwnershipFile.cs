@@ -21,6 +21,20 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
     public Task<OwnershipRecord?> ReadAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         _thread.RunAsync(() => Read(RecordPath(id)), timeout, time, cancellationToken);
 
+    /// <summary>The records of the block device that a disk is on this node; none where they cannot be read.</summary>
+    internal async Task<List<OwnershipRecord>> ReadDeviceAsync(VmDisk disk, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _thread.RunAsync(
+                () => DiskRecordName.OfDevice(storage, disk).Select(name => Read(RecordPath(name))).OfType<OwnershipRecord>().ToList(), timeout, time, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or TimeoutException)
+        {
+            return [];
+        }
+    }
+
     /// <summary>
     /// Makes a boot the owner, unless a record with a newer token stands there. That of another cluster stays: its guest has the same number by chance, and
     /// the records of the disks tell whether it has the same disks.
@@ -36,17 +50,18 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
     /// <param name="id">The guest.</param>
     /// <param name="disk">The disk.</param>
     /// <param name="wanted">The guest's record.</param>
-    /// <param name="arrives">Whether the guest runs already with a disk of that name.</param>
     /// <param name="isVoid">Whether another guest's record says nothing any more.</param>
     /// <param name="cancellationToken">Ends the attempt.</param>
-    public async Task<OwnershipOutcome> TakeDiskAsync(
-        ResourceId id, VmDisk disk, OwnershipRecord wanted, bool arrives, Func<OwnershipRecord, bool> isVoid, CancellationToken cancellationToken = default)
+    public async Task<OwnershipOutcome> TakeDiskAsync(ResourceId id, VmDisk disk, OwnershipRecord wanted, Func<OwnershipRecord, bool> isVoid, CancellationToken cancellationToken = default)
     {
         List<string> ofDevice = [];
-        var outcome = await TakeRecordAsync(LookUp, isOwn: arrives).ConfigureAwait(false);
-        // The name of an arriving guest's disk may lead to another device here than on its source.
-        foreach (var name in ofDevice.TakeWhile(_ => outcome.Verdict == OwnershipVerdict.Taken))
-            outcome = await TakeRecordAsync(() => name, isOwn: false).ConfigureAwait(false);
+        var outcome = await TakeRecordAsync(LookUp).ConfigureAwait(false);
+        foreach (var name in ofDevice)
+        {
+            if (outcome.Verdict == OwnershipVerdict.Taken)
+                outcome = await TakeRecordAsync(() => name).ConfigureAwait(false);
+        }
+
         return outcome;
 
         // Runs on the storage's thread, since it may hang.
@@ -56,13 +71,12 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
             return DiskRecordName.Of(storage, disk);
         }
 
-        Task<OwnershipOutcome> TakeRecordAsync(Func<string> name, bool isOwn) =>
-            TakeAsync(id, wanted with { Guest = id, Disk = disk.Path }, () => Path.Combine(Folder, name() + ".owner"), (path, found) => Judge(path, found, isOwn), cancellationToken);
+        Task<OwnershipOutcome> TakeRecordAsync(Func<string> name) => TakeAsync(id, wanted with { Guest = id, Disk = disk.Path }, () => RecordPath(name()), Judge, cancellationToken);
 
-        OwnershipOutcome? Judge(string path, OwnershipRecord found, bool isOwn) =>
+        OwnershipOutcome? Judge(string path, OwnershipRecord found) =>
             IsForeign(wanted, found) ? Foreign(id, path, found)
             : found.Token > wanted.Token ? Newer(id, wanted, path, found)
-            : found.Guest == id || isOwn || isVoid(found) ? null
+            : found.Guest == id || isVoid(found) ? null
             : new OwnershipOutcome(
                 OwnershipVerdict.Held,
                 $"its disk {disk.Path}{(found.Disk == disk.Path ? "" : $", which is {found.Disk},")} belongs to {found.Guest}, which was started with it on {found.Owner.Node} and may still run, says {path}", found);
@@ -93,7 +107,9 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
 
     private string Folder => Path.Combine(storage.Path, ".akkaha");
 
-    private string RecordPath(ResourceId id) => Path.Combine(Folder, VmDefinition.NameOf(id) + ".owner");
+    private string RecordPath(ResourceId id) => RecordPath(VmDefinition.NameOf(id));
+
+    private string RecordPath(string name) => Path.Combine(Folder, name + ".owner");
 
     // Null if another node holds the lock now.
     private OwnershipOutcome? TrySwap(ResourceId id, OwnershipRecord wanted, Func<string> pathOf, Func<string, OwnershipRecord, OwnershipOutcome?> refuse)

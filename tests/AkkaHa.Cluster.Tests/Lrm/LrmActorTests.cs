@@ -388,6 +388,8 @@ public sealed class LrmActorTests : ActorTests
         public Task<OwnershipOutcome?> TakeAsync(VmDefinition definition, Token token, bool arrives, CancellationToken cancellationToken = default) =>
             Task.FromResult<OwnershipOutcome?>(null);
 
+        public Task<string?> WrongDeviceAsync(VmDefinition definition, CancellationToken cancellationToken = default) => Task.FromResult<string?>(null);
+
         public void Forget(OwnershipRecord holder) => Forgotten.Add(holder);
 
         public void Join(Guid cluster)

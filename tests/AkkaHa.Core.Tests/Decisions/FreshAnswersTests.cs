@@ -223,6 +223,22 @@ public sealed class FreshAnswersTests
         Assert.Empty(Plan.Sought(_cluster.State, later with { SoughtSince = later.SoughtSince.Clear() }, _cluster.Settings));
     }
 
+    [Fact]
+    public void When_another_writer_has_vanished_all_nodes_are_asked_anew_and_get_their_time_to_answer()
+    {
+        _cluster.Kill(1);
+        var answered = Seen(FreshAnswers.Patience, answered: FreshAnswers.Round(Seen(FreshAnswers.Patience - _moment))).WithSought([_cluster[1]], TimeSpan.Zero);
+        var free = answered.Reports[Cluster.Node(3)];
+        var written = free with { Guests = free.Guests.SetItem(Cluster.Vm(1), free.Of(Cluster.Vm(1))! with { DiskWriter = "vm:2" }) };
+
+        var vanished = (answered with { Reports = answered.Reports.Remove(Cluster.Node(3)) })
+            .WithReport(written, answered.Now, isAwaited: false).WithReport(free with { Sequence = free.Sequence + 1 }, answered.Now, isAwaited: false);
+
+        Assert.Single(Starts(answered));
+        Assert.Empty(Starts(vanished));
+        Assert.Equal(2, Searches(vanished).Count);
+    }
+
     private IEnumerable<PlaceStart> Starts(Observations seen) => Manager.Decide(_cluster.State, seen, _cluster.Manager).OfType<PlaceStart>();
 
     private ImmutableList<GuestSearch> Searches(Observations seen) => GuestSearch.Open(_cluster.State, seen, Plan.Sought(_cluster.State, seen, _cluster.Settings));

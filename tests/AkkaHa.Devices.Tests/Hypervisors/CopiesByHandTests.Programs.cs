@@ -1,3 +1,7 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
@@ -54,6 +58,42 @@ public sealed partial class CopiesByHandTests
         await OpensAsync(StartShell(script), _folder["d.raw"]);
 
         Assert.Null(await host.SearchAsync(Definition(Id, Uuid), isPlaced: false));
+    }
+
+    [Fact]
+    public async Task A_command_that_cannot_tell_hides_no_writer()
+    {
+        await using var host = new VmHost(new CommandHypervisor(new ExecCommands(["false"]), new CommandSettings(_folder["run"]), Real.Tools, Real.Time), Real.Time);
+        await Assert.ThrowsAsync<IOException>(() => host.SearchAsync(Definition(Id, Uuid), isPlaced: false));
+        var writer = StartShell("exec sleep 1000 3<>d.raw");
+        await WritesAsync(writer, _folder["d.raw"]);
+
+        Assert.Equal(writer.Process.Id, (await host.SearchAsync(Definition(Id, Uuid), isPlaced: false))?.ProcessId);
+    }
+
+    [Theory]
+    [InlineData("off", StartVerdict.Failed)]
+    [InlineData("on", StartVerdict.Started)]
+    public async Task A_guest_that_its_command_starts_with_the_disk_of_another_is_ended_unless_it_only_reads_that(string isReadOnly, StartVerdict expected)
+    {
+        var command = _folder.Script("guest", $"""
+            cd {_folder.Path}
+            case $1 in
+              start) qemu-system-i386 {NamedGuest} -drive format=raw,if=virtio,readonly={isReadOnly},file={_folder["other.raw"]} -pidfile pid -daemonize ;;
+              status) [ -f pid ] || exit 3 ;;
+              *) kill -9 "$(cat pid)"; rm pid ;;
+            esac
+            """);
+        await using var host = new VmHost(new CommandHypervisor(new ExecCommands([command]), new CommandSettings(_folder["run"]), Real.Tools, Real.Time), Real.Time);
+        host.Know([new GuestTraits(Id, Uuid, [_folder["d.raw"]]), new GuestTraits(ResourceId.Vm(4712), Guid.NewGuid(), [_folder.Write("other.raw", "a disk")])]);
+        Assert.True(host.OpenGate(TimeSpan.MaxValue));
+
+        var started = await host.StartAsync(Definition(Id, Uuid), Real.Token(1));
+        var runs = File.Exists(_folder["pid"]);
+        await host.CloseGateAsync("the test is over", Real.Patience);
+
+        Assert.Equal((expected, started.Runs), (started.Verdict, runs));
+        Assert.Contains(runs ? "runs" : "with a disk of vm:4712", started.Detail, StringComparison.Ordinal);
     }
 
     private ChildProcess StartShell(string script)

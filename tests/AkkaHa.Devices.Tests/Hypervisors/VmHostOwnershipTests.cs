@@ -135,10 +135,8 @@ public sealed class VmHostOwnershipTests : IDisposable
             Assert.True((await pve1.Host.StartAsync(first, Real.Token(5))).Runs);
 
             Assert.Equal(Id, (await pve2.Host.StartAsync(second, Real.Token(6))).HeldBy?.Guest);
-            pve2.Hypervisor.Put(second, RunState.Paused);
-            Assert.Equal(StartVerdict.NotOwned, (await pve2.Host.ContinueIncomingAsync(second, Real.Token(7))).Verdict);
-            pve2.Hypervisor.Put(first, RunState.Paused);
-            Assert.True((await pve2.Host.ContinueIncomingAsync(first, Real.Token(8))).Runs);
+            Assert.Contains("is the device that vm:101 had", await pve2.Ownership.WrongDeviceAsync(second), StringComparison.Ordinal);
+            Assert.Null(await pve2.Ownership.WrongDeviceAsync(first));
         }
         finally
         {

@@ -81,7 +81,7 @@ internal sealed class MigrationSteps
     private NodeName? ThirdCopy() => (
         from node in _state.Nodes.Values
         where node.IsOnline && node.Name != _source.Session.Node && node.Name != _target.Session.Node
-            && _seen.ReportOf(node)?.Of(_resource.Id) is { State: GuestState.Running, IsStill: false }
+            && _seen.ReportOf(node)?.Of(_resource.Id) is { State: GuestState.Running } copy && (!copy.IsStill || Standstills.GoesOn(copy.Standstill))
         select (NodeName?)node.Name).FirstOrDefault();
 
     // Giving the migration up ends that copy, so the auditor would never see it. Null once it is told.

@@ -131,7 +131,7 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
         return
         [
             .. known.Select(guest => ByItsProcess(guest, copies)).Concat(strays.DistinctBy(guest => guest.Id))
-                .Select(guest => guest.Id is { } id && byGuest[id].Count() > 1 ? guest with { SecondCopy = SecondCopy(guest, byGuest[id]) } : guest),
+                .Select(guest => guest.Id is { } id && byGuest[id].Count() > 1 ? guest with { SecondCopy = SecondCopy(guest, isDrivers: !strays.Contains(guest), byGuest[id]) } : guest),
         ];
     }
 
@@ -204,7 +204,7 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
     }
 
     /// <summary>A process that writes the guest's disks beside the guest itself, which is the one that its driver knows, or else the oldest.</summary>
-    private static int? SecondCopy(RunningGuest guest, IEnumerable<(int Process, GuestTraits Guest)> copies)
+    private static int? SecondCopy(RunningGuest guest, bool isDrivers, IEnumerable<(int Process, GuestTraits Guest)> copies)
     {
         var writers = (
             from copy in copies
@@ -212,7 +212,7 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
             where process is { IsDead: false } && process.Uptime() >= Settled
             let arguments = process.Arguments()
             where arguments is not null && !ProcessStat.IsNameAlone(arguments) && TraitBook.Writes(process.Id, arguments)(copy.Guest)
-            orderby process.Id == guest.ProcessId descending, process.StartTicks
+            orderby isDrivers && process.Id == guest.ProcessId descending, process.StartTicks
             select (process.Id, process.ParentId, process.StartTicks, MayWait: MayWaitForGuest(arguments), IsSent: TraitBook.After(arguments, "-incoming") is not null)).ToList();
         // Beside a guest that stands still, only one that has booted since is a second copy: any other may be the other end of its migration.
         var others = guest.State is RunState.Running or RunState.Unknown ? writers.Skip(1)

@@ -43,6 +43,7 @@ public sealed class PausedCopyTests
         _cluster.RunByHand(1, node: 2);
 
         Assert.Equal("it also runs on pve2", Assert.IsType<AbortMigration>(MigrationSteps.Decide(_cluster.State, _cluster[1], _cluster.Seen())).Reason);
+        Assert.IsType<AbortMigration>(MigrationSteps.Decide(_cluster.State, _cluster[1], Changed(2, guest => guest with { Standstill = Standstill.Paused })));
     }
 
     [Fact]
