@@ -144,7 +144,7 @@ public static class Swarm
         if (starts.Is(ShareWithHandStarts) && plan.Operator.All(step => step.Verb != "disk") && plan.Faults.All(fault => fault.Kind != FaultKind.HypervisorSilent))
             plan = plan with { Operator = [.. plan.Operator, .. StartsByHand(starts, plan, names)] };
         var rescue = new Chance(seed, "rescue system");
-        if (rescue.Is(ShareWithRescue) && plan.Operator.All(step => step.Verb != "disk"))
+        if (options.Faults.IsEmpty && rescue.Is(ShareWithRescue) && plan.Operator.All(step => step.Verb != "disk"))
             plan = plan with { Operator = [.. plan.Operator, DrawStep(rescue, Math.Round(15 + (rescue.NextDouble() * plan.SafetySeconds * 0.3), 3), names, vms) with { Verb = "rescue" }] };
         plan = WithLostMajority(plan, new Chance(seed, "lost majority"), names);
         plan = WithRollback(plan, new Chance(seed, "rolled back"), names);

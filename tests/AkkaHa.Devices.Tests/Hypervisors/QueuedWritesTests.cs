@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Qemu;
@@ -86,7 +87,8 @@ public sealed class QueuedWritesTests : IAsyncLifetime
         _device = await DeviceAsync();
         await Real.RunAsync("fsfreeze", "--freeze", _folder["fs"]);
         _isFrozen = true;
-        _writer = ChildProcess.Start(new ChildOptions("dd", ["if=/dev/zero", "of=" + _device, "bs=4096", "count=1", "oflag=direct"]));
+        // It stands for a guest that has ended, so the node must not see its process.
+        _writer = ChildProcess.Start(new ChildOptions("env", [MachineMark.Variable + "=another", "dd", "if=/dev/zero", "of=" + _device, "bs=4096", "count=1", "oflag=direct"]));
         await Real.EventuallyAsync(() => File.ReadAllText($"/sys/class/block/{Path.GetFileName(_device)}/inflight").TrimEnd(), counts => counts.EndsWith('1'), "the write");
         return _device;
     }
