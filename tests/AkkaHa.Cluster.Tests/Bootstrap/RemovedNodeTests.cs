@@ -58,7 +58,8 @@ public sealed class RemovedNodeTests : ActorTests
         var (node, membership) = (_node, _membership.Ref);
         var bootstrap = Sys.ActorOf(Props.Create(() => new BootstrapActor(node, membership)), ActorNames.Bootstrap);
         _membership.ExpectMsg<WatchMembership>();
-        Sys.EventStream.Publish(new ReplicaConfiguration(null, IsSound: true));
+        // As the replica answers: what is published now may come before the actor has subscribed.
+        bootstrap.Tell(new ReplicaConfiguration(null, IsSound: true));
         Await(() => _cluster.SelfMember.Status == Akka.Cluster.MemberStatus.Up);
         return bootstrap;
     }
