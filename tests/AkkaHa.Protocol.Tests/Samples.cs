@@ -96,7 +96,7 @@ internal static class Samples
         _session, "machine-1", 9, 2048,
         new[]
         {
-            new GuestReport(_vm, _uuid, GuestState.Incoming, _token) { Address = "tcp:10.0.0.2:49152", IsSeenRunning = true },
+            new GuestReport(_vm, _uuid, GuestState.Incoming, _token) { Address = "tcp:10.0.0.2:49152", IsSeenRunning = true, KnowsNoCopy = true },
             new GuestReport(new ResourceId(ResourceKind.Vm, 8), _uuid, GuestState.Sending, _token) { SearchedAsOf = 12, SearchRound = 13, DiskWriter = "vm:9", SentPercent = 40, IsMovedByHand = true },
             new GuestReport(new ResourceId(ResourceKind.Ct, 7), _uuid, GuestState.Failed, Token.None, "no disk") { Cause = FailureCause.Storage, IsStartingUp = true, Standstill = Standstill.DiskError },
         }.ToImmutableSortedDictionary(g => g.Id, g => g))
@@ -105,6 +105,7 @@ internal static class Samples
         Terms = _terms,
         LeaseFreeSince = 39,
         ArmedAt = 38,
+        AuditRound = 37,
         KilledUnjoined = [_vm],
         MovedByHand = [_vm],
         SecondCopies = [new SecondCopy(_vm, 4711)],
@@ -373,7 +374,7 @@ internal static class Samples
         new ReplicaDemoted(_acknowledged[_pve1]) { Disarms = true },
         new ReplicaImage([new ReplicaCreated(_uuid), new SnapshotInstalled(_epoch, _snapshot), new EntriesAppended(_epoch, Entries, 3, _acknowledged)]),
         _report,
-        new ReportRequest(41) { IsAfresh = true },
+        new ReportRequest(41) { AuditRound = 42 },
         new DiskHolderQuestion(_vm, _boot, "/vm/100.raw"),
         new DiskHolderAnswer(new DiskHolderQuestion(_vm, _boot, "/vm/100.raw"), true),
         new ReopenSession(_session),

@@ -237,7 +237,7 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
         var seen = Seen();
         var audited = _auditor.Look(leadership.Committed, seen);
         foreach (var node in Orders.ToBeAsked(leadership.Committed, seen).Union(audited))
-            TellLrm(node, new ReportRequest(leadership.Committed.AppliedIndex) { IsAfresh = audited.Contains(node) });
+            TellLrm(node, new ReportRequest(leadership.Committed.AppliedIndex) { AuditRound = audited.Contains(node) ? _auditor.Round : null });
         foreach (var order in _sent.Due(Orders.Outstanding(leadership.Committed, seen), now))
             TellLrm(order.Session.Node, order with { Epoch = leadership.Leader.Epoch });
 

@@ -118,7 +118,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
         Receive<ReportRequest>(m =>
         {
             _asker = Sender;
-            Take(_manager.Answer(m.AsOf, m.IsAfresh));
+            Take(_manager.Answer(m.AsOf, m.AuditRound));
         });
         Receive<GuestSearch>(search => Take(_manager.Search(search)));
         Receive<ReplicaStatus>(OnReplica);
@@ -274,6 +274,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
         var report = new NodeReport(_session, _node.Identity, ++_sequence, _node.MemoryMib, _manager.Guests)
         {
             AsOf = _manager.AsOf,
+            AuditRound = _manager.AuditRound,
             SystemUuid = _node.SystemUuid,
             Cpus = _node.Cpus,
             MigratesLive = _node.MigratesLive,

@@ -81,6 +81,9 @@ public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Tok
     /// <summary>Whether its hypervisor has said at the newest look that it runs. One that is silent, or was not asked since an order, leaves that open.</summary>
     public bool IsSeenRunning { get; init; }
 
+    /// <summary>Whether the order under way is carried out in case: the node knows of no copy that has run.</summary>
+    public bool KnowsNoCopy { get; init; }
+
     /// <summary>Whether it has <see cref="GuestState.Departed"/> by a migration that HA did not order.</summary>
     public bool IsMovedByHand { get; init; }
 
@@ -165,6 +168,9 @@ public sealed record NodeReport(
     /// which no sequence number says across boots.
     /// </summary>
     public long AsOf { get; init; } = -1;
+
+    /// <summary>The auditor's newest question for which the node has looked at its guests; -1 if there was none, and null from a node of an earlier version.</summary>
+    public long? AuditRound { get; init; }
 
     /// <summary>Processors that the node offers to guests; 0 where it sets no limit.</summary>
     public int Cpus { get; init; }

@@ -48,9 +48,6 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
 
     private bool IsBusy => Next is not null;
 
-    // Whether the work under way is a start that has not been answered.
-    private bool IsSpawning { get; init; }
-
     // Whether HA may have sent the guest away: from the order on, until it runs here again.
     private bool MayBeSent { get; init; }
 
@@ -98,9 +95,8 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
             Order.Receive receive => this with { Uuid = receive.Definition.Uuid },
             _ => this,
         };
-        // A start that is called back has left no copy yet. 'Stopping' would pass for one, and a copy elsewhere for a split brain.
         if (IsBusy)
-            return next.Tell(order is Order.Stop && IsSpawning ? GuestState.Starting : UnderWay(order)).Then(g => g.Do(new GuestEffect.BreakOff()));
+            return next.Tell(UnderWay(order)).Then(g => g.Do(new GuestEffect.BreakOff()));
         var isAnsweredAtOnce = order is Order.Attest || (order is Order.Start or Order.Continue && Stand == GuestState.Running);
         return (isAnsweredAtOnce ? next.Do() : next.Tell(UnderWay(order))).Then(g => (g with { Waiting = null }).Begin(order));
     }
@@ -129,7 +125,7 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
 
     /// <param name="order">The order.</param>
     /// <param name="since">Since when its hypervisor does not answer. After a power cut daemons are up before it, and nothing is wrong with a guest that waits for that.</param>
-    private GuestStep Spawn(Order.Start order, TimeSpan? since = null) => (this with { IsSpawning = true }).Ask<StartOutcome>(
+    private GuestStep Spawn(Order.Start order, TimeSpan? since = null) => Ask<StartOutcome>(
         new GuestEffect.Start(order.Definition, order.Token),
         (g, outcome) =>
             outcome.HeldBy is { } holder ? g.AskAbout(holder, order, outcome)
@@ -155,7 +151,7 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
 
     private GuestStep Started(StartOutcome outcome)
     {
-        var next = this with { Cause = CauseOf(outcome.Verdict), IsSpawning = false };
+        var next = this with { Cause = CauseOf(outcome.Verdict) };
         return outcome is { Runs: false, Guest: { State: RunState.Unknown } left }
             ? next.EndRest(left.ProcessId, outcome.Detail, Now)
             : next.Done(outcome.Guest?.ProcessId, outcome.Runs ? GuestState.Running : outcome.Guest is null ? GuestState.Failed : GuestState.StopFailed, outcome.Runs ? null : outcome.Detail);
@@ -211,7 +207,7 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
             cause = exit.Reason == GuestExitReason.Killed ? FailureCause.SelfFence : cause;
         }
 
-        var step = (this with { Next = null, IsSpawning = false, EndedMeanwhile = EndedMeanwhile.Clear(), Process = process, Stand = stand, Cause = cause, MayBeSent = MayBeSent && stand != GuestState.Running }).LookAfter();
+        var step = (this with { Next = null, EndedMeanwhile = EndedMeanwhile.Clear(), Process = process, Stand = stand, Cause = cause, MayBeSent = MayBeSent && stand != GuestState.Running }).LookAfter();
         if (stand is GuestState.Failed or GuestState.StopFailed && reason is not null)
             step = step.Then(g => g.Do(new GuestEffect.Warn($"the order for {Id} failed: {reason}")));
         return step.Then(g => g.Waiting is null ? g.Tell(stand, reason) : g.Proceed());
@@ -258,6 +254,8 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     {
         Address = state == GuestState.Incoming ? Address : null,
         SentPercent = state == GuestState.Sending ? SentPercent : null,
+        // Else the order would pass for a copy, and the guest that runs elsewhere for a split brain.
+        KnowsNoCopy = state is GuestState.Stopping or GuestState.Sending && Stand is GuestState.Stopped or GuestState.Failed or GuestState.Departed or GuestState.Incoming,
         IsMovedByHand = state == GuestState.Departed && !MayBeSent,
         IsStartingUp = state == GuestState.Running && IsStartingUp,
         Cause = state is GuestState.Failed or GuestState.Stopped ? Cause : FailureCause.Guest,

@@ -16,6 +16,9 @@ public sealed partial record LocalManager
     /// <summary>The log index of the newest question that a look has answered; -1 if there was none.</summary>
     public long AsOf { get; private init; } = -1;
 
+    /// <summary>The auditor's question that the newest look has answered; -1 if there was none.</summary>
+    public long AuditRound { get; private init; } = -1;
+
     /// <summary>What runs here that is no resource.</summary>
     public ForeignLoad Foreign { get; private init; } = ForeignLoad.None;
 
@@ -32,11 +35,13 @@ public sealed partial record LocalManager
 
     private long AskedAsOf { get; init; } = -1;
 
+    private long AskedAuditRound { get; init; } = -1;
+
     private bool IsLooking { get; init; }
 
     // What was asked and known when the look under way began: what changes while it lasts is told by the change.
-    private (long AsOf, ImmutableSortedDictionary<ResourceId, GuestReport> Guests) Before { get; init; } =
-        (-1, ImmutableSortedDictionary<ResourceId, GuestReport>.Empty);
+    private (long AsOf, long AuditRound, ImmutableSortedDictionary<ResourceId, GuestReport> Guests) Before { get; init; } =
+        (-1, -1, ImmutableSortedDictionary<ResourceId, GuestReport>.Empty);
 
     private ImmutableHashSet<int> EndedWhileLooking { get; init; } = [];
 
@@ -81,20 +86,20 @@ public sealed partial record LocalManager
 
     /// <summary>The CRM asks what runs here. It is answered by what does so now, not by what is remembered: guests are also started by hand.</summary>
     /// <param name="asOf">The newest log index that the CRM knows as committed.</param>
-    /// <param name="isAfresh">Whether a look since that entry is not enough: no event tells that a migration by hand has paused a guest.</param>
-    public LocalStep Answer(long asOf, bool isAfresh = false)
+    /// <param name="auditRound">Where the auditor asks, its question. Only a look that begins after it answers it: no event tells that a migration by hand has paused a guest.</param>
+    public LocalStep Answer(long asOf, long? auditRound = null)
     {
-        var step = (this with { AskedAsOf = Math.Max(AskedAsOf, asOf) }).Look(isUnasked: isAfresh);
-        return asOf <= AsOf && !isAfresh ? step.Then(m => m.Do(new LocalEffect.Report())) : step;
+        var step = (this with { AskedAsOf = Math.Max(AskedAsOf, asOf), AskedAuditRound = auditRound ?? AskedAuditRound }).Look(isUnasked: auditRound is not null);
+        return asOf <= AsOf && auditRound is null ? step.Then(m => m.Do(new LocalEffect.Report())) : step;
     }
 
     /// <summary>Finds out what runs here, unless that is under way.</summary>
     /// <param name="isUnasked">Whether to look although no question is open: somebody may have started a guest by hand.</param>
     public LocalStep Look(bool isUnasked = false) =>
-        IsLooking || (AskedAsOf <= AsOf && !isUnasked) ? Do() : (this with { IsLooking = true }).Do(new LocalEffect.Look());
+        IsLooking || (AskedAsOf <= AsOf && AskedAuditRound == AuditRound && !isUnasked) ? Do() : (this with { IsLooking = true }).Do(new LocalEffect.Look());
 
     /// <summary>The manager from the moment on at which the hypervisor is asked.</summary>
-    public LocalManager Looking() => this with { Before = (AskedAsOf, Guests), EndedWhileLooking = [] };
+    public LocalManager Looking() => this with { Before = (AskedAsOf, AskedAuditRound, Guests), EndedWhileLooking = [] };
 
     /// <summary>The hypervisor could not tell what runs.</summary>
     public LocalStep LookFailed(string why) => (this with { IsLooking = false })
@@ -103,7 +108,7 @@ public sealed partial record LocalManager
     /// <summary>The hypervisor has told what runs.</summary>
     public LocalStep Looked(IReadOnlyList<RunningGuest> guests)
     {
-        var next = this with { IsLooking = false, AsOf = Math.Max(AsOf, Before.AsOf), Foreign = ForeignOf(guests) };
+        var next = this with { IsLooking = false, AsOf = Math.Max(AsOf, Before.AsOf), AuditRound = Before.AuditRound, Foreign = ForeignOf(guests) };
         var step = guests.Where(g => g.Id is not null).Aggregate(next.Do(), (step, guest) => step.Then(m => m.See(guest.Id!.Value, guest)));
         return step.Then(m => m.ForgetArrivals(guests)).Then(m => m.Do(new LocalEffect.Report())).Then(m => m.Look());
     }
@@ -124,7 +129,7 @@ public sealed partial record LocalManager
         {
             // A hypervisor that is silent has not said that such a source runs again.
             var standstill = (known.Standstill, guest.State) is (Standstill.Leaving, RunState.Unknown) ? Standstill.Leaving : StandstillOf(guest);
-            var seen = known with { Standstill = standstill, IsSeenRunning = guest.State == RunState.Running };
+            var seen = known with { Standstill = standstill, IsSeenRunning = guest.State == RunState.Running, KnowsNoCopy = known.KnowsNoCopy && guest.IsWaiting };
             var next = seen == known || EndedWhileLooking.Contains(guest.ProcessId) ? this : With(seen);
             // What nobody explains at two looks is no pause in passing: a migration may wait there that nobody here remembers.
             var isUnexplained = guest.State == RunState.Paused && known.Standstill == Standstill.Unsaid && StandstillOf(guest) == Standstill.Unsaid;

@@ -4,6 +4,6 @@ namespace AkkaHa.Protocol.Lrm;
 /// <param name="AsOf">The newest log index that the CRM knows as committed; reports repeat the highest one that they were asked with.</param>
 public sealed record ReportRequest(long AsOf)
 {
-    /// <summary>Whether the node is to look at its guests again, though it has done so since that entry.</summary>
-    public bool IsAfresh { get; init; }
+    /// <summary>The auditor's question, for which the node is to look at its guests again; null where a look since that entry is enough.</summary>
+    public long? AuditRound { get; init; }
 }

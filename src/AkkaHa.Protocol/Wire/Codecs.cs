@@ -48,7 +48,8 @@ internal static class Codecs
             "lrm.left", m => new LeaveAcceptedPb { Session = m.Session.ToWire() }, LeaveAcceptedPb.Parser, w => new LeaveAccepted(w.Session.FromWire())),
         Codec.Of<NodeReport, NodeReportPb>("lrm.report", m => m.ToWire(), NodeReportPb.Parser, w => w.FromWire()),
         Codec.Of<ReportRequest, ReportRequestPb>(
-            "lrm.report-request", m => new ReportRequestPb { AsOf = m.AsOf, Afresh = m.IsAfresh }, ReportRequestPb.Parser, w => new ReportRequest(w.AsOf) { IsAfresh = w.Afresh }),
+            "lrm.report-request", m => new ReportRequestPb { AsOf = m.AsOf, Afresh = m.AuditRound is not null, AuditRound = m.AuditRound ?? 0 }, ReportRequestPb.Parser,
+            w => new ReportRequest(w.AsOf) { AuditRound = w.Afresh ? w.AuditRound : null }),
         Codec.Of<DiskHolderQuestion, DiskHolderQuestionPb>("lrm.disk?", m => m.ToWire(), DiskHolderQuestionPb.Parser, w => w.FromWire()),
         Codec.Of<DiskHolderAnswer, DiskHolderAnswerPb>(
             "lrm.disk", m => new DiskHolderAnswerPb { Question = m.Question.ToWire(), MayRun = m.MayRun }, DiskHolderAnswerPb.Parser, w => new DiskHolderAnswer(w.Question.FromWire(), w.MayRun)),

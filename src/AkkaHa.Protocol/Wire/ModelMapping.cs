@@ -129,6 +129,8 @@ internal static class ModelMapping
         };
         if (report.LeaseFreeSince is { } disarmed)
             wire.LeaseFreeSince = disarmed;
+        if (report.AuditRound is { } round)
+            wire.AuditRound = round;
         if (report.SystemUuid is { } machineUuid)
             wire.SystemUuid = machineUuid.ToString();
         wire.Concerns.AddRange(report.Concerns);
@@ -153,6 +155,7 @@ internal static class ModelMapping
                 Still = guest.IsStill,
                 MovedByHand = guest.IsMovedByHand,
                 SeenRunning = guest.IsSeenRunning,
+                KnowsNoCopy = guest.KnowsNoCopy,
                 Standstill = (int)guest.Standstill,
             };
             if (guest.Reason is not null)
@@ -190,6 +193,7 @@ internal static class ModelMapping
                 HidesStrangers = wire.HidesStrangers,
                 LeaseFreeSince = wire.HasLeaseFreeSince ? wire.LeaseFreeSince : null,
                 ArmedAt = wire.ArmedAt,
+                AuditRound = wire.HasAuditRound ? wire.AuditRound : null,
                 FindsCopies = wire.FindsCopies,
                 TakesMovedGuests = wire.TakesMovedGuests,
                 Concerns = [.. wire.Concerns],
@@ -227,6 +231,7 @@ internal static class ModelMapping
         IsStartingUp = wire.StartingUp,
         IsMovedByHand = wire.MovedByHand,
         IsSeenRunning = wire.SeenRunning,
+        KnowsNoCopy = wire.KnowsNoCopy,
         // Earlier versions say no more than that it does, and later ones may know more reasons.
         Standstill = !wire.Still ? Standstill.None : wire.Standstill > 0 && System.Enum.IsDefined((Standstill)wire.Standstill) ? (Standstill)wire.Standstill : Standstill.Unsaid,
         Address = wire.HasAddress ? wire.Address : null,

@@ -131,9 +131,38 @@ public sealed class NewsTests
         Assert.Equal([_pve1, _pve2], auditor.Look(armed, seen));
     }
 
-    private static Observations Both(Observations seen, int sequence) => seen
-        .WithReport(Report(_pve1, session: 1, sequence, runs: 100), Second(5), isAwaited: true)
-        .WithReport(Report(_pve2, session: 1, sequence, runs: 100), Second(5), isAwaited: true);
+    [Fact]
+    public void A_node_that_reports_its_copy_from_memory_is_asked_until_it_has_looked()
+    {
+        var auditor = new Auditor();
+        auditor.Look(Running(), Both(_start, 1, -1, -1) with { Now = Second(5) });
+
+        Assert.Equal([_pve2], auditor.Look(Running(), Both(_start, 2, auditor.Round, -1) with { Now = Second(6) }));
+        var first = auditor.Round;
+        Assert.Equal([_pve1, _pve2], auditor.Look(Running(), Both(_start, 3, first, first) with { Now = Second(7) }));
+
+        Assert.Empty(auditor.Duplicated(Running(), Both(_start, 4, auditor.Round, first).Reports));
+        Assert.Empty(auditor.Duplicated(Running(), Both(_start, 4, auditor.Round, long.MaxValue).Reports));
+        Assert.Equal([ResourceId.Vm(100)], auditor.Duplicated(Running(), Both(_start, 4, auditor.Round, auditor.Round).Reports));
+    }
+
+    [Fact]
+    public void A_node_that_cannot_look_hides_a_second_copy_for_ten_seconds_only()
+    {
+        var auditor = new Auditor();
+        for (var second = 5; second <= 15; second++)
+        {
+            Assert.Empty(auditor.Duplicated(Running(), Both(_start, second, auditor.Round, -1).Reports));
+            auditor.Look(Running(), Both(_start, second, auditor.Round, -1) with { Now = Second(second) });
+        }
+
+        Assert.Equal([ResourceId.Vm(100)], auditor.Duplicated(Running(), Both(_start, 16, auditor.Round, -1).Reports));
+    }
+
+    // Without rounds, the nodes are of an earlier version.
+    private static Observations Both(Observations seen, int sequence, long? pve1Round = null, long? pve2Round = null) => seen
+        .WithReport(Report(_pve1, session: 1, sequence, runs: 100) with { AuditRound = pve1Round }, Second(5), isAwaited: true)
+        .WithReport(Report(_pve2, session: 1, sequence, runs: 100) with { AuditRound = pve2Round }, Second(5), isAwaited: true);
 
     private static ClusterState Running()
     {

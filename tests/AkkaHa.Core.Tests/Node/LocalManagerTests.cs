@@ -1,3 +1,4 @@
+using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
@@ -127,6 +128,33 @@ public sealed class LocalManagerTests
             Assert.Equal(GuestState.Running, silent.Guests[copy.Id!.Value].State);
             Assert.Equal(stand, silent.Looking().Looked([copy with { State = said }]).Next.Guests[copy.Id.Value].State);
         }
+    }
+
+    [Fact]
+    public void A_question_of_the_auditor_is_answered_only_by_a_look_that_has_begun_after_it()
+    {
+        var asked = _manager.Look(isUnasked: true).Next.Looking().Answer(asOf: -1, auditRound: 5).Next;
+
+        var (looked, effects) = asked.Looked([]);
+        Assert.Equal(-1, looked.AuditRound);
+        Assert.Contains(new LocalEffect.Look(), effects);
+
+        (looked, effects) = looked.Looking().Looked([]);
+        Assert.Equal(5, looked.AuditRound);
+        Assert.DoesNotContain(new LocalEffect.Look(), effects);
+    }
+
+    [Theory]
+    [InlineData(RunState.Running, true)]
+    [InlineData(RunState.Unknown, true)]
+    [InlineData(RunState.Arrived, false)]
+    public void A_stop_that_knows_of_no_copy_counts_as_one_once_a_look_finds_one_that_may_have_run(RunState found, bool isAlive)
+    {
+        var copy = new RunningGuest("vm-101", Guid.Empty, 7, found);
+        var stopping = _manager.Change(new GuestReport(copy.Id!.Value, Guid.Empty, GuestState.Stopping, Token.None) { KnowsNoCopy = true }).Next;
+
+        Assert.False(Copies.IsAlive(stopping.Looking().Looked([]).Next.Guests[copy.Id.Value]));
+        Assert.Equal(isAlive, Copies.IsAlive(stopping.Looking().Looked([copy]).Next.Guests[copy.Id.Value]));
     }
 
     [Fact]

@@ -64,7 +64,7 @@ public sealed class LocalTranscript
     internal static string Text(Order order) => $"{order.GetType().Name.ToLowerInvariant()} @{order.Token.Index}";
 
     internal static string Text(GuestReport guest) =>
-        $"{guest.Id} {guest.State}{(guest.IsStill ? $" ({guest.Standstill})" : "")} @{guest.Token.Index}{(guest.SearchedAsOf < 0 ? "" : $" searched {guest.SearchedAsOf}")}{(guest.Reason is null ? "" : $" \"{guest.Reason}\"")}";
+        $"{guest.Id} {guest.State}{(guest.IsStill ? $" ({guest.Standstill})" : "")}{(guest.KnowsNoCopy ? " (no copy known)" : "")} @{guest.Token.Index}{(guest.SearchedAsOf < 0 ? "" : $" searched {guest.SearchedAsOf}")}{(guest.Reason is null ? "" : $" \"{guest.Reason}\"")}";
 
     internal static Order Order(string kind, ResourceId id, Token token) => kind switch
     {
