@@ -18,6 +18,8 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, ILiveMigration
 
     public Task<IncomingOutcome> PrepareIncomingAsync(VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default)
     {
+        if (Migration is null)
+            return Task.FromResult(new IncomingOutcome(new StartOutcome(StartVerdict.Failed, $"{definition.Id} cannot be received: commands do not migrate.")));
         if (!IsGateOpen)
             return Task.FromResult(new IncomingOutcome(new StartOutcome(StartVerdict.GateClosed, $"{definition.Id} is not received: the gate is closed.")));
         if (machine.Guests.TryGetValue(definition.Id, out var known))
