@@ -258,7 +258,7 @@ public sealed partial class VmHost
         lock (_knowing)
         {
             var processes = Strays.Remembered();
-            var traits = Traits().ConvertAll(guest => guest.IsRemoved ? guest : guest with { Processes = [.. processes[guest.Id]] });
+            var traits = Traits().ConvertAll(guest => guest.IsRemoved ? guest : guest with { Processes = [.. processes[guest.Id]], MayRespawn = [.. processes[guest.Id].Where(Strays.MayRespawn)] });
             Strays.Know(traits);
             try
             {

@@ -12,6 +12,7 @@ internal sealed class KnownCopies(TraitFile file)
     private TraitBook _book = TraitBook.Empty;
     private DateTime? _learnedAt;
     private bool _isBehind;
+    private volatile bool _mayRespawn;
 
     /// <summary>The guests of HA, wherever they run.</summary>
     public IReadOnlyList<GuestTraits> Guests { get; private set; } = [];
@@ -34,6 +35,18 @@ internal sealed class KnownCopies(TraitFile file)
         }
     }
 
+    /// <summary>
+    /// Notes whether a copy lives that may respawn. One that the end of the lease has killed counts as alive until there is a lease again: it could come back
+    /// after time has proven this node dead.
+    /// </summary>
+    /// <param name="hasLease">Whether the lease runs. It is asked last, since the daemon kills as soon as the lease has ended.</param>
+    public void Notice(Func<bool> hasLease)
+    {
+        var lives = Guests.SelectMany(guest => guest.MayRespawn).Any(process => KnownProcess.Of(process.Id) == process);
+        if (hasLease())
+            _mayRespawn = lives;
+    }
+
     /// <summary>Whether any lives on this node, or may.</summary>
-    public bool AnyLives() => _isBehind || (!_book.IsEmpty && ProcessStat.ReadAll().Any(process => !process.IsDead && _book.Of(process.Id, process.Arguments()) is not null));
+    public bool AnyLives() => _isBehind || _mayRespawn || (!_book.IsEmpty && ProcessStat.ReadAll().Any(process => !process.IsDead && _book.Of(process.Id, process.Arguments()) is not null));
 }

@@ -148,10 +148,17 @@ public sealed class WatchdogFeeder : IDisposable
             FeedOnce();
             // After it, since a folder that hangs must not keep a node from being fed that has its lease.
             _copies.Learn();
+            _copies.Notice(HasLease);
             _records.Notice();
             if (!File.Exists(_settings.Socket))
                 StopListening();
         }
+    }
+
+    private bool HasLease()
+    {
+        lock (_feeding)
+            return HostClock.BoottimeNanos() < _deadlineNanos;
     }
 
     private void StopListening()
@@ -265,6 +272,7 @@ public sealed class WatchdogFeeder : IDisposable
     {
         // A daemon asks for this once the log has its word that nothing runs here.
         _records.Mark();
+        _copies.Notice(HasLease);
         lock (_feeding)
         {
             if (!NoGuests())

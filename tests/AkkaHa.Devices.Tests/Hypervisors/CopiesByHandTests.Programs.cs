@@ -3,6 +3,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Watchdog;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
@@ -94,6 +95,28 @@ public sealed partial class CopiesByHandTests
 
         Assert.Equal((expected, started.Runs), (started.Verdict, runs));
         Assert.Contains(runs ? "runs" : "with a disk of vm:4712", started.Detail, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, false, true)]
+    [InlineData(true, true, false)]
+    [InlineData(false, false, false)]
+    public async Task One_that_something_else_has_started_counts_as_alive_after_its_death_only_if_it_has_lived_when_a_lease_ended(bool hadLease, bool hasLease, bool countsAsAlive)
+    {
+        var file = new TraitFile(_folder["run"]);
+        var feeder = new KnownCopies(file);
+        await using var host = new VmHost(new NoHypervisor(Real.Pve1), Real.Time, known: file);
+        host.Know([new GuestTraits(Id, Uuid, [_folder["d.raw"]])]);
+        StartShell($"exec qemu-system-i386 {NamedGuest}");
+        await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the copy");
+        feeder.Learn();
+        feeder.Notice(() => hadLease);
+
+        Assert.True((await host.KillAsync(Id)).IsGone);
+        await Real.EventuallyAsync(() => KnownProcess.Of(_byHand[0].Process.Id), process => process is null, "the end of the copy");
+        feeder.Notice(() => hasLease);
+
+        Assert.Equal(countsAsAlive, feeder.AnyLives());
     }
 
     private ChildProcess StartShell(string script)

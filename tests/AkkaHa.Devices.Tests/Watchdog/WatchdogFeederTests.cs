@@ -154,6 +154,22 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_copy_that_may_respawn_lets_the_watchdog_fire_though_the_end_of_the_lease_has_killed_it()
+    {
+        _client = Client(timeoutSeconds: 5);
+        await _client.EnsureRunningAsync();
+        Assert.True(await _client.SendDeadlineAsync(In(50)));
+        _guest = ChildProcess.Start(new ChildOptions("sleep", ["1000"]));
+        new TraitFile(_fuse.Folder["run"]).Write([new GuestTraits(ResourceId.Vm(4714), Guid.NewGuid(), []) { MayRespawn = [KnownProcess.Of(_guest.Process.Id)!.Value] }]);
+        await _fuse.FedAsync(times: 3);
+
+        Assert.True(await _client.SendDeadlineAsync(In(0)));
+        KillGuest();
+
+        await _fuse.FiredAsync();
+    }
+
+    [Fact]
     public async Task Whatever_lives_in_a_guests_control_group_or_below_is_a_guest()
     {
         _guest = ChildProcess.Start(new ChildOptions("sleep", ["1000"]));

@@ -15,6 +15,9 @@ public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string>
     /// <summary>The processes on this node that were once recognized as it. They stay so, whatever they write by now: after a live snapshot that is another file.</summary>
     public IReadOnlyList<KnownProcess> Processes { get; init; } = [];
 
+    /// <summary>Those of them that neither HA, nor libvirt, nor the guest's command runs. Whatever has started one may start it again when it is killed.</summary>
+    public IReadOnlyList<KnownProcess> MayRespawn { get; init; } = [];
+
     /// <summary>Its files on mounted shares that it has written on this node, until the share has answered after its end.</summary>
     public IReadOnlyList<string> WrittenOnShares { get; init; } = [];
 

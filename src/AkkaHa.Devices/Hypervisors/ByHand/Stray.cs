@@ -40,6 +40,9 @@ internal sealed class Stray : IDisposable
     /// <summary>Whether it is the process of a guest that a command runs. The command tells that it lives and ends, but not that it is migrated.</summary>
     public bool IsOfCommand { get; set; }
 
+    /// <inheritdoc cref="GuestTraits.MayRespawn" />
+    public bool MayRespawn => !IsDrivers && !IsOfCommand && _status is null;
+
     /// <summary>Completes when its exit was told, or as soon as that waits for libvirt. Libvirt must not delay the end of a lease.</summary>
     public Task Judged => _judged.Task;
 

@@ -45,6 +45,9 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
         return _remembered.ToLookup(known => known.Value, known => known.Key);
     }
 
+    /// <inheritdoc cref="GuestTraits.MayRespawn" />
+    public bool MayRespawn(KnownProcess process) => _strays.Values.Any(stray => stray.Process.Id == process.Id && stray.MayRespawn);
+
     public void Know(IEnumerable<GuestTraits> guests)
     {
         var book = new TraitBook(guests);
