@@ -121,7 +121,7 @@ internal static class Samples
         Machine = "pc-i440fx-7.2",
         Cpu = "x86-64-v2",
         Storages = ImmutableSortedDictionary.Create<string, StorageSight>(StringComparer.Ordinal)
-            .Add("nfs", new StorageSight(IsUp: true)).Add("local", new StorageSight(IsUp: false, IsShared: false, HasFailed: true)),
+            .Add("nfs", new StorageSight(IsUp: true) { IsJustBack = true }).Add("local", new StorageSight(IsUp: false, IsShared: false, HasFailed: true)),
         Foreign = new ForeignLoad(2, 512, 3),
     };
 
@@ -394,7 +394,7 @@ internal static class Samples
         new Order.Start(_session, _definition, _token) { Epoch = _epoch, IsConfirmation = true, ClaimsDisks = true },
         new Order.Start(_session, _definition, _token),
         new Order.Stop(_session, _vm, _token) { Epoch = _epoch },
-        new Order.Stop(_session, _vm, _token) { Within = TimeSpan.FromSeconds(7) },
+        new Order.Stop(_session, _vm, _token) { Within = TimeSpan.FromSeconds(7), IsRepeated = true },
         new Order.Receive(_session, _definition, _token) { Epoch = _epoch },
         new Order.Send(_session, _vm, _token, "tcp:10.0.0.2:49152") { Epoch = _epoch, ReceivedAs = _definition },
         new Order.Complete(_session, _vm, _token) { Epoch = _epoch },

@@ -81,7 +81,7 @@ public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Tok
     /// <summary>Whether its hypervisor has said at the newest look that it runs. One that is silent, or was not asked since an order, leaves that open.</summary>
     public bool IsSeenRunning { get; init; }
 
-    /// <summary>Whether the order under way is carried out in case: the node knows of no copy that has run.</summary>
+    /// <summary>Whether the node knows of no copy that may be writing: an order is carried out just in case, or the guest <see cref="RunningGuest.SeemsGone"/>.</summary>
     public bool KnowsNoCopy { get; init; }
 
     /// <summary>Whether it has <see cref="GuestState.Departed"/> by a migration that HA did not order.</summary>

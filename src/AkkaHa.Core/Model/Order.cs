@@ -13,6 +13,12 @@ public abstract record Order(Session Session, ResourceId Id, Token Token)
     /// <param name="known">The highest token that is known.</param>
     public bool IsAbove(Token known) => Token > known;
 
+    /// <summary>Whether it is to be carried out.</summary>
+    /// <param name="known">The highest token that is known.</param>
+    /// <param name="stand">How the guest stands.</param>
+    public bool IsDue(Token known, GuestState stand) =>
+        IsAbove(known) || (this is Stop { IsRepeated: true } && Token == known && stand is GuestState.StopFailed or GuestState.Running);
+
     /// <summary>Start the guest, or confirm that it runs.</summary>
     public sealed record Start(Session Session, ResourceDefinition Definition, Token Token) : Order(Session, Definition.Id, Token)
     {
@@ -28,6 +34,9 @@ public abstract record Order(Session Session, ResourceId Id, Token Token)
     {
         /// <summary>How long it may take to shut down before it is killed; null for the node's configured time.</summary>
         public TimeSpan? Within { get; init; }
+
+        /// <summary>Whether it was carried out before and has not ended the copy. It is carried out again then, though its token is known.</summary>
+        public bool IsRepeated { get; init; }
     }
 
     /// <summary>Wait, paused, for the guest to arrive from another node, and report the address that it is to be sent to.</summary>

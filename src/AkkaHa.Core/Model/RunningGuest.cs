@@ -47,6 +47,9 @@ public sealed record RunningGuest(string Name, Guid Uuid, int ProcessId, RunStat
     /// <summary>Whether nothing of it has run here yet: it waits for the guest to arrive, or to be let run.</summary>
     public bool IsWaiting => State is RunState.Prelaunch or RunState.Incoming or RunState.Arrived;
 
+    /// <summary>Whether all that can be seen of it says that it has ended, though that is not sure yet. It binds its resource, but is no second copy.</summary>
+    public bool SeemsGone { get; init; }
+
     /// <summary>Another process on this node that is a copy of it and writes its disks; null where there is none.</summary>
     public int? SecondCopy { get; init; }
 

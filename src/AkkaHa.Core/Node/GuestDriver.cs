@@ -53,7 +53,7 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
 
     /// <summary>An order that passed the local resource manager's checks.</summary>
     public GuestStep Take(Order order) =>
-        order.IsAbove(Token) ? (this with { Token = order.Token, Cause = FailureCause.Guest, Waiting = order }).Proceed() : Do();
+        (IsBusy ? order.IsAbove(Token) : order.IsDue(Token, Stand)) ? (this with { Token = order.Token, Cause = FailureCause.Guest, Waiting = order }).Proceed() : Do();
 
     /// <summary>The work under way has come to its end.</summary>
     /// <param name="answer">What the work is answered by, or the exception that broke it off.</param>

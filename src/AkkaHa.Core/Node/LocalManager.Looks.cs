@@ -28,6 +28,9 @@ public sealed partial record LocalManager
     // Copies that are taken for running only because their hypervisor was silent when they were taken in.
     private ImmutableSortedSet<ResourceId> Presumed { get; init; } = [];
 
+    // Guests that seemed gone at the last look. Their drivers do not know that.
+    private ImmutableSortedSet<ResourceId> SeemingGone { get; init; } = [];
+
     private ImmutableSortedSet<ResourceId> Searching { get; init; } = [];
 
     // Whether it is known what lives here from before this session.
@@ -129,8 +132,9 @@ public sealed partial record LocalManager
         {
             // A hypervisor that is silent has not said that such a source runs again.
             var standstill = (known.Standstill, guest.State) is (Standstill.Leaving, RunState.Unknown) ? Standstill.Leaving : StandstillOf(guest);
-            var seen = known with { Standstill = standstill, IsSeenRunning = guest.State == RunState.Running, KnowsNoCopy = known.KnowsNoCopy && guest.IsWaiting };
+            var seen = known with { Standstill = standstill, IsSeenRunning = guest.State == RunState.Running, KnowsNoCopy = guest.SeemsGone || (known.KnowsNoCopy && guest.IsWaiting) };
             var next = seen == known || EndedWhileLooking.Contains(guest.ProcessId) ? this : With(seen);
+            next = next with { SeemingGone = guest.SeemsGone && known.State != GuestState.Starting ? SeemingGone.Add(id) : SeemingGone.Remove(id) };
             // What nobody explains at two looks is no pause in passing: a migration may wait there that nobody here remembers.
             var isUnexplained = guest.State == RunState.Paused && known.Standstill == Standstill.Unsaid && StandstillOf(guest) == Standstill.Unsaid;
             // One that never began was taken for running where its hypervisor was silent when this daemon started.

@@ -48,7 +48,7 @@ public sealed partial record LocalManager(Session Session)
     /// <summary>The CRM gives an order.</summary>
     public LocalStep Take(Order order)
     {
-        if (IsClosed || order.Session != Session || !order.IsAbove(TokenOf(order.Id)))
+        if (IsClosed || order.Session != Session || !order.IsDue(TokenOf(order.Id), Guests.GetValueOrDefault(order.Id)?.State ?? GuestState.Stopped))
             return Do(new LocalEffect.Report());
         if (Waiting.TryGetValue(order.Id, out var waiting)
             && (order.Token < waiting.Token || (order.Token == waiting.Token && order.GetType() == waiting.GetType() && order.Epoch <= waiting.Epoch)))
@@ -104,8 +104,9 @@ public sealed partial record LocalManager(Session Session)
     {
         var isLeaving = !guest.IsReleased && Guests.GetValueOrDefault(guest.Id)?.Standstill == Standstill.Leaving;
         var presumed = guest.State == GuestState.Running ? Presumed : Presumed.Remove(guest.Id);
-        return (this with { Arriving = guest.State == GuestState.Incoming ? Arriving : Arriving.Remove(guest.Id), Presumed = presumed })
-            .With(isLeaving ? guest with { Standstill = Standstill.Leaving } : guest).Do(new LocalEffect.Report());
+        var gone = guest.IsReleased || guest.State == GuestState.Starting ? SeemingGone.Remove(guest.Id) : SeemingGone;
+        return (this with { Arriving = guest.State == GuestState.Incoming ? Arriving : Arriving.Remove(guest.Id), Presumed = presumed, SeemingGone = gone })
+            .With(guest with { Standstill = isLeaving ? Standstill.Leaving : guest.Standstill, KnowsNoCopy = guest.KnowsNoCopy || gone.Contains(guest.Id) }).Do(new LocalEffect.Report());
     }
 
     /// <summary>A guest's process has ended.</summary>

@@ -19,7 +19,7 @@ public enum CheckVerdict
     /// <summary>It could not be asked for a reason that is not its own: nothing is known of it.</summary>
     Impossible,
 
-    /// <summary>The same, and the reason may pass: the network, or the name server.</summary>
+    /// <summary>The same, and the reason may pass: the network, the name server, or the hypervisor.</summary>
     Postponed,
 }
 
@@ -78,6 +78,7 @@ public sealed class GuestChecker(
         {
             AgentAnswer.Answers => new CheckOutcome(CheckVerdict.Passed, "its guest agent answers"),
             AgentAnswer.Silent => new CheckOutcome(CheckVerdict.Failed, FormattableString.Invariant($"its guest agent does not answer within {check.Timeout.TotalSeconds:0.#} s")),
+            AgentAnswer.NotAsked => new CheckOutcome(CheckVerdict.Postponed, "its guest agent cannot be asked, since the hypervisor does not answer"),
             _ => new CheckOutcome(CheckVerdict.Impossible, "it was started without a channel to a guest agent; the check begins with its next start"),
         };
     }

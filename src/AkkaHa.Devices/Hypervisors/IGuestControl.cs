@@ -13,6 +13,9 @@ public enum AgentAnswer
 
     /// <summary>The guest has no channel to an agent: it was started without one, or does not live here.</summary>
     NoChannel,
+
+    /// <summary>The hypervisor does not answer, so the question did not reach the guest.</summary>
+    NotAsked,
 }
 
 /// <summary>What can be done with a running guest beyond starting and stopping it. No call throws for what the outside world does.</summary>

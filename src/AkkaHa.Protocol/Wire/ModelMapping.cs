@@ -141,7 +141,7 @@ internal static class ModelMapping
             wire.Machine = machine;
         if (report.Cpu is { } cpu)
             wire.Cpu = cpu;
-        wire.Storages.AddRange(report.Storages.Select(s => new StorageReportPb { Name = s.Key, Up = s.Value.IsUp, Local = !s.Value.IsShared, Failed = s.Value.HasFailed }));
+        wire.Storages.AddRange(report.Storages.Select(s => new StorageReportPb { Name = s.Key, Up = s.Value.IsUp, Local = !s.Value.IsShared, Failed = s.Value.HasFailed, JustBack = s.Value.IsJustBack }));
         foreach (var guest in report.Guests.Values)
         {
             var entry = new GuestReportPb
@@ -186,7 +186,7 @@ internal static class ModelMapping
                 Cpus = wire.Cpus,
                 Terms = wire.Terms.FromWire(),
                 IsLeaving = wire.Leaving,
-                Storages = wire.Storages.ToImmutableSortedDictionary(s => s.Name, s => new StorageSight(s.Up, !s.Local, s.Failed), StringComparer.Ordinal),
+                Storages = wire.Storages.ToImmutableSortedDictionary(s => s.Name, s => new StorageSight(s.Up, !s.Local, s.Failed) { IsJustBack = s.JustBack }, StringComparer.Ordinal),
                 Foreign = wire.Foreign is { } foreign ? new ForeignLoad(foreign.Guests, foreign.MemoryMib, foreign.Cpus) : ForeignLoad.None,
                 MigratesLive = wire.MigratesLive,
                 SearchesGuests = wire.SearchesGuests,

@@ -20,6 +20,7 @@ internal static class NodeMapping
         var wire = new OrderPb { Session = order.Session.ToWire(), Token = order.Token.ToWire(), Id = order.Id.ToString(), Epoch = order.Epoch.ToWire() };
         if (order is Order.Start start)
             (wire.Start, wire.IsConfirmation, wire.ClaimsDisks) = (start.Definition.ToWire(), start.IsConfirmation, start.ClaimsDisks);
+        wire.StopIsRepeated = order is Order.Stop { IsRepeated: true };
         if (order is Order.Stop { Within: { } within })
             wire.StopWithinTicks = within.Ticks;
         return wire;
@@ -32,6 +33,7 @@ internal static class NodeMapping
         : new Order.Stop(wire.Session.FromWire(), ResourceId.Parse(wire.Id), wire.Token.FromWire())
         {
             Within = TimeMapping.Duration(wire.HasStopWithinTicks, wire.StopWithinTicks),
+            IsRepeated = wire.StopIsRepeated,
         };
 
     public static FormationQuestionPb ToWire(this FormationQuestion m) =>

@@ -158,6 +158,18 @@ public sealed class LocalManagerTests
     }
 
     [Fact]
+    public void A_guest_that_seems_gone_is_no_second_copy_also_when_its_stop_fails_until_a_look_finds_it_again()
+    {
+        var guest = new RunningGuest("vm-101", Guid.Empty, 0, RunState.Running);
+        var id = guest.Id!.Value;
+        var gone = new LocalManager(_session).Begin([new Survivor(guest)]).Next.Looking().Looked([guest with { State = RunState.Unknown, SeemsGone = true }]).Next;
+        var failed = gone.Change(new GuestReport(id, Guid.Empty, GuestState.StopFailed, Token.None)).Next;
+
+        Assert.All([gone, failed], manager => Assert.Equal((false, false), (Copies.IsAlive(manager.Guests[id]), manager.Guests[id].IsReleased)));
+        Assert.True(Copies.IsAlive(failed.Looking().Looked([guest]).Next.Guests[id]));
+    }
+
+    [Fact]
     public void A_node_is_struck_once_in_a_drill_but_its_storages_can_be_told_to_come_back()
     {
         var (struck, isStruck) = _manager.Strike(Blow(DrillKind.Partition, drill: 7));

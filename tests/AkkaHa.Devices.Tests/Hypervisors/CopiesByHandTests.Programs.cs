@@ -119,6 +119,30 @@ public sealed partial class CopiesByHandTests
         Assert.Equal(countsAsAlive, feeder.AnyLives());
     }
 
+    [Theory]
+    [InlineData(1, false, false)]
+    [InlineData(3, false, false)]
+    [InlineData(1, true, true)]
+    [InlineData(3, true, true)]
+    [InlineData(0, true, false)]
+    public async Task A_guest_of_a_command_seems_gone_once_its_QEMU_has_ended_unless_the_command_says_that_it_runs(int status, bool hasEnded, bool seemsGone)
+    {
+        var command = _folder.Script("guest", $"[ $1 = status ] && exit $(cat {_folder.Write("status", "0")})");
+        var settings = new CommandSettings(_folder["run"]) { MonitorInterval = TimeSpan.FromHours(1) };
+        await using var host = new VmHost(new CommandHypervisor(new ExecCommands([command]), settings, Real.Tools, Real.Time), Real.Time);
+        host.Know([new GuestTraits(Id, Uuid, [_folder["d.raw"]])]);
+        var qemu = StartShell($"exec qemu-system-i386 {NamedGuest}");
+        await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the guest");
+        Assert.Equal(0, (await host.SearchAsync(Definition(Id, Uuid), isPlaced: false))?.ProcessId);
+
+        _folder.Write("status", $"{status}");
+        if (hasEnded)
+            qemu.KillTree();
+
+        await Real.EventuallyAsync(() => KnownProcess.Of(qemu.Process.Id), process => process is null == hasEnded, "the end of its process");
+        await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Single().SeemsGone == seemsGone, $"that it seems gone: {seemsGone}");
+    }
+
     private ChildProcess StartShell(string script)
     {
         _byHand.Add(ChildProcess.Start(new ChildOptions("bash", ["-c", $"cd {_folder.Path}; {script}"])));

@@ -143,6 +143,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
 
         Assert.True(LivingGuests.AnyIn(folder["run"]), "the watchdog's feeder does not see it");
         Assert.Equal((RunState.Unknown, Real.Token(1)), ((await host.ListAsync()).Single() is var guest ? guest.State : default, guest.Token!.Value));
+        Assert.Equal(AgentAnswer.NotAsked, await hypervisor.PingAgentAsync(guest.Id!.Value, TimeSpan.FromMilliseconds(200)));
         var closed = await host.CloseGateAsync("lease ended", Real.Patience);
 
         Assert.True(closed.AllDead, closed.Detail);

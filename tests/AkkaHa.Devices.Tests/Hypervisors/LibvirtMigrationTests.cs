@@ -300,6 +300,25 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_source_that_was_left_paused_is_known_as_one_though_its_libvirt_is_away()
+    {
+        await RunsAsync(LargeMib);
+        await LeavePausedAsync();
+        var socket = _daemons.UriOf("pve1").Split("socket=")[1];
+        File.Move(socket, socket + ".away");
+        try
+        {
+            var left = Assert.Single(await _source.ListAsync(), guest => guest.Id == Id);
+
+            Assert.Equal((RunState.Paused, Standstill.Leaving), (left.State, left.Standstill));
+        }
+        finally
+        {
+            File.Move(socket + ".away", socket);
+        }
+    }
+
+    [Fact]
     public async Task A_source_that_was_suspended_before_its_migration_is_known_as_a_source_all_the_same()
     {
         await RunsAsync(LargeMib);

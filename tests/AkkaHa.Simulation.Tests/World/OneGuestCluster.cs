@@ -13,9 +13,10 @@ internal sealed class OneGuestCluster
 
     private static readonly NodeName[] _nodes = [new("n1"), new("n2"), new("n3")];
 
-    public OneGuestCluster(bool hasBmcs, bool hasSbd = false, bool hasWatchdogs = false)
+    public OneGuestCluster(bool hasBmcs, bool hasSbd = false, bool hasWatchdogs = false, Func<WorldSettings, WorldSettings>? shape = null)
     {
-        World = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes], HasBmcs = hasBmcs, HasSbd = hasSbd, NodeConfiguration = hasWatchdogs ? "watchdog.device = simulated" : "" });
+        var settings = new WorldSettings { Seed = 1, Nodes = [.. _nodes], HasBmcs = hasBmcs, HasSbd = hasSbd, NodeConfiguration = hasWatchdogs ? "watchdog.device = simulated" : "" };
+        World = new SimulatedWorld(shape?.Invoke(settings) ?? settings);
         Client = new OperatorClient(World);
         World.PowerOn();
         Assert.True(World.RunUntil(() => Client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == 3, TimeSpan.FromSeconds(60)));

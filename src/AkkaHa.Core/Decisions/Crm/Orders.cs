@@ -34,9 +34,13 @@ public static class Orders
                 // Its start was committed before somebody said that the guest lives elsewhere.
                 if (order is Order.Start { IsConfirmation: false } && strange.Contains(order.Id))
                     continue;
-                if (order.Token > Token.None && IsOpen(committed, seen, order.Session, out var node)
-                    && (seen.ReportOf(node)?.Of(order.Id) is not { } known || known.Token < order.Token))
+                if (order.Token <= Token.None || !IsOpen(committed, seen, order.Session, out var node))
+                    continue;
+                if (seen.ReportOf(node)?.Of(order.Id) is not { } known || known.Token < order.Token)
                     orders.Add(order);
+                // A second copy writes on until it has ended: a kill that failed is no answer.
+                else if (order is Order.Stop stop && resource.IsSplit && !known.IsReleased)
+                    orders.Add(stop with { IsRepeated = true });
             }
         }
 

@@ -45,7 +45,8 @@ internal sealed class MigrationSteps
     {
         if (Gone(_target) is { } refused)
             return refused;
-        if (_resource.Requested != RequestedState.Started)
+        // Once the destination waits, libvirt may end the source at any moment. Giving up then would end a guest that is only to be left alone.
+        if (_resource.Requested == RequestedState.Stopped || (_resource.Requested != RequestedState.Started && _target.Answer is not { State: GuestState.Incoming }))
             return Abort($"it is requested {_resource.Requested.Word()}");
         // Armed, HA gives the node up, and the migration with it.
         if (!_state.IsArmed && !_seen.Members.Contains(_target.Session.Node))

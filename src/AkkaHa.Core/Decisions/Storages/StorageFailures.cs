@@ -23,6 +23,9 @@ public static class StorageFailures
                 continue;
             }
 
+            // Nodes notice its return one after the other, and the first one would get the guests of all.
+            if (seen.Reports.Values.Select(report => report.Storages.GetValueOrDefault(storage)).All(sight => !sight.IsUp || sight.IsJustBack))
+                continue;
             round ??= new PlacementRound(state, seen, settings);
             if (round.Best(MoveChecks.Placeable(resource), out _) is not { } slot || slot.Name == resource.Owner!.Value.Node)
                 continue;

@@ -27,7 +27,7 @@ public sealed record StorageHealth(NodeName Node, string Storage, bool IsShared)
     public string? LastError { get; private init; }
 
     /// <summary>What the node reports of it. Before the first probe it is down: no guest is to come for the sake of a storage that may not be there.</summary>
-    public StorageSight Sight => new(IsAvailable == true, IsShared, HasFailed);
+    public StorageSight Sight => new(IsAvailable == true, IsShared, HasFailed) { IsJustBack = BackSince is not null };
 
     // Whether it has been unavailable for so long that what runs on it is given up.
     private bool HasFailed { get; init; }
@@ -37,6 +37,9 @@ public sealed record StorageHealth(NodeName Node, string Storage, bool IsShared)
     private int Failures { get; init; }
 
     private TimeSpan? DownSince { get; init; }
+
+    // Since when it is available again, for as long as it may be away before it has failed.
+    private TimeSpan? BackSince { get; init; }
 
     /// <summary>It was probed.</summary>
     /// <param name="probe">What came of it.</param>
@@ -54,6 +57,7 @@ public sealed record StorageHealth(NodeName Node, string Storage, bool IsShared)
             false => successes >= settings.Rise,
         };
         TimeSpan? downSince = isAvailable ? null : DownSince ?? now;
+        var backSince = !isAvailable ? null : IsAvailable == false ? now : BackSince;
         var next = this with
         {
             IsAvailable = isAvailable,
@@ -63,6 +67,7 @@ public sealed record StorageHealth(NodeName Node, string Storage, bool IsShared)
             Successes = successes,
             Failures = failures,
             DownSince = downSince,
+            BackSince = now - backSince < settings.FailAfter ? backSince : null,
         };
         return (next, [.. next.NewsSince(this, settings)]);
     }

@@ -24,6 +24,7 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
 
     private readonly ConcurrentDictionary<(int Process, ResourceId Id), Stray> _strays = new();
     private readonly ConcurrentDictionary<KnownProcess, ResourceId> _remembered = new();
+    private readonly ConcurrentDictionary<ResourceId, bool> _seenAsQemu = new();
     private readonly ExitWatchers _watchers = new();
     private readonly Dictionary<int, Looked> _looked = [];
     private readonly Lock _looking = new();
@@ -145,10 +146,11 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
             return guest;
         foreach (var (pid, copied) in copies.Where(copy => copy.Guest.Id == guest.Id))
             Take(pid, copied, isOfCommand: true);
-        return _strays.Values.Where(stray => stray.Id == guest.Id && !stray.Process.HasExited).Select(stray => stray.Look()).ToList() is [var first, ..] looks
-            && looks.TrueForAll(look => look.State == RunState.Paused)
-            ? guest with { State = first.State, Standstill = first.Standstill }
-            : guest;
+        var looks = _strays.Values.Where(stray => stray.Id == guest.Id && !stray.Process.HasExited).Select(stray => stray.Look()).ToList();
+        if (looks is not [var first, ..])
+            return guest with { SeemsGone = guest.SeemsGone || (guest.State != RunState.Running && _seenAsQemu.ContainsKey(guest.Id!.Value)) };
+        _seenAsQemu[guest.Id!.Value] = true;
+        return (looks.TrueForAll(look => look.State == RunState.Paused) ? guest with { State = first.State, Standstill = first.Standstill } : guest) with { SeemsGone = false };
     }
 
     /// <summary>The command is about to end a guest.</summary>

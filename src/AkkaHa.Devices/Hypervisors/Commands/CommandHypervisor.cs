@@ -168,7 +168,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
             // Also one that is said not to run: one answer ends no guest, so it is watched until the monitor has made sure.
             turn.Runs |= record.HasStarted || status == GuestStatus.Running;
             if (StateOf(record, status, turn) is { } state)
-                guests.Add(Guest(record, state));
+                guests.Add(Guest(record, state) with { SeemsGone = status == GuestStatus.NotRunning });
         }
 
         return guests;

@@ -142,6 +142,15 @@ public sealed partial class LibvirtHypervisor : ILiveMigration
         return isSource ? RunState.Paused : RunState.Incoming;
     }
 
+    /// <summary>A libvirt that has died at the end of a migration by hand has left word of it. Taken for running, the source would be kept, and the guest ended where it runs.</summary>
+    private bool IsLeavingByItsFile(LibvirtGuest guest)
+    {
+        using var status = new DomainStatus(guest.Process.Id, guest.Domain);
+        var isLeaving = guest.WasSeenRunning && !File.Exists(SendingOf(guest.Name)) && status.IsPausedByMigration();
+        guest.Standstill = isLeaving ? Standstill.Leaving : guest.Standstill;
+        return isLeaving;
+    }
+
     /// <summary>Whether a migration by hand has paused a guest. No event tells that, and the last look may be 10 s old.</summary>
     private async Task<bool> IsLeavingAsync(LibvirtGuest guest, TimeSpan patience)
     {

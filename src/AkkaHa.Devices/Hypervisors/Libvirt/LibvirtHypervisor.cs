@@ -186,7 +186,9 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
         var answer = await _virsh.RunAsync(timeout, cancellationToken, "qemu-agent-command", guest.Domain, """{"execute":"guest-ping"}""").ConfigureAwait(false);
         return answer.Problem is not { } problem ? AgentAnswer.Answers
             : problem.Contains("agent is not configured", StringComparison.Ordinal) ? AgentAnswer.NoChannel
-            : AgentAnswer.Silent;
+            // A silent agent and a silent libvirt end the call in the same way.
+            : (await _virsh.RunAsync(_settings.Timeouts.Command, cancellationToken, "list", "--name").ConfigureAwait(false)).Problem is null ? AgentAnswer.Silent
+            : AgentAnswer.NotAsked;
     }
 
     /// <inheritdoc />
@@ -209,6 +211,7 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
             RunState.Incoming when File.Exists(SendingOf(guest.Name)) => RunState.Paused,
             RunState.Incoming => await AskWhichEndAsync(guest, cancellationToken).ConfigureAwait(false),
             RunState.Running => await RunsAsync(guest).ConfigureAwait(false),
+            RunState.Unknown when IsLeavingByItsFile(guest) => RunState.Paused,
             var told => told,
         })))).ConfigureAwait(false);
         return [.. reports.Where(report => _guests.TryGetValue(report.Name, out var guest) && !guest.Process.HasExited).OrderBy(report => report.Name, StringComparer.Ordinal)];

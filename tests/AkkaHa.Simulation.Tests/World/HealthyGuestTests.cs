@@ -1,0 +1,44 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Simulation.Devices;
+using AkkaHa.Simulation.Tests.Processes;
+
+namespace AkkaHa.Simulation.Tests.World;
+
+/// <summary>What is no fault of a guest does not cost it its life.</summary>
+public sealed class HealthyGuestTests
+{
+    [SimulatedTheory]
+    [InlineData(6, true)]
+    [InlineData(60, false)]
+    public void A_storage_that_was_away_from_all_has_time_to_come_back_to_the_node_of_a_guest(int lateSeconds, bool stays)
+    {
+        var cluster = new OneGuestCluster(hasBmcs: true, shape: settings => settings with { HasStorage = true });
+        foreach (var machine in cluster.World.Machines.Values)
+            machine.Storage = StorageState.Hanging;
+        cluster.World.RunFor(TimeSpan.FromSeconds(60));
+
+        cluster.World.Machine(cluster.Other).Storage = StorageState.Sound;
+        cluster.World.RunFor(TimeSpan.FromSeconds(lateSeconds));
+        cluster.Home.Storage = StorageState.Sound;
+        cluster.World.RunFor(TimeSpan.FromSeconds(30));
+
+        Assert.True(cluster.Runs);
+        Assert.Equal(stays, cluster.Home.Guests.GetValueOrDefault(OneGuestCluster.Vm) == cluster.Guest);
+    }
+
+    [SimulatedFact]
+    public void One_that_is_set_to_ignored_while_libvirt_sends_it_is_sent_to_the_end_since_its_source_may_be_gone_already()
+    {
+        var cluster = new OneGuestCluster(hasBmcs: true, shape: settings => settings with { SourcesEndEarly = true });
+        var isIgnored = false;
+        cluster.Client.Submit(cluster.Other, new MoveResource(OneGuestCluster.Vm, cluster.Other, MoveKind.Migrate, "an operator asked"));
+        Assert.True(cluster.World.RunUntil(() => cluster.Guest.SendsTo is not null, TimeSpan.FromSeconds(10)));
+
+        cluster.Client.Submit(cluster.Other, new SetRequested(OneGuestCluster.Vm, RequestedState.Ignored), refusal => isIgnored = refusal is null);
+        cluster.World.RunFor(TimeSpan.FromSeconds(20));
+
+        Assert.True(isIgnored);
+        Assert.Equal(RunState.Running, cluster.World.Machine(cluster.Other).Guests.GetValueOrDefault(OneGuestCluster.Vm)?.State);
+    }
+}
