@@ -86,8 +86,8 @@ internal partial class FakeVmHost : IVmHost
     }
 
     /// <summary>A guest lives here that nobody was told of: one of an earlier daemon's, or one that somebody started by hand.</summary>
-    public void Put(ResourceDefinition vm, RunState state, bool isByHand = false) =>
-        _guests[vm.Id] = new RunningGuest(VmDefinition.NameOf(vm.Id), vm.Uuid, 1, state) { Token = isByHand ? null : Token.None };
+    public void Put(ResourceDefinition vm, RunState state, bool isByHand = false, Standstill standstill = Standstill.None) =>
+        _guests[vm.Id] = new RunningGuest(VmDefinition.NameOf(vm.Id), vm.Uuid, 1, state) { Token = isByHand ? null : Token.None, Standstill = standstill };
 
     public void Die(ResourceDefinition vm)
     {

@@ -16,6 +16,8 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
         public static Due Instance { get; } = new();
     }
 
+    private sealed record Looked(CheckOutcome Answer);
+
     private readonly NodeContext _node;
     private readonly IGuestChecker _checker;
     private readonly ResourceId _id;
@@ -39,7 +41,8 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
         _check = check;
         _health = new GuestHealth(Now);
         Receive<Due>(_ => Ask());
-        Receive<CheckOutcome>(OnAnswer);
+        Receive<CheckOutcome>(LookFirst);
+        Receive<Looked>(m => OnAnswer(m.Answer));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -56,6 +59,22 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
 
     private void Ask() => _checker.CheckAsync(_id, _check, _stopped.Token).PipeTo(
         Self, Self, failure: cause => new CheckOutcome(CheckVerdict.Impossible, cause.Message));
+
+    // The hypervisor is asked only before a guest is taken for hung: that may cost a command for each of its guests.
+    private void LookFirst(CheckOutcome answer)
+    {
+        if (answer.Verdict != CheckVerdict.Failed || _health.After(_check, hasPassed: false, Now).Step is not (HealthStep.Reset or HealthStep.GiveUp))
+        {
+            OnAnswer(answer);
+            return;
+        }
+
+        _node.VmHost.ListAsync(_stopped.Token).PipeTo(
+            Self,
+            Self,
+            guests => new Looked(guests.Any(guest => guest.Id == _id && GuestHealth.IsExcused(guest)) ? new CheckOutcome(CheckVerdict.Postponed, "somebody has paused it") : answer),
+            _ => new Looked(answer));
+    }
 
     private void OnAnswer(CheckOutcome answer)
     {

@@ -59,6 +59,9 @@ public sealed record GuestHealth(TimeSpan Since)
     public (GuestHealth Next, HealthStep? Step) Excused(bool mayPass) =>
         (this with { Excuse = mayPass }, Excuse == mayPass ? null : mayPass ? HealthStep.Postponed : HealthStep.Unchecked);
 
+    /// <summary>Whether a guest fails its check because somebody has paused it. It does not hang then.</summary>
+    public static bool IsExcused(RunningGuest guest) => guest is { State: RunState.Paused, Standstill: Standstill.Paused };
+
     /// <summary>What a further answer leads to.</summary>
     /// <param name="check">How the guest is looked after.</param>
     /// <param name="hasPassed">The answer.</param>

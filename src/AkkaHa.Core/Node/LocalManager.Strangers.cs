@@ -40,7 +40,7 @@ public sealed partial record LocalManager
     // A process that waits is the guest only where HA is migrating that: any other may wait in vain, beside the only copy that runs.
     private bool IsFirstCopy(ResourceId id, RunningGuest guest) => Guests.GetValueOrDefault(id)?.State switch
     {
-        GuestState.Running => guest.State is RunState.Running or RunState.Unknown || Standstills.GoesOn(guest.Standstill),
+        GuestState.Running or GuestState.Starting or GuestState.Stopping or GuestState.StopFailed => guest.State is RunState.Running or RunState.Unknown || Standstills.GoesOn(guest.Standstill),
         GuestState.Sending or GuestState.AtSwitchOver => true,
         GuestState.Incoming => !Arriving.Contains(id),
         _ => false,

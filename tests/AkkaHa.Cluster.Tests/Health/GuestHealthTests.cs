@@ -78,6 +78,18 @@ public sealed class GuestHealthTests : ActorTests
     }
 
     [Fact]
+    public void A_guest_that_somebody_has_paused_is_not_reset_for_failing_its_check()
+    {
+        _host.Put(Vm, RunState.Paused, standstill: Standstill.Paused);
+        var lrm = LrmAtWork();
+
+        lrm.Tell(Checks(Check));
+
+        Await(() => _checker.Asked > 10 || _host.Calls.Count > 0);
+        Assert.Empty(_host.Calls);
+    }
+
+    [Fact]
     public void A_guest_that_ran_before_the_daemon_is_looked_after_as_the_CRM_says_and_no_more_when_it_says_so()
     {
         _host.Put(Vm, RunState.Running);

@@ -66,9 +66,12 @@ public sealed class LocalManagerTests
 
     [Theory]
     [InlineData(GuestState.Running, RunState.Paused, Standstill.Paused)]
+    [InlineData(GuestState.Starting, RunState.Running, Standstill.None)]
+    [InlineData(GuestState.Stopping, RunState.Running, Standstill.None)]
+    [InlineData(GuestState.StopFailed, RunState.Unknown, Standstill.None)]
     [InlineData(GuestState.Sending, RunState.Running, Standstill.None)]
     [InlineData(GuestState.Incoming, RunState.Incoming, Standstill.Unsaid)]
-    public void A_second_copy_is_also_ended_beside_a_guest_that_is_suspended_or_that_HA_migrates(GuestState ordered, RunState state, Standstill standstill)
+    public void A_second_copy_is_also_ended_beside_a_guest_that_is_suspended_or_under_an_order(GuestState ordered, RunState state, Standstill standstill)
     {
         var guest = new RunningGuest("vm-101", Guid.Empty, 7, state) { Standstill = standstill, SecondCopy = 8 };
         var manager = _manager.Change(new GuestReport(guest.Id!.Value, Guid.Empty, ordered, Token.None)).Next;

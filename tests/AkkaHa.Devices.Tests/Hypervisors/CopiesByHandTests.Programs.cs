@@ -143,6 +143,22 @@ public sealed partial class CopiesByHandTests
         await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Single().SeemsGone == seemsGone, $"that it seems gone: {seemsGone}");
     }
 
+    [Theory]
+    [InlineData("web01", "d.raw", "other.raw", 4711)]
+    [InlineData("web01", "other.raw", "d.raw", 4712)]
+    [InlineData("vm-4712", "d.raw", "other.raw", 4712)]
+    public async Task One_that_writes_the_disks_of_two_guests_is_the_one_whose_name_it_bears_or_else_whose_disk_comes_first(string name, string first, string second, int guest)
+    {
+        await using var host = Host();
+        host.Know([new GuestTraits(Id, Uuid, [_folder["d.raw"]]), new GuestTraits(ResourceId.Vm(4712), Guid.NewGuid(), [_folder.Write("other.raw", new string(' ', 4096))])]);
+
+        Start("-name", name, "-uuid", Guid.NewGuid().ToString(), "-drive", $"format=raw,if=virtio,file={_folder[first]}", "-drive", $"format=raw,if=virtio,file={_folder[second]}");
+        await WritesAsync(_byHand[0], _folder[first]);
+        await WritesAsync(_byHand[0], _folder[second]);
+
+        Assert.Equal(ResourceId.Vm(guest), Assert.Single(await host.ListAsync()).Id);
+    }
+
     private ChildProcess StartShell(string script)
     {
         _byHand.Add(ChildProcess.Start(new ChildOptions("bash", ["-c", $"cd {_folder.Path}; {script}"])));

@@ -147,6 +147,33 @@ public sealed partial class QemuMigrationTests
         Assert.True((await source.KillAsync(Id)).WasLeaving);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_guest_that_writes_an_overlay_since_a_live_snapshot_is_not_sent_to_a_copy_with_its_base_image(bool isByNodeName)
+    {
+        var (source, target) = (Node("pve1"), Node("pve2"));
+        await StartAsync(source);
+        using (var monitor = await ByHandAsync("pve1"))
+        {
+            if (isByNodeName)
+            {
+                await Real.RunAsync("qemu-img", "create", "-f", "qcow2", _folder["over.qcow2"], $"{new FileInfo(_folder["d.raw"]).Length}");
+                await TellAsync(monitor, "blockdev-add", $$"""{"node-name":"over","driver":"qcow2","backing":null,"file":{"driver":"file","filename":"{{_folder["over.qcow2"]}}"} }""");
+                await TellAsync(monitor, "blockdev-snapshot", """{"node":"disk0","overlay":"over"}""");
+            }
+            else
+            {
+                await TellAsync(monitor, "blockdev-snapshot-sync", $$"""{"device":"disk0","snapshot-file":"{{_folder["over.qcow2"]}}"}""");
+            }
+        }
+
+        var sent = await source.CopyToSwitchOverAsync(Id, await PrepareAsync(target, Definition, "tcp:127.0.0.1:0"), Limits, _ => { });
+
+        Assert.Equal(MigrationStage.Failed, sent.Stage);
+        Assert.Contains($"it writes {_folder["over.qcow2"]}, which it was not started with", sent.Detail, StringComparison.Ordinal);
+    }
+
     private Task<QmpClient> ByHandAsync(string node) => QmpClient.ConnectAsync(_folder[node + "/vm-101.ops"], Real.Patience, Real.Time, _ => { }, CancellationToken.None);
 
     private static Task<JsonNode?> TellAsync(QmpClient qemu, string command, string arguments) =>

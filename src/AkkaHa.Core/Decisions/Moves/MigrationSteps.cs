@@ -25,6 +25,9 @@ internal sealed class MigrationSteps
         _target = SideOf(migration.Target);
     }
 
+    // Somebody has resumed or started it there while it was awaited.
+    private bool RunsOnTarget => _target.Guest is { State: GuestState.Incoming, IsSeenRunning: true };
+
     /// <summary>The next command; null while an answer is awaited.</summary>
     public static LogCommand? Decide(ClusterState state, ResourceRecord resource, Observations seen)
     {
@@ -45,6 +48,9 @@ internal sealed class MigrationSteps
     {
         if (Gone(_target) is { } refused)
             return refused;
+        // A source that stands still may have sent all. It is not told to go on: its memory may be older than the disks by now.
+        if (RunsOnTarget && _source.Guest is not { IsStill: true })
+            return (LogCommand?)CopyOnTarget() ?? Abort($"it runs on {_target.Session.Node} already");
         // Once the destination waits, libvirt may end the source at any moment. Giving up then would end a guest that is only to be left alone.
         if (_resource.Requested == RequestedState.Stopped || (_resource.Requested != RequestedState.Started && _target.Answer is not { State: GuestState.Incoming }))
             return Abort($"it is requested {_resource.Requested.Word()}");
@@ -67,7 +73,7 @@ internal sealed class MigrationSteps
 
     private LogCommand? HandingOver() =>
         Gone(_source) is { } gone ? gone
-        : _source.Answer is { State: GuestState.Running } stays ? Abort(stays.Reason ?? $"{_source.Session.Node} runs it on", stays.Token)
+        : _source.Answer is { State: GuestState.Running } stays ? (LogCommand?)(RunsOnTarget ? CopyOnTarget() : null) ?? Abort(stays.Reason ?? $"{_source.Session.Node} runs it on", stays.Token)
         : Gone(_target);
 
     private LogCommand? Arriving() => Gone(_target) is { } gone ? gone : _target.Answer?.State switch

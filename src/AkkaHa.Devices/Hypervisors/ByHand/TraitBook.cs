@@ -50,9 +50,13 @@ internal sealed class TraitBook
         // Other clusters and labs have a vm-101, too: a UUID of its own makes it another guest, unless it writes the same disk.
         if (!hasUuid && ProcessStat.IsOfThisHost(pid) && ResourceId.TryParse(name.Replace('-', ':'), out var id) && _byId.TryGetValue(id, out var named))
             return named;
-        return _byId.Values.FirstOrDefault(Writes(pid, arguments, BootedWith(pid, arguments, written)))
+        // A migration puts a disk that was attached for a repair on the command line, too. The guest's own disks come first there.
+        return _byId.Values.Where(Writes(pid, arguments, BootedWith(pid, arguments, written))).MinBy(guest => name == VmDefinition.NameOf(guest.Id) ? -1 : FirstDiskOf(guest, arguments))
             ?? (_removed.Count > 0 && KnownProcess.Of(pid) is { } left ? _removed.GetValueOrDefault(left) : null);
     }
+
+    private static int FirstDiskOf(GuestTraits guest, string[] arguments) =>
+        arguments.TakeWhile(argument => !guest.Disks.Concat(guest.Aliases).Any(disk => argument.Contains(disk, StringComparison.Ordinal))).Count();
 
     private bool WasRecognized(int pid) => _byProcess.Keys.Concat(_removed.Keys).Any(process => process.Id == pid && process == KnownProcess.Of(pid));
 

@@ -84,7 +84,7 @@ public sealed partial class LibvirtHypervisor : ILiveMigration
     {
         if (Find(id) is not { } guest)
             return await MigrationAsync(id, cancellationToken).ConfigureAwait(false);
-        var outcome = await _migration.RunOnAsync(guest, id, "it was cancelled").ConfigureAwait(false);
+        var outcome = await _migration.RunOnAsync(guest, id, DestinationOf(guest), "it was cancelled").ConfigureAwait(false);
         if (outcome.Stage == MigrationStage.Failed)
             Forget(SendingOf(guest.Name));
         return outcome;
@@ -104,6 +104,18 @@ public sealed partial class LibvirtHypervisor : ILiveMigration
     private string ArrivalOf(string name) => Path.Combine(_settings.RunDirectory, name + ".arrival");
 
     private string SendingOf(string name) => Path.Combine(_settings.RunDirectory, name + ".sending");
+
+    private LibvirtDestination? DestinationOf(LibvirtGuest guest)
+    {
+        try
+        {
+            return LibvirtDestination.Parse(File.ReadAllText(SendingOf(guest.Name)));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>Whether a guest that stands still has come by a migration and was never let run here.</summary>
     private bool IsArrival(LibvirtGuest guest) => AwaitedAs(guest.Name) is { } token && GuestToken.OfProcess(guest.Process.Id) == token;
@@ -142,13 +154,13 @@ public sealed partial class LibvirtHypervisor : ILiveMigration
         return isSource ? RunState.Paused : RunState.Incoming;
     }
 
-    /// <summary>A libvirt that has died at the end of a migration by hand has left word of it. Taken for running, the source would be kept, and the guest ended where it runs.</summary>
-    private bool IsLeavingByItsFile(LibvirtGuest guest)
+    /// <summary>A libvirt that has died at the end of a migration has left word of it. Taken for running, the source would be kept, and the guest ended where it runs.</summary>
+    private bool IsSourceByItsFile(LibvirtGuest guest)
     {
         using var status = new DomainStatus(guest.Process.Id, guest.Domain);
-        var isLeaving = guest.WasSeenRunning && !File.Exists(SendingOf(guest.Name)) && status.IsPausedByMigration();
-        guest.Standstill = isLeaving ? Standstill.Leaving : guest.Standstill;
-        return isLeaving;
+        var isSource = guest.WasSeenRunning && status.IsPausedByMigration();
+        guest.Standstill = isSource && !File.Exists(SendingOf(guest.Name)) ? Standstill.Leaving : guest.Standstill;
+        return isSource;
     }
 
     /// <summary>Whether a migration by hand has paused a guest. No event tells that, and the last look may be 10 s old.</summary>

@@ -74,15 +74,16 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
         while (!await sending.IsCompletedWithinAsync(AbortInterval, time, CancellationToken.None).ConfigureAwait(false))
             await AskAsync("domjobabort", guest.Domain).ConfigureAwait(false);
         return (await sending.ConfigureAwait(false)).Problem is { } problem
-            ? await RunOnAsync(guest, id, givenUp ?? problem).ConfigureAwait(false)
+            ? await RunOnAsync(guest, id, target, givenUp ?? problem).ConfigureAwait(false)
             : new MigrationOutcome(MigrationStage.AtSwitchOver, $"All of {id} has arrived on {target.Node}, where it stands still.");
     }
 
     /// <summary>Ends what is left of a migration of HA's own, and sees to it that the guest runs: it may stand still with nobody left to let it go.</summary>
     /// <param name="guest">The guest.</param>
     /// <param name="id">The resource.</param>
+    /// <param name="target">Where it was being sent; null if that is not known.</param>
     /// <param name="reason">Why it does not leave, without a full stop.</param>
-    public async Task<MigrationOutcome> RunOnAsync(LibvirtGuest guest, ResourceId id, string reason)
+    public async Task<MigrationOutcome> RunOnAsync(LibvirtGuest guest, ResourceId id, LibvirtDestination? target, string reason)
     {
         var started = time.GetTimestamp();
         while (!guest.Process.HasExited && time.GetElapsedTime(started) < LongestEnd)
@@ -97,7 +98,16 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
             {
                 if (state != RunState.Incoming)
                     return new MigrationOutcome(MigrationStage.Failed, $"{id} was not migrated: {reason}. It runs on here.");
-                await AskAsync("resume", guest.Domain).ConfigureAwait(false);
+                // Somebody has resumed it there, so the memory of this copy is older than its disks.
+                if (target is not null && await StateAsync(guest, virsh.At(target.Uri)).ConfigureAwait(false) == RunState.Running)
+                {
+                    (guest.KillSent, reason) = (true, $"somebody has let it run on {target.Node}");
+                    guest.Process.Kill();
+                }
+                else
+                {
+                    await AskAsync("resume", guest.Domain).ConfigureAwait(false);
+                }
             }
 
             await guest.Process.Exited.IsCompletedWithinAsync(AbortInterval, time).ConfigureAwait(false);
@@ -108,8 +118,11 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
             : $"Where the migration of {id} stands is not known: {reason}.");
     }
 
-    private async Task<RunState?> StateAsync(LibvirtGuest guest) =>
-        DomainStates.Of((await AskAsync("domstats", "--state", guest.Domain).ConfigureAwait(false)).Output).TryGetValue(guest.Domain, out var state) ? state : null;
+    private async Task<RunState?> StateAsync(LibvirtGuest guest, Virsh? libvirt = null)
+    {
+        var stats = await (libvirt ?? virsh).RunAsync(settings.Timeouts.Command, CancellationToken.None, "domstats", "--state", guest.Domain).ConfigureAwait(false);
+        return DomainStates.Of(stats.Output).TryGetValue(guest.Domain, out var state) ? state : null;
+    }
 
     private IReadOnlyList<string> Command(LibvirtGuest guest, LibvirtDestination target, MigrationLimits limits) =>
     [

@@ -18,6 +18,9 @@ internal sealed class Virsh(string uri, IToolRunner tools)
     // Texts are told apart by their English words.
     private static readonly Dictionary<string, string?> Environment = new() { ["LC_ALL"] = "C", ["LANGUAGE"] = null };
 
+    /// <summary>Talks to another node's libvirt.</summary>
+    public Virsh At(string other) => new(other, tools);
+
     public Task<VirshAnswer> RunAsync(TimeSpan timeout, CancellationToken cancellationToken, params IReadOnlyList<string> arguments) =>
         RunAsync("", timeout, cancellationToken, arguments);
 

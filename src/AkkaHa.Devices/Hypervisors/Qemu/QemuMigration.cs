@@ -50,6 +50,13 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         var (isOrdered, isBegun) = (false, false);
         try
         {
+            var devices = await guest.ExecuteAsync("query-block", null, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
+            if (BlockDevices.WrittenSinceStart(devices, ProcessStat.Read(guest.Process.Id)?.Arguments() ?? []) is { } file)
+            {
+                return new MigrationOutcome(MigrationStage.Failed, $"{id} was not migrated: it writes {file}, which it was not started with, as after a snapshot. It runs on here. "
+                    + $"Give it that with 'akkaha set {id} --disk', then stop it and start it on another node: akkaha relocate {id} NODE");
+            }
+
             await SetCapabilitiesAsync(guest, ["events", "pause-before-switchover"], cancellationToken).ConfigureAwait(false);
             await SetUpTlsAsync(guest, "client", cancellationToken).ConfigureAwait(false);
             var parameters = new JsonObject { ["downtime-limit"] = (long)limits.Downtime.TotalMilliseconds, ["max-bandwidth"] = limits.BandwidthBytes ?? long.MaxValue };

@@ -1,3 +1,6 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Crm;
@@ -24,6 +27,26 @@ public class AuditTests
         world.Give(new ClearError(_vm));
         Assert.True(world.Until(() => world.AllRun), world.Tail);
         Assert.Contains(_vm, world.Node(owner).Running);
+    }
+
+    [Theory]
+    [InlineData(Standstill.None, typeof(RecordIncident))]
+    [InlineData(Standstill.Unsaid, null)]
+    public void A_copy_that_runs_where_a_migration_awaits_the_guest_is_a_split_brain_unless_the_source_stands_still(Standstill source, Type? expected)
+    {
+        var (world, _, other) = Running();
+        world.Give(new MoveResource(_vm, other, MoveKind.Migrate, "an operator asked"));
+        var (resource, migration) = (world.Projected.Resources[_vm], world.Projected.Resources[_vm].Migration!);
+        var guest = new GuestReport(_vm, Guid.Empty, GuestState.Sending, resource.Token);
+        var reports = new[] { (migration.Source, guest with { Standstill = source }), (migration.Target, guest with { State = GuestState.Incoming, IsSeenRunning = true }) }
+            .ToImmutableSortedDictionary(side => side.Item1.Node, side => new NodeReport(side.Item1, "", 1, 0, ImmutableSortedDictionary<ResourceId, GuestReport>.Empty.Add(_vm, side.Item2)));
+        var seen = new Observations { Now = TimeSpan.Zero, LeadingSince = TimeSpan.Zero, Members = [.. reports.Keys], Reports = reports };
+
+        var first = MigrationSteps.Decide(world.Projected, resource, seen);
+
+        Assert.Equal(expected, first?.GetType());
+        if (first is RecordIncident told)
+            Assert.IsType<AbortMigration>(MigrationSteps.Decide(world.Projected.WithIncident(1, told.Subject, told.Text), resource, seen));
     }
 
     [Fact]

@@ -1,0 +1,28 @@
+using System.Text.Json.Nodes;
+
+namespace AkkaHa.Devices.Hypervisors.Qemu;
+
+/// <summary>Reads QEMU's answer to <c>query-block</c>.</summary>
+internal static class BlockDevices
+{
+    private const string Described = "json:";
+
+    /// <summary>
+    /// A file that a guest writes and that its command line does not name; null if there is none. A destination would open the files that it was started with, and
+    /// the guest would go on over disks that lack its last writes.
+    /// </summary>
+    public static string? WrittenSinceStart(JsonNode? devices, IReadOnlyList<string> arguments) => (
+        from device in devices as JsonArray ?? []
+        let medium = device?["inserted"]
+        where (bool?)medium?["ro"] == false
+        let file = FileOf((string?)medium["file"])
+        // QEMU spells disks on the network in its own way.
+        where file is not null && (file.StartsWith('/') || !file.Contains(':', StringComparison.Ordinal))
+        where !arguments.Any(argument => argument.Replace(",,", ",", StringComparison.Ordinal).Contains(file, StringComparison.Ordinal))
+        select file).FirstOrDefault();
+
+    // QEMU describes an image whose options no file name can express.
+    private static string? FileOf(string? name) => name?.StartsWith(Described, StringComparison.Ordinal) == true ? FileOf(JsonNode.Parse(name[Described.Length..])) : name;
+
+    private static string? FileOf(JsonNode? image) => image is JsonObject ? (string?)image["filename"] ?? FileOf(image["file"]) : null;
+}
