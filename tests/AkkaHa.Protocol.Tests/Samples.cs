@@ -96,7 +96,7 @@ internal static class Samples
         _session, "machine-1", 9, 2048,
         new[]
         {
-            new GuestReport(_vm, _uuid, GuestState.Incoming, _token) { Address = "tcp:10.0.0.2:49152", IsSeenRunning = true, KnowsNoCopy = true },
+            new GuestReport(_vm, _uuid, GuestState.Incoming, _token) { Address = "tcp:10.0.0.2:49152", IsSeenRunning = true, KnowsNoCopy = true, EndedEarlier = true },
             new GuestReport(new ResourceId(ResourceKind.Vm, 8), _uuid, GuestState.Sending, _token) { SearchedAsOf = 12, SearchRound = 13, DiskWriter = "vm:9", SentPercent = 40, IsMovedByHand = true },
             new GuestReport(new ResourceId(ResourceKind.Ct, 7), _uuid, GuestState.Failed, Token.None, "no disk") { Cause = FailureCause.Storage, IsStartingUp = true, Standstill = Standstill.DiskError },
         }.ToImmutableSortedDictionary(g => g.Id, g => g))
@@ -321,7 +321,7 @@ internal static class Samples
         new ReplaceMachine(_pve1),
         new SetArmed(false, "a switch is replaced"),
         new SetArmed(true, "the switch is replaced") { Unwatched = [_vm], AsksTwice = true },
-        new DeclareSplit(_vm, [_session, _session]),
+        new DeclareSplit(_vm, [_session, _session]) { EndsMigration = true },
         new LeaveStorage(_vm, "nfs", _pve2),
         new LeaveStorage(_vm, "nfs", null),
         new BeginDrill(DrillKind.PowerOff, _pve1) { Rto = TimeSpan.FromSeconds(61), RisksAll = true, IsForced = true, By = "root@pve1", At = _time, IsScheduled = true },

@@ -95,10 +95,12 @@ public sealed partial record Observations
     private static readonly TimeSpan HandMoveWindow = TimeSpan.FromSeconds(30);
 
     /// <summary>The boots that were lost so short a time ago that a guest which ends now may have been moved there by hand before.</summary>
-    public ImmutableArray<Boot> LostLately(ClusterState state) =>
+    /// <param name="state">The state.</param>
+    /// <param name="endedEarlier">Whether nobody knows when the guest has ended. All that are lost count then.</param>
+    public ImmutableArray<Boot> LostLately(ClusterState state, bool endedEarlier = false) =>
         [.. from node in state.Nodes.Values
             where node is { Condition: NodeCondition.Lost, Admitted: not null }
-                && Now - (Absences.TryGetValue(node.Name, out var absence) ? absence.Since : LeadingSince) < HandMoveWindow
+                && (endedEarlier || Now - (Absences.TryGetValue(node.Name, out var absence) ? absence.Since : LeadingSince) < HandMoveWindow)
             select node.Admitted!.Value];
 
     /// <summary>The newest report of a member's session, if it is the committed one of its node.</summary>

@@ -48,6 +48,9 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
 
     private bool IsBusy => Next is not null;
 
+    // The token of the newest order that was to confirm a guest which had ended.
+    private Token? EndedBefore { get; init; }
+
     // Whether HA may have sent the guest away: from the order on, until it runs here again.
     private bool MayBeSent { get; init; }
 
@@ -116,7 +119,8 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
 
     private GuestStep Start(Order.Start order) => Stand switch
     {
-        GuestState.Stopped or GuestState.Failed or GuestState.Departed when order.IsConfirmation => Stay($"{Id} ended on {Node} before it was confirmed there"),
+        GuestState.Stopped or GuestState.Failed or GuestState.Departed when order.IsConfirmation =>
+            (this with { EndedBefore = order.Token }).Stay($"{Id} ended on {Node} before it was confirmed there"),
         GuestState.Running => Stay(),
         GuestState.AtSwitchOver when Process is not null => RunOn(null),
         GuestState.Incoming => EndCopy(g => g.Spawn(order)),
@@ -256,6 +260,7 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         SentPercent = state == GuestState.Sending ? SentPercent : null,
         // Else the order would pass for a copy, and the guest that runs elsewhere for a split brain.
         KnowsNoCopy = state is GuestState.Stopping or GuestState.Sending && Stand is GuestState.Stopped or GuestState.Failed or GuestState.Departed or GuestState.Incoming,
+        EndedEarlier = EndedBefore == Token,
         IsMovedByHand = state == GuestState.Departed && !MayBeSent,
         IsStartingUp = state == GuestState.Running && IsStartingUp,
         Cause = state is GuestState.Failed or GuestState.Stopped ? Cause : FailureCause.Guest,

@@ -10,4 +10,8 @@ namespace AkkaHa.Core.State;
 /// </summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Copies">The sessions that say that it lives there.</param>
-public sealed record DeclareSplit(ResourceId Id, ImmutableList<Session> Copies) : LogCommand;
+public sealed record DeclareSplit(ResourceId Id, ImmutableList<Session> Copies) : LogCommand
+{
+    /// <summary>Whether it ends a migration that was given up. That may wait for hours until its destination is proven off.</summary>
+    public bool EndsMigration { get; init; }
+}

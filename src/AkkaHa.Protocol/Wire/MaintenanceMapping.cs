@@ -17,7 +17,7 @@ internal static class MaintenanceMapping
         ForgetReturn c => new LogCommandPb { ForgetReturn = new ForgetReturnPb { Id = c.Id.ToString() } },
         ReleaseNode c => new LogCommandPb { ReleaseNode = new ReleaseNodePb { Node = c.Node.Value } },
         ReplaceMachine c => new LogCommandPb { ReplaceMachine = new ReplaceMachinePb { Node = c.Node.Value } },
-        DeclareSplit c => new LogCommandPb { DeclareSplit = new DeclareSplitPb { Id = c.Id.ToString(), Copies = { c.Copies.Select(s => s.ToWire()) } } },
+        DeclareSplit c => new LogCommandPb { DeclareSplit = new DeclareSplitPb { Id = c.Id.ToString(), Copies = { c.Copies.Select(s => s.ToWire()) }, EndsMigration = c.EndsMigration } },
         SetArmed c => new LogCommandPb { SetArmed = new SetArmedPb { Armed = c.Armed, Why = c.Why, AsksTwice = c.AsksTwice, Unwatched = { c.Unwatched.Select(id => id.ToString()) } } },
         _ => null,
     };
@@ -33,8 +33,10 @@ internal static class MaintenanceMapping
         LogCommandPb.CommandOneofCase.ForgetReturn => new ForgetReturn(ResourceId.Parse(wire.ForgetReturn.Id)),
         LogCommandPb.CommandOneofCase.ReleaseNode => new ReleaseNode(ModelMapping.Node(wire.ReleaseNode.Node)),
         LogCommandPb.CommandOneofCase.ReplaceMachine => new ReplaceMachine(ModelMapping.Node(wire.ReplaceMachine.Node)),
-        LogCommandPb.CommandOneofCase.DeclareSplit => new DeclareSplit(
-            ResourceId.Parse(wire.DeclareSplit.Id), [.. wire.DeclareSplit.Copies.Select(s => s.FromWire())]),
+        LogCommandPb.CommandOneofCase.DeclareSplit => new DeclareSplit(ResourceId.Parse(wire.DeclareSplit.Id), [.. wire.DeclareSplit.Copies.Select(s => s.FromWire())])
+        {
+            EndsMigration = wire.DeclareSplit.EndsMigration,
+        },
         LogCommandPb.CommandOneofCase.SetArmed => new SetArmed(wire.SetArmed.Armed, wire.SetArmed.Why) { AsksTwice = wire.SetArmed.AsksTwice, Unwatched = [.. wire.SetArmed.Unwatched.Select(ResourceId.Parse)] },
         _ => null,
     };

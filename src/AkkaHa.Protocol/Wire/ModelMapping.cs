@@ -156,6 +156,7 @@ internal static class ModelMapping
                 MovedByHand = guest.IsMovedByHand,
                 SeenRunning = guest.IsSeenRunning,
                 KnowsNoCopy = guest.KnowsNoCopy,
+                EndedEarlier = guest.EndedEarlier,
                 Standstill = (int)guest.Standstill,
             };
             if (guest.Reason is not null)
@@ -232,6 +233,7 @@ internal static class ModelMapping
         IsMovedByHand = wire.MovedByHand,
         IsSeenRunning = wire.SeenRunning,
         KnowsNoCopy = wire.KnowsNoCopy,
+        EndedEarlier = wire.EndedEarlier,
         // Earlier versions say no more than that it does, and later ones may know more reasons.
         Standstill = !wire.Still ? Standstill.None : wire.Standstill > 0 && System.Enum.IsDefined((Standstill)wire.Standstill) ? (Standstill)wire.Standstill : Standstill.Unsaid,
         Address = wire.HasAddress ? wire.Address : null,

@@ -23,14 +23,37 @@ public sealed partial class CopiesByHandTests
     }
 
     [Fact]
-    public async Task One_that_boots_beside_the_destination_of_a_migration_is_a_second_copy()
+    public async Task Two_that_write_another_file_than_the_guest_was_started_with_are_two_copies()
+    {
+        await using var host = Host();
+        var pivoted = $"format=raw,if=ide,file.locking=off,file={_folder.Write("pivoted.raw", new string(' ', 4096))}";
+        Start("-name", "vm-4711", "-drive", pivoted);
+        await WritesAsync(_byHand[0], _folder["pivoted.raw"]);
+        Start("-name", "vm-4711", "-drive", pivoted);
+
+        var listed = Assert.Single(await Real.EventuallyAsync(() => host.ListAsync(), guests => guests is [{ SecondCopy: not null }], "the second copy"));
+
+        Assert.Equal(_byHand[1].Process.Id, listed.SecondCopy);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task One_that_boots_beside_the_destination_of_a_migration_or_before_it_is_a_second_copy(bool isOlder)
     {
         await using var host = Host();
         Assert.True(host.OpenGate(TimeSpan.MaxValue));
         try
         {
+            if (isOlder)
+            {
+                Start("-name", "vm-4711", "-drive", UnlockedDisk);
+                await WritesAsync(_byHand[0], _folder["d.raw"]);
+            }
+
             Assert.NotNull((await host.PrepareIncomingAsync(Definition(Id, Uuid), Real.Token(1), "tcp:127.0.0.1:0")).Address);
-            Start("-name", "vm-4711", "-drive", UnlockedDisk);
+            if (!isOlder)
+                Start("-name", "vm-4711", "-drive", UnlockedDisk);
 
             var listed = Assert.Single(await Real.EventuallyAsync(() => host.ListAsync(), guests => guests[0].SecondCopy is not null, "the second copy"));
 

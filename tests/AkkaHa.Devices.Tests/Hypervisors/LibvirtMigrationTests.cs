@@ -318,18 +318,22 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         }
     }
 
-    [Fact]
-    public async Task The_paused_source_of_a_migration_that_HA_gives_up_is_ended_and_not_resumed_if_the_guest_runs_at_its_destination()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_paused_source_of_a_migration_that_HA_gives_up_is_ended_and_not_resumed_if_the_guest_has_run_at_its_destination(bool hasEndedThere)
     {
         await RunsAsync(LargeMib);
         await LeavePausedAsync();
         await Real.EventuallyAsync(() => Real.Tools.RunAsync(new ToolCommand("virsh", ["-c", _daemons.UriOf("pve2"), "domstate", "vm-103"], Real.Patience)), told => told.Output.Contains("running", StringComparison.Ordinal), "the guest's run there");
+        if (hasEndedThere)
+            await _daemons.EmptyAsync("pve2", "vm-103");
         var there = new LibvirtSettings(new NodeName("pve2"), _daemons.UriOf("pve2"), _folder["pve2"]);
         await File.WriteAllTextAsync(_folder["pve1/vm-103.sending"], LibvirtDestination.Here(there, there.Uri, "tcp:127.0.0.1:0", Real.Token(5)).ToString());
 
         var givenUp = await _source.CancelMigrationAsync(Id);
 
-        Assert.Contains("ended while it was migrated: somebody has let it run on pve2", givenUp.Detail, StringComparison.Ordinal);
+        Assert.Contains("ended while it was migrated: it may have run on pve2", givenUp.Detail, StringComparison.Ordinal);
         Assert.Equal(0u, CanaryDisk.Read(_folder["disk"]).State!.Conflicts);
     }
 

@@ -38,6 +38,8 @@ internal sealed class OneGuestCluster
 
     public NodeName Other => _nodes.First(node => node != Home.Name);
 
+    public NodeName Third => _nodes.Last(node => node != Home.Name);
+
     public ResourceRecord Resource => World.Oracles.State.Resources[Vm];
 
     public bool Runs => World.Machines.Values.Any(machine => machine.Guests.ContainsKey(Vm));

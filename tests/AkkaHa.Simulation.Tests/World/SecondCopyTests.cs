@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.Tests.Processes;
 using AkkaHa.Simulation.World;
@@ -35,6 +36,49 @@ public sealed class SecondCopyTests
         Assert.True(cluster.World.RunUntil(() => other.Guests.Count == 0 && !cluster.Resource.IsSplit, TimeSpan.FromSeconds(5)), string.Join('\n', cluster.World.Trace.Tail));
         Assert.True(isNamed);
         Assert.Same(cluster.Guest, cluster.Home.Guests[OneGuestCluster.Vm]);
+    }
+
+    [SimulatedFact]
+    public void It_is_ended_also_while_a_migration_waits_for_the_proof_that_its_destination_is_off()
+    {
+        var cluster = new OneGuestCluster(hasBmcs: false);
+        cluster.Client.Submit(cluster.Home.Name, new MoveResource(OneGuestCluster.Vm, cluster.Third, MoveKind.Migrate, "an operator asked"));
+        Assert.True(cluster.World.RunUntil(() => cluster.Guest.SendsTo is not null, TimeSpan.FromSeconds(10)));
+        cluster.World.Machine(cluster.Third).Unplug();
+        cluster.World.RunFor(TimeSpan.FromSeconds(30));
+        Assert.Equal(MigrationPhase.Aborting, cluster.Resource.Migration?.Phase);
+
+        var other = SuspendedCopy(cluster);
+
+        Assert.True(cluster.World.RunUntil(() => other.Guests.Count == 0, TimeSpan.FromSeconds(20)), string.Join('\n', cluster.World.Trace.Tail));
+        Assert.StartsWith("split-brain", cluster.Resource.Reason, StringComparison.Ordinal);
+        Assert.Equal(RunState.Running, cluster.Home.Guests[OneGuestCluster.Vm].State);
+    }
+
+    [SimulatedTheory]
+    [InlineData(0, false)]
+    [InlineData(15, true)]
+    public void A_guest_that_has_ended_while_it_was_in_error_waits_for_a_node_that_was_lost_meanwhile(int seenForSeconds, bool isOwnerRestarted)
+    {
+        var cluster = new OneGuestCluster(hasBmcs: false);
+        var other = SuspendedCopy(cluster);
+        Assert.True(cluster.World.RunUntil(() => other.Guests.Count == 0, TimeSpan.FromSeconds(20)));
+        cluster.World.RunFor(TimeSpan.FromSeconds(5));
+        cluster.Home.EndGuest(cluster.Guest, GuestExitReason.Crashed, "somebody has ended it");
+        other.Continue(other.Spawn(cluster.Guest.Definition, Token.None));
+        cluster.World.RunFor(TimeSpan.FromSeconds(seenForSeconds));
+        cluster.CutOff(other.Name);
+        other.CrashDaemon(restartAfter: TimeSpan.FromHours(1));
+        cluster.World.RunFor(TimeSpan.FromSeconds(60));
+        if (isOwnerRestarted)
+            cluster.Home.CrashDaemon(restartAfter: TimeSpan.FromSeconds(1));
+        cluster.World.RunFor(TimeSpan.FromSeconds(30));
+
+        cluster.Client.Submit(cluster.Home.Name, new ClearError(OneGuestCluster.Vm));
+        cluster.World.RunFor(TimeSpan.FromSeconds(30));
+
+        Assert.Null(cluster.World.Oracles.Violation);
+        Assert.Equal(ActualState.Fence, cluster.Resource.Actual);
     }
 
     private static Machine SuspendedCopy(OneGuestCluster cluster)

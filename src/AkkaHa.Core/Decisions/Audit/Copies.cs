@@ -37,12 +37,9 @@ public static class Copies
     {
         foreach (var id in seen.Duplicated)
         {
-            // A migration tells its two nodes apart by itself.
-            if (state.Resources.GetValueOrDefault(id) is not { Migration: null } resource)
-                continue;
             var alive = Alive(state, id, seen);
-            if (alive.Count > 1 && !(resource.IsSplit && alive.All(s => resource.MayRun.Contains(s.Boot))))
-                yield return new DeclareSplit(id, alive);
+            if (IsSplit(state, id, alive, seen) && state.Resources[id] is var resource && !(resource.IsSplit && alive.All(s => resource.MayRun.Except(resource.Unheard).Contains(s.Boot))))
+                yield return new DeclareSplit(id, alive) { EndsMigration = resource.Migration is not null };
         }
 
         foreach (var incident in OnOneNode(seen))
@@ -73,10 +70,17 @@ public static class Copies
     internal static IEnumerable<RecordIncident> WhileDisarmed(ClusterState state, Observations seen) =>
         (from id in seen.Duplicated
          let alive = Alive(state, id, seen)
-         where alive.Count > 1 && state.Resources.GetValueOrDefault(id) is { Migration: null }
+         where IsSplit(state, id, alive, seen)
+         // The entry tells this incident from that of an earlier disarming: no text is recorded twice.
          select new RecordIncident(id.ToString(),
-             $"split-brain: {id} ran on {string.Join(" and ", alive.Select(session => session.Node))} at once while the cluster was disarmed, so HA ended neither copy. Both have written its disks: stop them, and check the disks."))
+             $"split-brain: {id} ran on {string.Join(" and ", alive.Select(session => session.Node))} at once while the cluster was disarmed (by entry {state.DisarmedSince}), so HA ended neither copy. Both have written its disks: stop them, and check the disks."))
         .Take(ClusterState.MaxIncidents / 2).Concat(OnOneNode(seen));
+
+    // A migration tells its two nodes apart by itself, and is given up for a third copy. Once its source has said that it runs on, a third copy is a split brain.
+    private static bool IsSplit(ClusterState state, ResourceId id, ImmutableList<Session> alive, Observations seen) =>
+        alive.Count > 1 && (state.Resources[id].Migration is not { } migration
+            || (migration.Phase == MigrationPhase.Aborting && alive.Contains(migration.Source) && alive.Exists(copy => !migration.Involves(copy.Boot))
+                && seen.Reports[migration.Source.Node].Of(id) is { State: GuestState.Running } source && source.Token >= state.Resources[id].Token));
 
     // The state keeps only so many incidents: more would push each other out, and be recorded again without end.
     private static IEnumerable<RecordIncident> OnOneNode(Observations seen) =>

@@ -79,7 +79,7 @@ internal static class NextStep
             At = seen.Clock,
             // Whatever ended it here, a stop that was ordered too: somebody may just have moved it away.
             MayLiveOn = cause is not ReleaseCause.StartFailed,
-            LostLately = cause is ReleaseCause.StartFailed ? [] : seen.LostLately(state),
+            LostLately = cause is ReleaseCause.StartFailed ? [] : seen.LostLately(state, guest.EndedEarlier),
         };
 
     private static bool RunsByHand(ResourceRecord resource, NodeSights nodes) => nodes.Alive(resource.Id).Any(sight =>

@@ -94,7 +94,7 @@ internal sealed class MigrationSteps
     // Giving the migration up ends that copy, so the auditor would never see it. Null once it is told.
     private RecordIncident? CopyOnTarget()
     {
-        var text = $"split-brain: {_resource.Id} was to move from {_source.Session.Node} to {_target.Session.Node}, and ran there already. That copy is stopped, and may have written its disks: stop {_resource.Id}, and check them.";
+        var text = $"split-brain: {_resource.Id} was to move from {_source.Session.Node} to {_target.Session.Node} (by entry {_resource.Token.Index}), and ran there already. That copy is stopped, and may have written its disks: stop {_resource.Id}, and check them.";
         return _state.Incidents.Any(told => told.Text == text) ? null : new RecordIncident(_resource.Id.ToString(), text);
     }
 

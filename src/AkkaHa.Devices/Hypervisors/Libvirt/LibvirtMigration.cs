@@ -98,15 +98,15 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
             {
                 if (state != RunState.Incoming)
                     return new MigrationOutcome(MigrationStage.Failed, $"{id} was not migrated: {reason}. It runs on here.");
-                // Somebody has resumed it there, so the memory of this copy is older than its disks.
-                if (target is not null && await StateAsync(guest, virsh.At(target.Uri)).ConfigureAwait(false) == RunState.Running)
+                // All of it was sent. If somebody has let it run there, also only for a while, the memory of this copy is older than its disks.
+                if (target is not null && await StateAsync(guest, virsh.At(target.Uri)).ConfigureAwait(false) is RunState.Paused or RunState.Incoming)
                 {
-                    (guest.KillSent, reason) = (true, $"somebody has let it run on {target.Node}");
-                    guest.Process.Kill();
+                    await AskAsync("resume", guest.Domain).ConfigureAwait(false);
                 }
                 else
                 {
-                    await AskAsync("resume", guest.Domain).ConfigureAwait(false);
+                    (guest.KillSent, reason) = (true, $"it may have run on {target?.Node ?? "its destination"}");
+                    guest.Process.Kill();
                 }
             }
 
