@@ -53,7 +53,10 @@ public sealed partial record GuestDriver
                 var process = incoming.Outcome.Guest?.ProcessId;
                 return (g with { Address = incoming.Address }).Done(
                     process,
-                    incoming.Address is not null ? GuestState.Incoming : process is null ? GuestState.Failed : GuestState.StopFailed,
+                    incoming.Address is not null ? GuestState.Incoming
+                    : process is null ? GuestState.Failed
+                    : incoming.Outcome.Guest is { State: RunState.Running } ? GuestState.Running
+                    : GuestState.StopFailed,
                     incoming.Address is not null ? null : incoming.Outcome.Detail);
             },
             (g, why) => g.CleanUp(why));

@@ -300,21 +300,29 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_source_that_was_left_paused_is_known_as_one_though_its_libvirt_is_away()
+    public async Task A_source_that_was_left_paused_is_known_as_one_and_as_resumed_though_its_libvirt_is_away()
     {
         await RunsAsync(LargeMib);
         await LeavePausedAsync();
-        var socket = _daemons.UriOf("pve1").Split("socket=")[1];
-        File.Move(socket, socket + ".away");
-        try
-        {
-            var left = Assert.Single(await _source.ListAsync(), guest => guest.Id == Id);
 
-            Assert.Equal((RunState.Paused, Standstill.Leaving), (left.State, left.Standstill));
-        }
-        finally
+        Assert.Equal((RunState.Paused, Standstill.Leaving), await WithoutLibvirtAsync());
+        await _daemons.EmptyAsync("pve2", "vm-103");
+        await VirshAsync("resume", "vm-103");
+        Assert.Equal((RunState.Running, Standstill.None), await WithoutLibvirtAsync());
+
+        async Task<(RunState, Standstill)> WithoutLibvirtAsync()
         {
-            File.Move(socket + ".away", socket);
+            var socket = _daemons.UriOf("pve1").Split("socket=")[1];
+            File.Move(socket, socket + ".away");
+            try
+            {
+                var source = Assert.Single(await _source.ListAsync());
+                return (source.State, source.Standstill);
+            }
+            finally
+            {
+                File.Move(socket + ".away", socket);
+            }
         }
     }
 

@@ -55,6 +55,20 @@ public sealed class SecondCopyTests
         Assert.Equal(RunState.Running, cluster.Home.Guests[OneGuestCluster.Vm].State);
     }
 
+    [SimulatedFact]
+    public void One_that_a_migration_meets_at_its_destination_is_killed_at_once_and_told_of()
+    {
+        var cluster = new OneGuestCluster(hasBmcs: true);
+        var other = cluster.World.Machine(cluster.Other);
+        // Set to run past the oracles, which would end the test for it.
+        (other.Spawn(cluster.Guest.Definition, Token.None).State, other.StopsHang) = (RunState.Running, true);
+
+        cluster.Client.Submit(cluster.Home.Name, new MoveResource(OneGuestCluster.Vm, other.Name, MoveKind.Migrate, "an operator asked"));
+
+        Assert.True(cluster.World.RunUntil(() => other.Guests.Count == 0, TimeSpan.FromSeconds(2)), string.Join('\n', cluster.World.Trace.Tail));
+        Assert.Contains(cluster.World.Oracles.State.Incidents, incident => incident.Text.StartsWith("split-brain: vm:101 was to move", StringComparison.Ordinal));
+    }
+
     [SimulatedTheory]
     [InlineData(0, false)]
     [InlineData(15, true)]

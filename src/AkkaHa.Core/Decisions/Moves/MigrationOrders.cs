@@ -32,7 +32,8 @@ internal static class MigrationOrders
                 break;
             case MigrationPhase.Aborting:
                 yield return new Order.Resume(migration.Source, id, token);
-                yield return new Order.Stop(migration.Target, id, token);
+                // What waits there has nothing to shut down, and what runs there is a second copy.
+                yield return new Order.Stop(migration.Target, id, token) { Within = TimeSpan.Zero };
                 break;
             default:
                 throw new InvariantViolation($"{id}: its migration is in the unknown phase {migration.Phase}");

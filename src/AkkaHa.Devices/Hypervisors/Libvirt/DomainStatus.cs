@@ -24,20 +24,25 @@ internal sealed partial class DomainStatus : IDisposable
     public bool IsRemoved => _file is not null && !File.Exists(_file);
 
     /// <summary>Whether the domain is one end of a migration, and stands still for it; false also where the file cannot be read.</summary>
-    public bool IsPausedByMigration()
+    public bool IsPausedByMigration() => Says(PausedByMigration().IsMatch);
+
+    /// <summary>Whether libvirt has last written that the domain runs.</summary>
+    public bool IsRunning() => Says(line => line.StartsWith("<domstatus state='running'", StringComparison.Ordinal));
+
+    /// <inheritdoc />
+    public void Dispose() => _folder?.Dispose();
+
+    private bool Says(Func<string, bool> isMeant)
     {
         try
         {
-            return _file is not null && File.ReadLines(_file).Take(HeadLines).Any(PausedByMigration().IsMatch);
+            return _file is not null && File.ReadLines(_file).Take(HeadLines).Any(isMeant);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return false;
         }
     }
-
-    /// <inheritdoc />
-    public void Dispose() => _folder?.Dispose();
 
     [GeneratedRegex("^<domstatus state='paused' reason='(migration|post-copy)")]
     private static partial Regex PausedByMigration();

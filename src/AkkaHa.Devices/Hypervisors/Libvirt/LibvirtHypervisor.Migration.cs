@@ -154,13 +154,19 @@ public sealed partial class LibvirtHypervisor : ILiveMigration
         return isSource ? RunState.Paused : RunState.Incoming;
     }
 
-    /// <summary>A libvirt that has died at the end of a migration has left word of it. Taken for running, the source would be kept, and the guest ended where it runs.</summary>
-    private bool IsSourceByItsFile(LibvirtGuest guest)
+    /// <summary>
+    /// What a silent libvirt has written down of the source of a migration. One that stands still must not be kept in the place of the guest that runs elsewhere, and one that
+    /// somebody has resumed is a second copy.
+    /// </summary>
+    private RunState StateByItsFile(LibvirtGuest guest)
     {
         using var status = new DomainStatus(guest.Process.Id, guest.Domain);
-        var isSource = guest.WasSeenRunning && status.IsPausedByMigration();
-        guest.Standstill = isSource && !File.Exists(SendingOf(guest.Name)) ? Standstill.Leaving : guest.Standstill;
-        return isSource;
+        if (guest.Standstill == Standstill.Leaving && status.IsRunning())
+            return HasRun(guest);
+        if (!guest.WasSeenRunning || !status.IsPausedByMigration())
+            return RunState.Unknown;
+        guest.Standstill = File.Exists(SendingOf(guest.Name)) ? guest.Standstill : Standstill.Leaving;
+        return RunState.Paused;
     }
 
     /// <summary>Whether a migration by hand has paused a guest. No event tells that, and the last look may be 10 s old.</summary>

@@ -211,7 +211,7 @@ public sealed partial class LibvirtHypervisor : IHypervisor, IGuestControl
             RunState.Incoming when File.Exists(SendingOf(guest.Name)) => RunState.Paused,
             RunState.Incoming => await AskWhichEndAsync(guest, cancellationToken).ConfigureAwait(false),
             RunState.Running => await RunsAsync(guest).ConfigureAwait(false),
-            RunState.Unknown when IsSourceByItsFile(guest) => RunState.Paused,
+            RunState.Unknown => StateByItsFile(guest),
             var told => told,
         })))).ConfigureAwait(false);
         return [.. reports.Where(report => _guests.TryGetValue(report.Name, out var guest) && !guest.Process.HasExited).OrderBy(report => report.Name, StringComparer.Ordinal)];
