@@ -186,6 +186,9 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
         : Owner is not null && Actual != ActualState.Fence ? started
         : started with { Disks = [.. started.Disks.Union(Definition.Disks)] };
 
+    /// <summary>Whether it stands on its owner, though it may not run there any more. A copy on another node is not adopted then, and only the log remembers it when that node is lost.</summary>
+    internal bool IsHeldByOwner => Actual == ActualState.Started || (Owner is not null && Actual is ActualState.Fence or ActualState.Relocating or ActualState.Error);
+
     /// <summary>Whether it is in error because it was started, or ended by itself, too often.</summary>
     public bool IsGivenUp => Actual == ActualState.Error && !IsSplit && Relocations > Definition.MaxRelocate;
 

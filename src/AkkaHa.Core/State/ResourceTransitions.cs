@@ -227,7 +227,7 @@ internal static class ResourceTransitions
     {
         if (Find(state, command.Id, out var resource) is { } refusal)
             return new Applied(state, refusal);
-        return resource is { Actual: ActualState.Started or ActualState.Error, Migration: null } && !resource.MayRun.Contains(command.Session.Boot) && IsOpen(state, command.Session)
+        return resource is { IsHeldByOwner: true, Migration: null } && !resource.MayRun.Contains(command.Session.Boot) && IsOpen(state, command.Session)
             ? state.With(MayRunTransitions.Reported(resource, command.Session.Boot, entry.Index))
             : new Applied(state, $"{command.Id}: a copy on {command.Session.Node} is no news.");
     }

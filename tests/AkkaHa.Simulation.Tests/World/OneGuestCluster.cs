@@ -6,7 +6,7 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>Three nodes that are online, and one guest that runs.</summary>
+/// <summary>Three nodes that are online, unless more are asked for, and one guest that runs.</summary>
 internal sealed class OneGuestCluster
 {
     public static readonly ResourceId Vm = ResourceId.Vm(101);
@@ -19,7 +19,7 @@ internal sealed class OneGuestCluster
         World = new SimulatedWorld(shape?.Invoke(settings) ?? settings);
         Client = new OperatorClient(World);
         World.PowerOn();
-        Assert.True(World.RunUntil(() => Client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == 3, TimeSpan.FromSeconds(60)));
+        Assert.True(World.RunUntil(() => Client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == World.Machines.Count, TimeSpan.FromSeconds(60)));
         Client.Submit(_nodes[0], new AddResource(OperatorClient.Definition(Vm, 512), RequestedState.Started));
         World.RunFor(TimeSpan.FromSeconds(10));
         Home = World.Machines.Values.Single(machine => machine.Guests.ContainsKey(Vm));
@@ -48,6 +48,6 @@ internal sealed class OneGuestCluster
 
     public void Reconnect(NodeName node) => LinksOf(node).ForEach(link => World.Links.Mend(link.From, link.To));
 
-    private static List<(NodeName From, NodeName To)> LinksOf(NodeName node) =>
-        [.. from one in _nodes from other in _nodes where one != other && (one == node || other == node) select (one, other)];
+    private List<(NodeName From, NodeName To)> LinksOf(NodeName node) =>
+        [.. from one in World.Machines.Keys from other in World.Machines.Keys where one != other && (one == node || other == node) select (one, other)];
 }

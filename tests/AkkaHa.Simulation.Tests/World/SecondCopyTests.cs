@@ -95,9 +95,45 @@ public sealed class SecondCopyTests
         Assert.Equal(ActualState.Fence, cluster.Resource.Actual);
     }
 
-    private static Machine SuspendedCopy(OneGuestCluster cluster)
+    [SimulatedFact]
+    public void A_further_one_is_ended_though_the_first_cannot_be_and_the_error_was_cleared()
     {
+        var cluster = new OneGuestCluster(hasBmcs: false);
+        cluster.World.Misbehave(OneGuestCluster.Vm, new GuestBehaviour { StopFails = true, OnlyOn = cluster.Other });
+        SuspendedCopy(cluster);
+        cluster.World.RunFor(TimeSpan.FromSeconds(20));
+        cluster.Client.Submit(cluster.Home.Name, new ClearError(OneGuestCluster.Vm));
+        cluster.World.RunFor(TimeSpan.FromSeconds(5));
+
+        var third = SuspendedCopy(cluster, cluster.Third);
+
+        Assert.True(cluster.World.RunUntil(() => third.Guests.Count == 0, TimeSpan.FromSeconds(20)), string.Join('\n', cluster.World.Trace.Tail));
+    }
+
+    [SimulatedFact]
+    public void A_guest_that_was_started_by_hand_while_its_node_was_lost_waits_for_the_node_that_has_reported_it()
+    {
+        var cluster = new OneGuestCluster(hasBmcs: false, shape: settings => settings with { Nodes = [.. settings.Nodes, new("n4"), new("n5")] });
         var other = cluster.World.Machine(cluster.Other);
+        cluster.Home.Unplug();
+        cluster.World.RunFor(TimeSpan.FromSeconds(20));
+        other.Continue(other.Spawn(cluster.Guest.Definition, Token.None));
+        cluster.World.RunFor(TimeSpan.FromSeconds(15));
+        cluster.CutOff(other.Name);
+        other.CrashDaemon(restartAfter: TimeSpan.FromHours(1));
+        cluster.World.RunFor(TimeSpan.FromSeconds(60));
+
+        cluster.Home.PlugIn();
+        cluster.Home.PowerOn();
+        cluster.World.RunFor(TimeSpan.FromSeconds(60));
+
+        Assert.Null(cluster.World.Oracles.Violation);
+        Assert.Equal([other.Boot], cluster.Resource.MayRun);
+    }
+
+    private static Machine SuspendedCopy(OneGuestCluster cluster, NodeName? on = null)
+    {
+        var other = cluster.World.Machine(on ?? cluster.Other);
         var copy = other.Spawn(cluster.Guest.Definition, Token.None);
         (copy.State, copy.IsSuspended) = (RunState.Paused, true);
         return other;

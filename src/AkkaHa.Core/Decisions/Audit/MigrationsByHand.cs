@@ -23,8 +23,7 @@ public static class MigrationsByHand
                     if (resource.IsMovedByHand ? guest.IsSeenRunning : guest.Standstill == Standstill.Leaving)
                         yield return new MarkPausedSource(id, report.Session, !resource.IsMovedByHand);
                 }
-                else if (resource is { IsWanted: true, Actual: ActualState.Started } or { IsWanted: true, Actual: ActualState.Error, Owner: not null, IsSplit: false }
-                    && !resource.MayRun.Contains(report.Session.Boot))
+                else if (resource is { IsWanted: true, IsHeldByOwner: true } && !resource.MayRun.Contains(report.Session.Boot))
                 {
                     yield return new NoteCopy(id, report.Session);
                 }
