@@ -131,6 +131,26 @@ public sealed class SecondCopyTests
         Assert.Equal([other.Boot], cluster.Resource.MayRun);
     }
 
+    [SimulatedFact]
+    public void An_ignored_guest_does_not_give_up_its_disks_while_a_node_that_may_run_it_is_lost()
+    {
+        var cluster = new OneGuestCluster(hasBmcs: false);
+        foreach (var requested in new[] { RequestedState.Stopped, RequestedState.Ignored })
+        {
+            cluster.Client.Submit(cluster.Home.Name, new SetRequested(OneGuestCluster.Vm, requested));
+            cluster.World.RunFor(TimeSpan.FromSeconds(15));
+        }
+
+        cluster.CutOff(cluster.Other);
+        cluster.World.RunFor(TimeSpan.FromSeconds(30));
+        string? refusal = null;
+
+        cluster.Client.Submit(cluster.Home.Name, new RemoveResource(OneGuestCluster.Vm), why => refusal = why);
+
+        cluster.World.RunFor(TimeSpan.FromSeconds(5));
+        Assert.StartsWith($"vm:101 keeps its disks for now: it is ignored, so somebody may have started it on {cluster.Other}", refusal, StringComparison.Ordinal);
+    }
+
     private static Machine SuspendedCopy(OneGuestCluster cluster, NodeName? on = null)
     {
         var other = cluster.World.Machine(on ?? cluster.Other);

@@ -113,22 +113,29 @@ public static class Submissions
             AddResource add => Pinned(projected, add with { AsksTwice = true }, seen),
             _ => given,
         };
-        return Refusal(projected, command, seen, settings) is { } refusal ? ([], refusal) : ([.. Adoption(projected, command, seen), .. Whole(projected, command)], null);
+        return (Refusal(projected, command, seen, settings) ?? LostNodeRefusal(projected, command)) is { } refusal ? ([], refusal) : ([.. Adoption(projected, command, seen), .. Whole(projected, command)], null);
     }
 
     /// <summary>
     /// The log does not follow a guest that HA leaves alone. Before such a guest gives up its disks, it is adopted where it runs: then it keeps them while it lives.
     /// </summary>
-    private static IEnumerable<LogCommand> Adoption(ClusterState projected, LogCommand command, Observations seen)
+    private static IEnumerable<LogCommand> Adoption(ClusterState projected, LogCommand command, Observations seen) =>
+        GivesUpDisks(projected, command) is { Removed: false, IsAdoptable: true } resource && Copies.ByHand(resource, new NodeSights(projected, seen)) is [var adoption] ? [adoption] : [];
+
+    /// <summary>A node that is lost cannot say whether such a guest runs there, and its disks would be free for others.</summary>
+    private static string? LostNodeRefusal(ClusterState projected, LogCommand command) =>
+        GivesUpDisks(projected, command) is { Removed: false, Owner: null, Requested: RequestedState.Ignored or RequestedState.Disabled } resource
+        && projected.Nodes.Values.FirstOrDefault(node => node is { Condition: NodeCondition.Lost, HoldsStrangers: true } && node.DenialIndex > resource.Token.Index) is { } lost
+            ? $"{resource.Id} keeps its disks for now: it is {resource.Requested.Word()}, so somebody may have started it on {lost.Name}, which is lost and not proven off. "
+                + $"Wait until that is back or fenced, or make sure that it is off: akkaha fence confirm {lost.Name} --i-know-it-is-off"
+            : null;
+
+    private static ResourceRecord? GivesUpDisks(ClusterState projected, LogCommand command) => command switch
     {
-        var resource = command switch
-        {
-            RemoveResource c => projected.Resources.GetValueOrDefault(c.Id),
-            SetResource c when !DiskRefusals.IsKnown(projected, c.Definition) => projected.Resources.GetValueOrDefault(c.Definition.Id),
-            _ => null,
-        };
-        return resource is { Removed: false, IsAdoptable: true } && Copies.ByHand(resource, new NodeSights(projected, seen)) is [var adoption] ? [adoption] : [];
-    }
+        RemoveResource c => projected.Resources.GetValueOrDefault(c.Id),
+        SetResource c when !DiskRefusals.IsKnown(projected, c.Definition) => projected.Resources.GetValueOrDefault(c.Definition.Id),
+        _ => null,
+    };
 
     private static ImmutableSortedSet<ResourceId> Unwatched(ClusterState projected, Observations seen) =>
         [.. from resource in projected.Resources.Values

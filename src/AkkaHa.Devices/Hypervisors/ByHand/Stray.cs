@@ -17,6 +17,9 @@ internal sealed class Stray : IDisposable
     private readonly TaskCompletionSource _judged = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly DomainLog? _log;
     private readonly DomainStatus? _status;
+
+    // After a pivot or a snapshot these are none of the disks that it was recognized by.
+    private IReadOnlyList<string> _written = [];
     private bool _hasHadDisks;
     private bool _isLeaving;
     private bool _isEnded;
@@ -54,10 +57,11 @@ internal sealed class Stray : IDisposable
         if (stat?.Arguments() is { } arguments)
         {
             var (awaits, isNew) = (TraitBook.After(arguments, "-incoming") is not null, stat.Uptime() < Spawning);
-            isStill = _status?.IsPausedByMigration() == true || TraitBook.HasLetGo(Process.Id, arguments, Copied) || (awaits && isNew && _status is not null);
+            isStill = _status?.IsPausedByMigration() == true || TraitBook.HasLetGo(Process.Id, arguments, Copied with { Aliases = [.. Copied.Aliases, .. _written] }) || (awaits && isNew && _status is not null);
             // Only a disk that it writes shows that it runs again: a process that is ending has none open.
-            if (!isStill && (TraitBook.Writes(Process.Id, arguments)(Copied) || OpenFile.Of(Process.Id).Any(file => file.MayBeWrittenDisk)))
-                (_hasHadDisks, _isLeaving) = (true, false);
+            List<string> written = [.. OpenFile.Of(Process.Id).Where(file => file.MayBeWrittenDisk).Select(file => file.Path)];
+            if (!isStill && (written.Count > 0 || TraitBook.Writes(Process.Id, arguments)(Copied)))
+                (_hasHadDisks, _isLeaving, _written) = (true, false, written);
             _isLeaving |= isStill && (_hasHadDisks || (!awaits && !isNew));
         }
 

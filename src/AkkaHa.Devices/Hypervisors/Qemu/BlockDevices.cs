@@ -15,11 +15,13 @@ internal static class BlockDevices
         from device in devices as JsonArray ?? []
         let medium = device?["inserted"]
         where (bool?)medium?["ro"] == false
-        let file = FileOf((string?)medium["file"])
-        // QEMU spells disks on the network in its own way.
+        let name = (string?)medium["file"]
+        let file = FileOf(name)
         where file is not null && (file.StartsWith('/') || !file.Contains(':', StringComparison.Ordinal))
-        where !arguments.Any(argument => argument.Replace(",,", ",", StringComparison.Ordinal).Contains(file, StringComparison.Ordinal))
-        select file).FirstOrDefault();
+            ? !arguments.Any(argument => argument.Replace(",,", ",", StringComparison.Ordinal).Contains(file, StringComparison.Ordinal))
+            // QEMU spells disks on the network in its own way: only one that was a file before is known to be another.
+            : arguments.Any(argument => argument.StartsWith("file=/", StringComparison.Ordinal) && argument.Split(',').Contains($"id={(string?)device["device"]}"))
+        select file ?? name).FirstOrDefault();
 
     // QEMU describes an image whose options no file name can express.
     private static string? FileOf(string? name) => name?.StartsWith(Described, StringComparison.Ordinal) == true ? FileOf(JsonNode.Parse(name[Described.Length..])) : name;

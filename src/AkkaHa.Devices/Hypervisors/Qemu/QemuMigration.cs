@@ -50,8 +50,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         var (isOrdered, isBegun) = (false, false);
         try
         {
-            var devices = await guest.ExecuteAsync("query-block", null, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
-            if (BlockDevices.WrittenSinceStart(devices, ProcessStat.Read(guest.Process.Id)?.Arguments() ?? []) is { } file)
+            if (await WrittenSinceStartAsync(guest, cancellationToken).ConfigureAwait(false) is { } file)
             {
                 return new MigrationOutcome(MigrationStage.Failed, $"{id} was not migrated: it writes {file}, which it was not started with, as after a snapshot. It runs on here. "
                     + $"Give it that with 'akkaha set {id} --disk', then stop it and start it on another node: akkaha relocate {id} NODE");
@@ -72,6 +71,8 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
                 var (outcome, progress) = await ReadAsync(guest, id, cancellationToken).ConfigureAwait(false);
                 if (progress is not null)
                     onProgress(progress);
+                if (outcome.Stage is MigrationStage.AtSwitchOver && await WrittenSinceStartAsync(guest, cancellationToken).ConfigureAwait(false) is { } since)
+                    return await GiveUpAsync(guest, id, $"it has begun to write {since} meanwhile").ConfigureAwait(false);
                 if (outcome.Stage is not MigrationStage.Copying)
                     return outcome;
                 if (time.GetElapsedTime(started) > limits.Timeout)
@@ -99,6 +100,9 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
             guest.Happened -= OnEvent;
         }
     }
+
+    private async Task<string?> WrittenSinceStartAsync(LiveGuest guest, CancellationToken cancellationToken) => BlockDevices.WrittenSinceStart(
+        await guest.ExecuteAsync("query-block", null, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false), ProcessStat.Read(guest.Process.Id)?.Arguments() ?? []);
 
     public async Task<MigrationOutcome> CompleteAsync(LiveGuest guest, ResourceId id, CancellationToken cancellationToken)
     {

@@ -1,0 +1,20 @@
+using System.Text.Json.Nodes;
+using AkkaHa.Devices.Hypervisors.Qemu;
+
+namespace AkkaHa.Devices.Tests.Hypervisors;
+
+public sealed class BlockDevicesTests
+{
+    [Theory]
+    [InlineData("/vm/a,,b.raw", "/vm/a,b.raw", false)]
+    [InlineData("/vm/a.raw", "over.qcow2", true)]
+    [InlineData("/vm/a.raw", "nbd+unix://?socket=/run/nbd", true)]
+    [InlineData("nbd://store/a", "nbd://store:10809/a", false)]
+    [InlineData("nbd://store/a", "/vm/over.qcow2", true)]
+    public void A_disk_is_another_one_only_where_that_is_sure(string startedWith, string written, bool isOther)
+    {
+        var devices = new JsonArray(new JsonObject { ["device"] = "disk0", ["inserted"] = new JsonObject { ["ro"] = false, ["file"] = written } });
+
+        Assert.Equal(isOther ? written : null, BlockDevices.WrittenSinceStart(devices, ["-drive", $"file={startedWith},format=raw,id=disk0"]));
+    }
+}
