@@ -150,7 +150,7 @@ public sealed class LrmActorTests : ActorTests
         lrm.Tell(new Order.Start(TestNode.Session, _vm, TestNode.Token(5)));
         AwaitGuest(GuestState.Starting);
         lrm.Tell(new Order.Stop(TestNode.Session, _vm.Id, TestNode.Token(6)));
-        AwaitReport(r => r.Of(_vm.Id) is { State: GuestState.Starting } guest && guest.Token == TestNode.Token(6));
+        AwaitReport(r => r.Of(_vm.Id) is { State: GuestState.Stopping, KnowsNoCopy: true } guest && guest.Token == TestNode.Token(6));
 
         _host.StartGate.SetResult();
 
