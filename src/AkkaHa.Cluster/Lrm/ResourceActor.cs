@@ -24,6 +24,7 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
     private GuestDriver _guest;
     private IActorRef? _health;
     private CancellationTokenSource? _sending;
+    private CancellationTokenSource? _starting;
 
     /// <param name="node">The node.</param>
     /// <param name="id">The resource.</param>
@@ -67,6 +68,8 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
     {
         _sending?.Cancel();
         _sending?.Dispose();
+        _starting?.Cancel();
+        _starting?.Dispose();
     }
 
     private void Take(GuestStep step)
@@ -99,6 +102,9 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
             case GuestEffect.BreakOff:
                 _sending?.Cancel();
                 break;
+            case GuestEffect.CallBack:
+                _starting?.Cancel();
+                break;
             case GuestEffect.Wait wait:
                 Timers.StartSingleTimer("again", new Answer(null), wait.Pause);
                 break;
@@ -109,7 +115,9 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
                 _node.DiskOwnership?.Forget(forget.Holder);
                 break;
             case GuestEffect.Start start:
-                Await(_node.VmHost.StartAsync(Definition(start.Definition), start.Token, _stopped));
+                _starting?.Dispose();
+                _starting = CancellationTokenSource.CreateLinkedTokenSource(_stopped);
+                Await(_node.VmHost.StartAsync(Definition(start.Definition), start.Token, _starting.Token));
                 break;
             case GuestEffect.ShutDown shutDown:
                 Await(_node.VmHost.StopAsync(_id, shutDown.Within ?? _node.Times.StopTimeout, _stopped));

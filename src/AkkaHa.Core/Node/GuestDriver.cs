@@ -6,7 +6,7 @@ namespace AkkaHa.Core.Node;
 
 /// <summary>
 /// What becomes of one guest on this node. One order is carried out at a time; a newer one waits for the end of the one under way and replaces any other that
-/// waits. Only the copying of a migration is broken off for it.
+/// waits. Only the copying of a migration is broken off for it, and a start for a stop.
 /// </summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Node">This node.</param>
@@ -99,7 +99,7 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
             _ => this,
         };
         if (IsBusy)
-            return next.Tell(UnderWay(order)).Then(g => g.Do(new GuestEffect.BreakOff()));
+            return next.Tell(UnderWay(order)).Then(g => order is Order.Stop ? g.Do(new GuestEffect.BreakOff(), new GuestEffect.CallBack()) : g.Do(new GuestEffect.BreakOff()));
         var isAnsweredAtOnce = order is Order.Attest || (order is Order.Start or Order.Continue && Stand == GuestState.Running);
         return (isAnsweredAtOnce ? next.Do() : next.Tell(UnderWay(order))).Then(g => (g with { Waiting = null }).Begin(order));
     }
@@ -136,7 +136,8 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
             : outcome.Verdict == StartVerdict.Unreachable && g.Now - (since ?? g.Now) < HypervisorPatience
                 ? g.Tell(GuestState.Starting, outcome.Detail).Then(g => g.Again(g => g.SpawnAgain(order, outcome, since ?? g.Now), HypervisorPause))
             : g.Started(outcome),
-        (g, why) => g.CleanUp(why));
+        // The stop ends what is left, and shuts down in order a guest that ran here before.
+        (g, why) => g.Waiting is Order.Stop ? g.Stay() : g.CleanUp(why));
 
     // Nobody calls the start back in a disarmed cluster, and that is when people start guests by hand.
     private GuestStep SpawnAgain(Order.Start order, StartOutcome last, TimeSpan since) => IsDisarmed ? Started(last) : Spawn(order, since);

@@ -20,6 +20,9 @@ public abstract record GuestEffect
     /// <summary>Break the copying off, if some is under way.</summary>
     public sealed record BreakOff : GuestEffect;
 
+    /// <summary>Break the start off, if one is under way. Somebody may have started the guest elsewhere meanwhile.</summary>
+    public sealed record CallBack : GuestEffect;
+
     /// <summary>Forget the record beside a disk: its guest does not run with it any more.</summary>
     public sealed record Forget(OwnershipRecord Holder) : GuestEffect;
 
