@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.ByHand;
 
@@ -20,6 +21,20 @@ public sealed partial class CopiesByHandTests
         var listed = Assert.Single(await host.ListAsync());
 
         Assert.Equal((RunState.Running, _byHand[1].Process.Id), (listed.State, listed.ProcessId));
+    }
+
+    [Fact]
+    public async Task One_that_writes_another_file_than_the_guest_was_started_with_stands_still_once_it_has_sent_its_guest_away()
+    {
+        await using var host = Host();
+        Start("-name", "vm-4711", "-drive", $"format=raw,if=ide,file={_folder.Write("pivoted.raw", new string(' ', 4096))}", "-monitor", $"unix:{_folder["monitor"]},server=on,wait=off");
+        await WritesAsync(_byHand[0], _folder["pivoted.raw"]);
+        Assert.Equal(RunState.Running, Assert.Single(await host.ListAsync()).State);
+
+        using var monitor = await MonitorAsync();
+        await monitor.SendAsync(Encoding.UTF8.GetBytes("migrate \"exec:cat >/dev/null\"\n"));
+
+        await Real.EventuallyAsync(() => host.ListAsync(), guests => guests is [{ Standstill: Standstill.Leaving }], "the source that stands still");
     }
 
     [Fact]

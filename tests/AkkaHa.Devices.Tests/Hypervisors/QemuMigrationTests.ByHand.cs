@@ -174,6 +174,23 @@ public sealed partial class QemuMigrationTests
         Assert.Contains($"it writes {_folder["over.qcow2"]}, which it was not started with", sent.Detail, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_guest_that_goes_over_to_another_file_while_it_is_copied_runs_on_at_the_source()
+    {
+        var (source, target) = (Node("pve1"), Node("pve2"));
+        await StartAsync(source);
+        using var monitor = await ByHandAsync("pve1");
+        var isCopying = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var sending = source.CopyToSwitchOverAsync(Id, await PrepareAsync(target, Definition, "tcp:127.0.0.1:0"), Crawl, _ => isCopying.TrySetResult());
+        await isCopying.Task.WaitAsync(Real.Patience);
+
+        await TellAsync(monitor, "blockdev-snapshot-sync", $$"""{"device":"disk0","snapshot-file":"{{_folder["over.qcow2"]}}"}""");
+        await TellAsync(monitor, "migrate-set-parameters", """{"max-bandwidth":1073741824}""");
+
+        Assert.Contains($"it has begun to write {_folder["over.qcow2"]} meanwhile", (await sending).Detail, StringComparison.Ordinal);
+        await Real.EventuallyAsync(() => source.ListAsync(), guests => guests is [{ State: RunState.Running }], "the guest that runs on");
+    }
+
     private Task<QmpClient> ByHandAsync(string node) => QmpClient.ConnectAsync(_folder[node + "/vm-101.ops"], Real.Patience, Real.Time, _ => { }, CancellationToken.None);
 
     private static Task<JsonNode?> TellAsync(QmpClient qemu, string command, string arguments) =>

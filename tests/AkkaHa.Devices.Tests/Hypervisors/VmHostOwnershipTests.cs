@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Qemu;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Tests.Storage;
 
@@ -135,7 +136,11 @@ public sealed class VmHostOwnershipTests : IDisposable
             Assert.True((await pve1.Host.StartAsync(first, Real.Token(5))).Runs);
 
             Assert.Equal(Id, (await pve2.Host.StartAsync(second, Real.Token(6))).HeldBy?.Guest);
-            Assert.Contains("is the device that vm:101 had", await pve2.Ownership.WrongDeviceAsync(second), StringComparison.Ordinal);
+            await using var receiver = new VmHost(new QemuHypervisor(QemuHypervisorTests.Settings(_folder["run"], "pve2"), Real.Tools, Real.Time), Real.Time, ownership: pve2.Ownership);
+            receiver.OpenGate(TimeSpan.MaxValue);
+            var incoming = await receiver.PrepareIncomingAsync(second, Real.Token(6), "tcp:127.0.0.1:0");
+            await receiver.KillAsync(second.Id);
+            Assert.Contains("is the device that vm:101 had", incoming.Outcome.Detail, StringComparison.Ordinal);
             Assert.Null(await pve2.Ownership.WrongDeviceAsync(first));
         }
         finally

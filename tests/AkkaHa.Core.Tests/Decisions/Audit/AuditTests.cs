@@ -97,6 +97,25 @@ public class AuditTests
         Assert.All([owner, other], node => Assert.Contains(_vm, world.Node(node).Running));
     }
 
+    [Fact]
+    public void A_second_copy_on_the_same_two_nodes_is_told_again_when_the_cluster_is_disarmed_again()
+    {
+        var (world, _, other) = Running();
+        world.ByHand.Add(_vm);
+        foreach (var times in new[] { 1, 2 })
+        {
+            world.Give(new SetArmed(false, "somebody works on the network"));
+            Assert.True(world.Until(() => !world.Committed.IsArmed), world.Tail);
+            world.Node(other).StartInSight(_vm);
+
+            Assert.True(world.Until(() => world.Committed.Incidents.Count(i => i.Text.StartsWith("split-brain: vm:100 ran on", StringComparison.Ordinal)) == times), world.Tail);
+
+            world.Node(other).Crash(_vm);
+            world.Give(new SetArmed(true, "the work is done"));
+            Assert.True(world.Until(() => world.Committed.IsArmed && world.AllRun), world.Tail);
+        }
+    }
+
     private static (World World, NodeName Owner, NodeName Other) Running()
     {
         var world = new World(7, 3, 1);
