@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Processes;
 
@@ -81,6 +82,34 @@ public sealed partial class CommandHypervisorTests
         Assert.False((await starting).Runs);
     }
 
+    [Theory]
+    [InlineData("/nowhere/other.raw", true)]
+    [InlineData("/nowhere/nobodys.raw", false)]
+    public async Task A_start_that_is_called_back_spares_the_server_that_it_has_brought_up_only_for_another_guest_that_runs_there(string disk, bool isSpared)
+    {
+        // The server runs a process for each disk, and tells its own number and theirs.
+        _folder.Write("server", """
+            use IO::Socket::UNIX; $folder = shift; $socket = IO::Socket::UNIX->new(Local => "$folder/socket", Listen => 1) or die;
+            open $disks, "$folder/disks"; @guests = map { chomp; fork || exec $^X, '-e', 'sleep 100', $_ } <$disks>;
+            open $told, '>', "$folder/pids"; print $told "$$ @guests\n"; close $told; sleep 100;
+            """);
+        _folder.Write("disks", $"/nowhere/d.raw\n{disk}\n");
+        _folder.Write("launcher", """setsid perl "$here/server" "$here" </dev/null >/dev/null 2>&1 & sleep 100""");
+        await _hypervisor.SpawnPausedAsync(new VmDefinition(ResourceId.Vm(102), Guid.NewGuid(), [new VmDisk("/nowhere/other.raw")]), Real.Token(4));
+        await _hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
+        using var callBack = new CancellationTokenSource();
+        var starting = _hypervisor.ContinueAsync(Id, callBack.Token);
+        var told = await Real.EventuallyAsync(() => File.Exists(_folder["pids"]) ? File.ReadAllText(_folder["pids"]) : "", pids => pids.EndsWith('\n'), "the server's processes");
+        var processes = told.Split(' ').Select(int.Parse).ToList();
+        await Real.EventuallyAsync(() => Arguments(processes[2]), arguments => arguments.Contains(disk, StringComparison.Ordinal), "the other guest");
+
+        await callBack.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => starting);
+        var living = processes.ConvertAll(process => ProcessStat.Read(process) is { IsDead: false } && WatchedProcess.Open(process)!.Kill());
+        Assert.Equal([isSpared, false, isSpared], living);
+    }
+
     [Fact]
     public async Task The_keeper_of_a_start_ends_with_the_guest()
     {
@@ -99,7 +128,7 @@ public sealed partial class CommandHypervisorTests
     {
         await _hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
         var record = new GuestRecord(Definition, Real.Token(5));
-        await Real.Tools.RunAsync(StartKeeper.Around(InheritedStart.Marked(new ExecCommands([_folder["guest"]]).Call(GuestAction.Start, record, Real.Patience), record, _folder["run"])));
+        await Real.Tools.RunAsync(StartKeeper.Around(InheritedStart.Marked(new ExecCommands([_folder["guest"]]).Call(GuestAction.Start, record, Real.Patience), record, _folder["run"], _ => false)));
         await using var later = Make(new ExecCommands([_folder["guest"]]));
 
         Assert.Equal(StopVerdict.Stopped, (await later.StopAsync(Id, Real.Patience)).Verdict);

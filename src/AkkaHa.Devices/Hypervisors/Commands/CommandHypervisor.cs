@@ -324,13 +324,20 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
     }
 
     private Task<bool> EndInheritedStartAsync(GuestRecord record, Turn turn) =>
-        IsInherited(record, turn) ? InheritedStart.EndAsync(record, StartOf(record), _settings.RunDirectory, _settings.KillTimeout, _time) : Task.FromResult(true);
+        IsInherited(record, turn) ? InheritedStart.EndAsync(record, StartOf(record), _settings.RunDirectory, Spared(record), _settings.KillTimeout, _time) : Task.FromResult(true);
 
     private ToolCommand StartOf(GuestRecord record) => CommandsOf(record).Call(GuestAction.Start, record, _settings.StartTimeout);
 
     /// <summary>A start that was broken off may have left its work to others. They would let the guest run after everybody was told that it does not.</summary>
     private Task<bool> EndRestOfStartAsync(GuestRecord record) =>
-        record.HasStarted ? Task.FromResult(true) : InheritedStart.KillAllAsync(record, _settings.RunDirectory, _settings.KillTimeout, _time);
+        record.HasStarted ? Task.FromResult(true) : InheritedStart.KillAllAsync(record, _settings.RunDirectory, Spared(record), _settings.KillTimeout, _time);
+
+    /// <summary>What lives on when a start is killed. The process table is read when the first process is asked about.</summary>
+    private Predicate<ProcessStat> Spared(GuestRecord record)
+    {
+        var needed = new Lazy<HashSet<int>>(() => SharedServers.Needed(record, _records.Known(), _settings.RunDirectory));
+        return process => LibvirtStarts.IsCall(process) || needed.Value.Contains(process.Id);
+    }
 
     /// <summary>Other settings hold from a guest's next start on: only the command that started it surely finds it and ends it.</summary>
     private GuestCommands CommandsOf(GuestRecord record) => record.Command is { } origin ? _commands.With(origin) : _commands;
@@ -366,7 +373,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         var killed = await EndAsync(record, GuestAction.Kill, _settings.KillPatience < _settings.KillTimeout ? _settings.KillPatience : _settings.KillTimeout).ConfigureAwait(false);
         if (killed.IsGone)
             return killed;
-        await InheritedStart.KillAllAsync(record, _settings.RunDirectory, _settings.KillTimeout, _time, ofAnyStart: true).ConfigureAwait(false);
+        await InheritedStart.KillAllAsync(record, _settings.RunDirectory, LibvirtStarts.IsCall, _settings.KillTimeout, _time, ofAnyStart: true).ConfigureAwait(false);
         return await EndAsync(record, GuestAction.Kill, _settings.KillTimeout).ConfigureAwait(false);
     }
 
@@ -419,7 +426,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         {
             var marked = action switch
             {
-                GuestAction.Start => GuestGroup.Within(StartKeeper.Around(InheritedStart.Marked(command, record, _settings.RunDirectory)), "commands"),
+                GuestAction.Start => GuestGroup.Within(StartKeeper.Around(InheritedStart.Marked(command, record, _settings.RunDirectory, Spared(record))), "commands"),
                 GuestAction.Status => command,
                 _ => InheritedStop.Marked(command, record, _settings.RunDirectory),
             };

@@ -112,6 +112,13 @@ internal sealed class GuestRecords
         }
     }
 
+    /// <summary>Those that were read or written before. No file is read, so it cannot fail.</summary>
+    public IReadOnlyList<GuestRecord> Known()
+    {
+        lock (_turn)
+            return [.. _known.Values];
+    }
+
     public IReadOnlyList<GuestRecord> All()
     {
         lock (_turn)

@@ -14,10 +14,10 @@ internal static class InheritedStart
     private const string PlaceVariable = "AKKAHA_RUN_DIRECTORY";
 
     /// <summary>The command of a start with a mark by which it is known again, whatever the settings are by then.</summary>
-    public static ToolCommand Marked(ToolCommand start, GuestRecord record, string runDirectory) => start with
+    public static ToolCommand Marked(ToolCommand start, GuestRecord record, string runDirectory, Predicate<ProcessStat> spares) => start with
     {
         Environment = new Dictionary<string, string?>(start.Environment) { [Variable] = MarkOf(record), [PlaceVariable] = runDirectory },
-        Spares = LibvirtStarts.IsCall,
+        Spares = spares,
     };
 
     /// <summary>Whether a process bears the mark of any start.</summary>
@@ -25,25 +25,26 @@ internal static class InheritedStart
 
     /// <summary>
     /// Kills what the start of a guest has left running, also in sessions of their own: it may let the guest run when its command has long ended. What has
-    /// lost the mark descends from the <see cref="StartKeeper"/>, which has it. <see cref="LibvirtStarts"/> are left alive.
+    /// lost the mark descends from the <see cref="StartKeeper"/>, which has it.
     /// </summary>
     /// <param name="record">The guest, with the token of its start.</param>
     /// <param name="runDirectory">Where the node keeps its records.</param>
+    /// <param name="spares">What lives on.</param>
     /// <param name="patience">How long it may take to end.</param>
     /// <param name="time">The clock.</param>
     /// <param name="ofAnyStart">Whether what its earlier starts have left is killed, too. That is the last resort: it may be a server that other guests run in, such as that of tmux.</param>
     /// <returns>False if something cannot be ended.</returns>
-    public static async Task<bool> KillAllAsync(GuestRecord record, string runDirectory, TimeSpan patience, TimeProvider time, bool ofAnyStart = false)
+    public static async Task<bool> KillAllAsync(GuestRecord record, string runDirectory, Predicate<ProcessStat> spares, TimeSpan patience, TimeProvider time, bool ofAnyStart = false)
     {
         var started = time.GetTimestamp();
         // One that ends while the table is read may have started another one just before.
         for (var isClean = false; ;)
         {
-            var left = Left(record, runDirectory, ofAnyStart).FindAll(process => !LibvirtStarts.IsCall(process));
+            var left = Left(record, runDirectory, ofAnyStart).FindAll(process => !spares(process));
             if (left.Count == 0 && isClean)
                 return true;
             isClean = left.Count == 0;
-            if (!await KillTreesAsync(left, patience, time).ConfigureAwait(false) || time.GetElapsedTime(started) > patience)
+            if (!await KillTreesAsync(left, spares, patience, time).ConfigureAwait(false) || time.GetElapsedTime(started) > patience)
                 return false;
         }
     }
@@ -52,14 +53,15 @@ internal static class InheritedStart
     /// <param name="record">The guest that it starts.</param>
     /// <param name="start">How a start of it is called now: for records that do not tell how it was called.</param>
     /// <param name="runDirectory">Where the node keeps its records.</param>
+    /// <param name="spares">What lives on.</param>
     /// <param name="patience">How long it may take to end.</param>
     /// <param name="time">The clock.</param>
     /// <returns>False if it cannot be ended.</returns>
-    public static async Task<bool> EndAsync(GuestRecord record, ToolCommand start, string runDirectory, TimeSpan patience, TimeProvider time)
+    public static async Task<bool> EndAsync(GuestRecord record, ToolCommand start, string runDirectory, Predicate<ProcessStat> spares, TimeSpan patience, TimeProvider time)
     {
         var commands = Commands(record, start);
         return commands.Count == 0
-            || (await KillTreesAsync(commands, patience, time).ConfigureAwait(false) && await KillAllAsync(record, runDirectory, patience, time).ConfigureAwait(false));
+            || (await KillTreesAsync(commands, spares, patience, time).ConfigureAwait(false) && await KillAllAsync(record, runDirectory, spares, patience, time).ConfigureAwait(false));
     }
 
     /// <summary>The processes of the command, as long as it has not ended.</summary>
@@ -87,9 +89,9 @@ internal static class InheritedStart
         return [.. ProcessStat.ReadAll().Where(p => !p.IsDead && ProcessStat.VariableOf(p.Id, PlaceVariable) == runDirectory && IsMeant(ProcessStat.VariableOf(p.Id, Variable)))];
     }
 
-    private static async Task<bool> KillTreesAsync(List<ProcessStat> roots, TimeSpan patience, TimeProvider time)
+    private static async Task<bool> KillTreesAsync(List<ProcessStat> roots, Predicate<ProcessStat> spares, TimeSpan patience, TimeProvider time)
     {
-        foreach (var process in roots.SelectMany(root => ProcessTree.Kill(root.Id, LibvirtStarts.IsCall)).ToList())
+        foreach (var process in roots.SelectMany(root => ProcessTree.Kill(root.Id, spares)).ToList())
         {
             if (WatchedProcess.Open(process) is { } left && !await left.KillAndWaitAsync(patience, time).ConfigureAwait(false))
                 return false;

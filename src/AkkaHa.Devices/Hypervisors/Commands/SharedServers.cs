@@ -1,0 +1,37 @@
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Hypervisors.Commands;
+
+/// <summary>
+/// A start may bring up a server, such as that of tmux, in which other guests are started later. They descend from that start and bear its mark, so they are known by the
+/// disks in their command lines.
+/// </summary>
+internal static class SharedServers
+{
+    /// <summary>The processes of a start that other guests need: each server in which one runs, and its branch below that server.</summary>
+    public static HashSet<int> Needed(GuestRecord record, IEnumerable<GuestRecord> guests, string runDirectory)
+    {
+        var others = guests.Where(guest => guest.Name != record.Name).ToList();
+        if (others.Count == 0)
+            return [];
+        var all = ProcessStat.ReadAll();
+        var left = InheritedStart.Left(record, runDirectory, ofAnyStart: false).SelectMany(root => ProcessTree.Of(root.Id, all)).DistinctBy(process => process.Id).ToDictionary(process => process.Id);
+        IEnumerable<int> Served(ProcessStat branch) =>
+            !left.TryGetValue(branch.ParentId, out var parent) ? []
+            : Listeners.Listens(parent.Id) ? ProcessTree.Of(branch.Id, all).Select(process => process.Id).Append(parent.Id)
+            : Served(parent);
+        return
+        [
+            .. from process in left.Values
+               let arguments = process.Arguments() ?? []
+               where others.Exists(other => NamesDisk(arguments, other, record) && !NamesDisk(arguments, record, other))
+               from needed in Served(process)
+               select needed,
+        ];
+    }
+
+    // An image that both guests read tells neither.
+    private static bool NamesDisk(string[] arguments, GuestRecord of, GuestRecord notOf) =>
+        of.Definition.Disks.Select(disk => disk.Path).Except(notOf.Definition.Disks.Select(disk => disk.Path))
+            .Any(path => Array.Exists(arguments, argument => argument.Contains(path, StringComparison.Ordinal)));
+}
