@@ -36,6 +36,7 @@ public sealed class FenceActor : ReceiveActor, IWithTimers
     private readonly ImmutableList<ImmutableList<IFenceDevice>> _levels;
     private readonly ImmutableList<RelayedLevel> _relays;
     private readonly CancellationTokenSource _stopped = new();
+    private readonly SortedSet<NodeName> _ordered = [];
     private FenceRelay? _relayed;
     private Proceed _permission = new(TimeSpan.Zero);
     private FencePursuit _pursuit;
@@ -93,6 +94,9 @@ public sealed class FenceActor : ReceiveActor, IWithTimers
     {
         _stopped.Cancel();
         _stopped.Dispose();
+        // The node may be back, and get guests, before a slow device of another member switches.
+        foreach (var member in _ordered)
+            RelayOn(member).Tell(FenceRelay.Withdrawal(Target), ActorRefs.NoSender);
     }
 
     /// <summary>What is known now.</summary>
@@ -194,9 +198,13 @@ public sealed class FenceActor : ReceiveActor, IWithTimers
     private void Send(FenceRelay order, int level)
     {
         (_relayed, _relayLevel) = (order, level);
-        Context.ActorSelection(_node.PathOn(_relays[level - _levels.Count].By, ActorNames.FenceRelay)).Tell(order);
+        var member = _relays[level - _levels.Count].By;
+        _ordered.Add(member);
+        RelayOn(member).Tell(order);
         Timers.StartSingleTimer("relay", new RelayLate(order.Number), FencePursuit.RelayPatience(order.IsReading, order.Permit));
     }
+
+    private ActorSelection RelayOn(NodeName member) => Context.ActorSelection(_node.PathOn(member, ActorNames.FenceRelay));
 
     private void OnRelayed(FenceRelayed m)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Core.Decisions.Failures;
+using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Protocol.Fencing;
@@ -11,21 +12,30 @@ namespace AkkaHa.Cluster.Fencing;
 public sealed class FenceRelayActor : ReceiveActor
 {
     private readonly NodeContext _node;
-    private readonly CancellationTokenSource _stopped = new();
+    private readonly SortedDictionary<NodeName, CancellationTokenSource> _underWay = [];
     private RelayPermits _permits = new();
 
     /// <summary>Begins without an order.</summary>
     public FenceRelayActor(NodeContext node)
     {
         _node = node;
+        Receive<FenceRelay>(order => Withdraw(order.Node), order => order.Withdraws);
         Receive<FenceRelay>(OnOrder);
     }
 
     /// <inheritdoc />
     protected override void PostStop()
     {
-        _stopped.Cancel();
-        _stopped.Dispose();
+        foreach (var node in _underWay.Keys.ToList())
+            Withdraw(node);
+    }
+
+    private void Withdraw(NodeName node)
+    {
+        if (!_underWay.Remove(node, out var work))
+            return;
+        work.Cancel();
+        work.Dispose();
     }
 
     private void OnOrder(FenceRelay order)
@@ -47,10 +57,13 @@ public sealed class FenceRelayActor : ReceiveActor
         }
 
         ImmutableList<IFenceDevice> devices = [.. order.Devices.Select(name => known.First(d => d.Name == name))];
+        if (!_underWay.TryGetValue(order.Node, out var work))
+            _underWay[order.Node] = work = new CancellationTokenSource();
+        var withdrawn = work.Token;
         var words = order.IsReading
-            ? Task.WhenAll(devices.Select(async d => FenceActor.Word(await d.StatusAsync(order.Node, _stopped.Token).ConfigureAwait(false)))
-                .Append(_node.AskHostAsync(order.Node, HostAnswers.ShortPatience, _stopped.Token)))
-            : Task.WhenAll(devices.Select(async d => FenceActor.Word(await d.OffAsync(order.Node, _stopped.Token).ConfigureAwait(false), d.ReadsMachine)));
+            ? Task.WhenAll(devices.Select(async d => FenceActor.Word(await d.StatusAsync(order.Node, withdrawn).ConfigureAwait(false)))
+                .Append(_node.AskHostAsync(order.Node, HostAnswers.ShortPatience, withdrawn)))
+            : Task.WhenAll(devices.Select(async d => FenceActor.Word(await d.OffAsync(order.Node, withdrawn).ConfigureAwait(false), d.ReadsMachine)));
         words.PipeTo(
             Sender, Self, said => new FenceRelayed(order.Number, 0, [.. said]),
             cause => Failure(order, cause.Message));

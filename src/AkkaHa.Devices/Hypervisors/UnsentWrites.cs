@@ -17,9 +17,16 @@ internal static partial class UnsentWrites
     {
         var remote = disks.Where(IsOnNetwork).ToList();
         List<OrphanConnection> Find() => [.. OrphanConnection.All().Where(orphan => IsOfStorage(orphan.RemotePort) || remote.Exists(disk => MayUse(disk, orphan.RemotePort)))];
-        var found = Find();
-        found.ForEach(orphan => orphan.Drop());
-        return found.Count == 0 || Find().Count == 0;
+        bool AreDropped(List<OrphanConnection> found)
+        {
+            found.ForEach(orphan => orphan.Drop());
+            return found.Count == 0 || Find().Count == 0;
+        }
+
+        var areGone = AreDropped(Find());
+        foreach (var named in NetworkNamespaces.Named())
+            NetworkNamespaces.Within(named, () => areGone &= Find() is not { Count: > 0 } found || NetworkNamespaces.IsOfAnotherMachine() || AreDropped(found));
+        return areGone;
     }
 
     /// <summary>Whether the hypervisor itself may reach a disk over the network.</summary>

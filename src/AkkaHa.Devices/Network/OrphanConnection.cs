@@ -25,10 +25,10 @@ internal sealed class OrphanConnection
 
     public int RemotePort => PortOf(_remote);
 
-    /// <summary>All of this host's network.</summary>
+    /// <summary>All in the network namespace of the calling thread.</summary>
     /// <exception cref="IOException">The kernel does not tell.</exception>
     public static IEnumerable<OrphanConnection> All() =>
-        from table in (string[])["/proc/net/tcp", "/proc/net/tcp6"]
+        from table in (string[])["/proc/thread-self/net/tcp", "/proc/thread-self/net/tcp6"]
         where File.Exists(table)
         from line in File.ReadLines(table).Skip(1)
         let fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)

@@ -22,7 +22,7 @@ public sealed class StorageProbe(StorageDefinition storage, NodeName node, ITool
 
     // Block storages have no place for a record that is nobody's disk. Ceph is asked for what is in the pool, which its disks must answer; rbd ends with
     // the number of the error, and only some of them say that the cluster does not answer: EIO, ESHUTDOWN, ETIMEDOUT. Else devices are read past the
-    // caches, one of a folder of them; a volume group without an active volume has no folder, and LVM reads its disks.
+    // caches, those of a folder until one answers: a LUN that is gone says nothing of the others. A volume group without an active volume has no folder, and LVM reads its disks.
     private const string BlockScript = """
         if [ "$2" = Rbd ] && command -v rbd > /dev/null; then
           said=$(rbd ls --pool "${1##*/}" 2>&1 > /dev/null)
@@ -32,14 +32,16 @@ public sealed class StorageProbe(StorageDefinition storage, NodeName node, ITool
           esac
         fi
         if [ "$2" = Lvm ] && ! [ -e "$1" ] && command -v vgs > /dev/null; then exec vgs "${1##*/}" > /dev/null; fi
-        device=$1
-        if [ -d "$1" ]; then
-          ls "$1" > /dev/null || exit 1
-          device=
-          for one in "$1"/*; do if [ -b "$one" ]; then device=$one; break; fi; done
-          [ -n "$device" ] || exit 0
-        fi
-        exec dd if="$device" of=/dev/null bs=4096 count=1 iflag=direct status=none
+        how='of=/dev/null bs=4096 count=1 iflag=direct status=none'
+        [ -d "$1" ] || exec dd if="$1" $how
+        ls "$1" > /dev/null || exit 1
+        failed=0
+        for one in "$1"/*; do
+          [ -b "$one" ] || continue
+          dd if="$one" $how && exit 0
+          failed=1
+        done
+        exit $failed
         """;
 
     // What dash, busybox and bash say. The last one tries it again for longer than a probe may take.

@@ -10,7 +10,14 @@ namespace AkkaHa.Protocol.Fencing;
 /// <param name="Devices">The names of the devices.</param>
 /// <param name="IsReading">Whether nothing is to be switched.</param>
 /// <param name="Permit">What the member has answered a moment ago; 0 at first. So an order that was long on its way switches nothing.</param>
-public sealed record FenceRelay(long Number, NodeName Node, ImmutableList<string> Devices, bool IsReading, long Permit);
+public sealed record FenceRelay(long Number, NodeName Node, ImmutableList<string> Devices, bool IsReading, long Permit)
+{
+    /// <summary>Whether it withdraws the earlier orders about the node, as one without devices does.</summary>
+    public bool Withdraws => Devices.IsEmpty;
+
+    /// <summary>The order that withdraws all about a node. It is not answered.</summary>
+    public static FenceRelay Withdrawal(NodeName node) => new(0, node, [], IsReading: true, 0);
+}
 
 /// <summary>The answer of a member.</summary>
 /// <param name="Number">The number of the order.</param>

@@ -4,6 +4,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Qemu;
+using AkkaHa.Devices.Network;
 using AkkaHa.Devices.Tests.Network;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
@@ -42,6 +43,29 @@ public sealed class UnsentWritesTests : IDisposable
         Assert.True((await host.CloseGateAsync("lease ended", Real.Patience)).AllDead);
 
         Assert.False(await storage.GetsAllAsync());
+    }
+
+    [NamespacesFact]
+    public async Task It_never_arrives_from_a_network_namespace_that_the_guest_was_started_in()
+    {
+        var name = $"akkaha-unsent-{Environment.ProcessId}";
+        await Real.RunAsync("ip", "netns", "add", name);
+        StalledStorage? storage = null;
+        try
+        {
+            await Real.RunAsync("ip", "-n", name, "link", "set", "lo", "up");
+            NetworkNamespaces.Within($"/run/netns/{name}", () => storage = new StalledStorage(IPAddress.Loopback));
+            await using var host = Host();
+
+            Assert.Null(await host.SearchAsync(new VmDefinition(Id, Uuid, [new VmDisk(storage!.Disk)]), isPlaced: true));
+
+            Assert.False(await storage.GetsAllAsync());
+        }
+        finally
+        {
+            storage?.Dispose();
+            await Real.RunAsync("ip", "netns", "delete", name);
+        }
     }
 
     [Fact]

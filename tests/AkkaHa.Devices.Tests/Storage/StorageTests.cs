@@ -120,6 +120,27 @@ public sealed class StorageTests : IAsyncLifetime
         Assert.False(Directory.Exists(_folder["device/.akkaha"]));
     }
 
+    [Network.NamespacesFact]
+    public async Task A_folder_of_block_devices_is_lost_only_when_none_of_them_can_be_read()
+    {
+        Directory.CreateDirectory(_folder["san"]);
+        var probe = new StorageProbe(new StorageDefinition("san", StorageType.Iscsi, _folder["san"], true), Real.Pve1, Real.Tools, Real.Time);
+        // No driver has this number, which is kept for experiments.
+        await Real.RunAsync("mknod", _folder["san/lun-0"], "b", "60", "0");
+        Assert.False((await probe.ProbeAsync(Real.Patience)).Succeeded);
+        var device = (await Real.RunAsync("losetup", "--find", "--show", _folder.Write("lun", new string(' ', 4096)))).Output.Trim();
+        try
+        {
+            File.CreateSymbolicLink(_folder["san/lun-1"], device);
+
+            Assert.True((await probe.ProbeAsync(Real.Patience)).Succeeded);
+        }
+        finally
+        {
+            await Real.RunAsync("losetup", "--detach", device);
+        }
+    }
+
     [Theory]
     [InlineData(0, true)]
     [InlineData(110, false)]

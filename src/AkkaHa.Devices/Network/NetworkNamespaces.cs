@@ -1,0 +1,72 @@
+using System.Runtime.ExceptionServices;
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Network;
+
+/// <summary>The network namespaces that have a name (ip-netns(8)). A command may start a guest in one, and it outlives the guest with all its connections.</summary>
+internal static class NetworkNamespaces
+{
+    private const string Folder = "/run/netns";
+    private const int CloneNewNet = 0x40000000;
+
+    /// <summary>Their files.</summary>
+    public static string[] Named() => Directory.Exists(Folder) ? Directory.GetFiles(Folder) : [];
+
+    /// <summary>Runs an action in one. Nothing is run where it is gone, or this process may not enter it.</summary>
+    public static void Within(string file, Action action)
+    {
+        var descriptor = LibC.Open(file, LibC.OReadOnly | LibC.OCloseOnExec, 0);
+        if (descriptor < 0)
+            return;
+        ExceptionDispatchInfo? failure = null;
+        void Enter()
+        {
+            try
+            {
+                if (LibC.SetNamespace(descriptor, CloneNewNet) == 0)
+                    action();
+            }
+#pragma warning disable CA1031 // Whatever the action throws is thrown to the caller.
+            catch (Exception e)
+#pragma warning restore CA1031
+            {
+                failure = ExceptionDispatchInfo.Capture(e);
+            }
+        }
+
+        try
+        {
+#pragma warning disable RS0030 // A thread stays in the namespace that it has entered, so it must end with the action.
+            var thread = new Thread(Enter) { IsBackground = true, Name = "network-namespace" };
+#pragma warning restore RS0030
+            thread.Start();
+            thread.Join();
+        }
+        finally
+        {
+            LibC.Close(descriptor);
+        }
+
+        failure?.Throw();
+    }
+
+    /// <summary>Whether the calling thread is in the network of another machine of a lab.</summary>
+    public static bool IsOfAnotherMachine()
+    {
+        var own = LinkOf("thread-self");
+        return ProcessStat.ReadAll().Any(process => LinkOf(FormattableString.Invariant($"{process.Id}")) == own && MachineMark.IsOfAnother(process.Id));
+    }
+
+    private static string? LinkOf(string process)
+    {
+        try
+        {
+            return new FileInfo($"/proc/{process}/ns/net").LinkTarget;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+}
