@@ -111,6 +111,27 @@ public sealed partial class CommandHypervisorTests
     }
 
     [Fact]
+    public async Task A_guest_that_comes_up_after_its_start_was_given_up_is_killed_and_not_shut_down()
+    {
+        await _hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
+        await Real.RunAsync(_folder["guest"], "start", "vm-101");
+
+        Assert.Equal(StopVerdict.Killed, (await _hypervisor.StopAsync(Id, Real.Patience)).Verdict);
+
+        Assert.False(File.Exists(_folder["was-shut-down"]));
+    }
+
+    [Fact]
+    public async Task A_look_for_guests_that_were_started_by_hand_does_not_end_a_start_before_its_command_is_called()
+    {
+        await _hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
+
+        Assert.Null(await _hypervisor.SearchAsync(Definition, isPlaced: false));
+
+        Assert.True((await _hypervisor.ContinueAsync(Id)).Runs);
+    }
+
+    [Fact]
     public async Task The_keeper_of_a_start_ends_with_the_guest()
     {
         await StartAsync();

@@ -86,6 +86,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
             return new StartOutcome(e is TimeoutException ? StartVerdict.Unreachable : StartVerdict.Failed, $"{definition.Id} is not started: its record cannot be written ({e.Message}).");
         }
 
+        turn.IsPrepared = true;
         return new StartOutcome(StartVerdict.Started, $"{definition.Id} is ready to be started.", Guest(record, RunState.Paused));
     }
 
@@ -95,6 +96,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         using var turn = await TurnAsync(id, cancellationToken).ConfigureAwait(false);
         if (_records.Find(id) is not { } record)
             return new StartOutcome(StartVerdict.Failed, $"{id} is not started: nothing is known of it here.");
+        turn.IsPrepared = false;
         var start = turn.BeginStart(cancellationToken);
         string failure;
         try
@@ -135,7 +137,8 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
             record = await NoteStartedAsync(record, turn, (await StatusAsync(record, cancellationToken).ConfigureAwait(false)).Status).ConfigureAwait(false);
         var wasRunning = turn.Runs;
         var began = _time.GetTimestamp();
-        var stopped = await EndAsync(record, GuestAction.Stop, timeout).ConfigureAwait(false);
+        // What comes up after its start was given up may run beside a copy that somebody has started elsewhere.
+        var stopped = await (turn.IsOwn && !record.HasStarted ? EndAsync(record, GuestAction.Kill, _settings.KillTimeout) : EndAsync(record, GuestAction.Stop, timeout)).ConfigureAwait(false);
         var isLate = _time.GetElapsedTime(began) >= timeout;
         if (!stopped.IsGone && await KillAsync(record).ConfigureAwait(false) is { IsGone: true } killed)
             stopped = isLate ? killed.After(id, timeout) : killed with { Detail = $"{id} was switched off, since its stop failed: {stopped.Detail}" };
@@ -195,6 +198,9 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         if (!await EndInheritedStartAsync(record, turn).ConfigureAwait(false))
             return Guest(record, RunState.Unknown);
         var (status, _) = await SureStatusAsync(record, cancellationToken).ConfigureAwait(false);
+        // Nothing is left to end, and the start needs its record.
+        if (status == GuestStatus.NotRunning && turn.IsPrepared && !isPlaced && !record.HasStarted)
+            return null;
         if (status is GuestStatus.NotRunning or GuestStatus.Failed && (await EndAsync(record, GuestAction.Kill, _settings.KillTimeout).ConfigureAwait(false)).IsGone)
         {
             turn.Runs = false;
@@ -381,7 +387,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
     {
         if (!outcome.IsGone)
             return outcome;
-        (turn.Runs, turn.IsStuck, turn.Doubt) = (false, false, null);
+        (turn.Runs, turn.IsStuck, turn.IsPrepared, turn.Doubt) = (false, false, false, null);
         if (wasRunning)
             Tell(record, outcome.Verdict == StopVerdict.Killed ? GuestExitReason.Killed : GuestExitReason.Stopped, outcome.Detail);
         return outcome;

@@ -49,6 +49,9 @@ internal sealed class Turn : IDisposable
         return start.Token;
     }
 
+    /// <summary>Whether the record of a start is written and its command has not been called yet.</summary>
+    public bool IsPrepared { get; set; }
+
     public void BreakStart() => _start?.Cancel();
 
     /// <summary>Ends the turn.</summary>
