@@ -61,9 +61,14 @@ internal static class MaintenanceTransitions
     {
         if (!state.Resources.TryGetValue(command.Id, out var resource) || resource.Actual != ActualState.Frozen)
             return new Applied(state, $"{command.Id}: it is not frozen.");
-        var thawed = resource with { Reason = null, ReturnTo = null };
+        // Who thaws a guest that still waits for its node may have tried to start it by hand first.
+        var thawed = (WaitsForItsNode(state, resource) ? resource.LongUnseen() : resource) with { Reason = null, ReturnTo = null };
         return MayRunTransitions.Keep(state, thawed with { Actual = MayRunTransitions.Standing(state, thawed) });
     }
+
+    /// <summary>Whether a frozen guest stays so until an operator thaws it, or its node is back.</summary>
+    public static bool WaitsForItsNode(ClusterState state, ResourceRecord resource) =>
+        resource is { IsWanted: true, ReturnTo: { } home } && state.Nodes.TryGetValue(home, out var node) && (!node.IsOnline || node.Leaving is not null);
 
     public static Applied Apply(ClusterState state, ForgetReturn command) =>
         state.Resources.TryGetValue(command.Id, out var resource) && resource.ReturnTo is not null

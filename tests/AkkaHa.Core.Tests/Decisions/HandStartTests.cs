@@ -234,6 +234,19 @@ public sealed class HandStartTests
     }
 
     [Fact]
+    public void While_it_was_frozen_with_that_host_for_seconds_and_an_operator_thaws_it()
+    {
+        _cluster.Give(new SetShutdownPolicy(ShutdownPolicy.Freeze));
+        _cluster.Give(new BeginLeave(Cluster.Node(1), LeaveKind.Reboot));
+        _cluster.Run().Leave(1);
+        _cluster.RunByHand(1, node: 1);
+
+        _cluster.Submit(new Thaw(Cluster.Vm(1)));
+
+        IsStartedNowhere(on: 1);
+    }
+
+    [Fact]
     public void And_no_other_machine_takes_the_place_of_that_host_before_a_person_has_said_that_it_is_off()
     {
         _cluster.Leave(3);
@@ -248,10 +261,10 @@ public sealed class HandStartTests
     private void Lose(int number) =>
         _cluster.Give(new LoseNode(_cluster.State.Nodes[Cluster.Node(number)].Admitted!.Value, "it is not heard") { At = _cluster.Clock, Since = _cluster.Clock, HoldsStrangers = true });
 
-    private void IsStartedNowhere()
+    private void IsStartedNowhere(int on = 3)
     {
         _cluster.Run();
         Assert.Equal(_starts, _cluster.Starts.Count);
-        Assert.Contains(_cluster[1].MayRun, boot => boot.Node == _pve3);
+        Assert.Contains(_cluster[1].MayRun, boot => boot.Node == Cluster.Node(on));
     }
 }

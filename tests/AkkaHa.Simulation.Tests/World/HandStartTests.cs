@@ -59,6 +59,33 @@ public sealed class HandStartTests
         Assert.False(other.IsOn, string.Join('\n', world.Trace.Tail));
     }, isHidden: true);
 
+    [SimulatedFact]
+    public void One_that_is_thawed_waits_for_the_host_that_it_was_frozen_with_while_that_is_on_without_its_daemon()
+    {
+        var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes] });
+        var client = new OperatorClient(world);
+        world.PowerOn();
+        Assert.True(world.RunUntil(() => client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == 3, TimeSpan.FromSeconds(60)));
+        var definition = OperatorClient.Definition(_vm, 512);
+        client.Submit(_nodes[0], new AddResource(definition, RequestedState.Started));
+        client.Submit(_nodes[0], new SetShutdownPolicy(ShutdownPolicy.Freeze));
+        Assert.True(world.RunUntil(() => client.Status(_nodes[0])?.Resources is [{ Actual: "started" }], TimeSpan.FromSeconds(60)));
+        var home = Runner(world)!;
+        var other = _nodes.First(n => n != home.Name);
+        client.Submit(other, new BeginLeave(home.Name, LeaveKind.Reboot));
+        Assert.True(world.RunUntil(() => client.Status(other)?.Resources is [{ Actual: "frozen" }], TimeSpan.FromSeconds(60)));
+        home.HoldDaemon();
+        Assert.True(world.RunUntil(() => home.Daemon is null, TimeSpan.FromSeconds(30)));
+        home.Continue(home.Spawn(new VmDefinition(_vm, definition.Uuid, [.. definition.Disks.Select(disk => new VmDisk(disk.Path))]), Token.None));
+
+        client.Submit(other, new Thaw(_vm));
+        world.RunFor(TimeSpan.FromSeconds(60));
+
+        Assert.Null(world.Oracles.Violation);
+        Assert.Single(world.RunningOn(_vm));
+        Assert.True(world.RunUntil(() => client.Status(other)?.Resources is [{ Actual: not "frozen" }], TimeSpan.FromSeconds(5)));
+    }
+
     [SimulatedTheory]
     [InlineData(true)]
     [InlineData(false)]

@@ -36,7 +36,7 @@ internal static class Evacuation
         {
             var step = resource.Actual switch
             {
-                ActualState.Frozen => Frozen(state, resource),
+                ActualState.Frozen when !MaintenanceTransitions.WaitsForItsNode(state, resource) => new Thaw(resource.Id),
                 ActualState.Started when resource.Owner is { } owner && state.Nodes.TryGetValue(owner.Node, out var node) && node.IsOnline =>
                     Running(state, seen, resource, node, round, moving),
                 _ => null,
@@ -44,12 +44,6 @@ internal static class Evacuation
             if (step is not null)
                 yield return step;
         }
-    }
-
-    private static Thaw? Frozen(ClusterState state, ResourceRecord resource)
-    {
-        var isAwaited = resource.ReturnTo is { } home && state.Nodes.TryGetValue(home, out var node) && (!node.IsOnline || node.Leaving is not null);
-        return isAwaited && resource.IsWanted ? null : new Thaw(resource.Id);
     }
 
     private static LogCommand? Running(
