@@ -240,7 +240,7 @@ internal static class Samples
             IsAskedTwice = true,
             MayHaveMoved = true,
             IsMovedByHand = true,
-            WasInError = true,
+            AwaitsEveryAnswer = true,
             IsNewlyWanted = true,
             AwaitedHosts = [_boot],
             IsStartInDoubt = true,

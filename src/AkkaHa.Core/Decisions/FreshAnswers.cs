@@ -71,12 +71,12 @@ public static class FreshAnswers
 
     /// <summary>
     /// Whether a guest waits for a node's answer however long. <see cref="Patience"/> is for guests that a failure has taken down. One that an operator has just asked for may run
-    /// anywhere, and that operator sees what it waits for. So may one that was in error. And a guest that has waited for a host's daemon to come, or for a writer of its disk there,
+    /// anywhere, and that operator sees what it waits for. So may one that was in error or frozen. And a guest that has waited for a host's daemon to come, or for a writer of its disk there,
     /// does not start without its answer.
     /// </summary>
     private static bool MustAnswer(ClusterState state, NodeRecord node, ResourceRecord resource)
     {
-        if (resource.WasInError || resource.AwaitedHosts.Any(boot => boot == node.Admitted) || (resource is { UnseenSince: not null, AwaySince: null } && resource.ChangedIndex > resource.Token.Index))
+        if (resource.AwaitsEveryAnswer || resource.AwaitedHosts.Any(boot => boot == node.Admitted) || (resource is { UnseenSince: not null, AwaySince: null } && resource.ChangedIndex > resource.Token.Index))
             return true;
         var former = resource.LastNode is { } last ? state.Nodes.GetValueOrDefault(last) : null;
         var isAdmittedSince = node.AdmittedIndex > Math.Max(Math.Max(resource.Token.Index, resource.UnheardSince), former?.DenialIndex ?? former?.Proof?.DenialIndex ?? 0);

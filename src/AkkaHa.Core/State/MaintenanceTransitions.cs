@@ -62,7 +62,7 @@ internal static class MaintenanceTransitions
         if (!state.Resources.TryGetValue(command.Id, out var resource) || resource.Actual != ActualState.Frozen)
             return new Applied(state, $"{command.Id}: it is not frozen.");
         // Who thaws a guest that still waits for its node may have tried to start it by hand first.
-        var thawed = (WaitsForItsNode(state, resource) ? resource.LongUnseen() : resource) with { Reason = null, ReturnTo = null };
+        var thawed = (WaitsForItsNode(state, resource) ? resource.LongUnseen() : resource) with { Reason = null, ReturnTo = null, AwaitsEveryAnswer = true };
         return MayRunTransitions.Keep(state, thawed with { Actual = MayRunTransitions.Standing(state, thawed) });
     }
 

@@ -36,7 +36,7 @@ internal static class MayRunTransitions
     {
         AwaySince = null,
         UnseenSince = null,
-        WasInError = false,
+        AwaitsEveryAnswer = false,
         IsNewlyWanted = false,
         AwaitedHosts = [],
         Actual = ActualState.Started,

@@ -142,7 +142,7 @@ internal static class OperatorTransitions
     /// <param name="entry">The entry whose token makes its owner look anew; the answer of before would bring the same error back. Null where its answer is only waited for.</param>
     public static ResourceRecord Recall(ClusterState state, ResourceRecord resource, LogEntry? entry = null) =>
         resource.Owner is not { } owner || !state.Nodes[owner.Node].IsOnline
-            ? resource with { Actual = MayRunTransitions.Standing(state, resource), WasInError = true }
+            ? resource with { Actual = MayRunTransitions.Standing(state, resource), AwaitsEveryAnswer = true }
             : resource with { AwaySince = null, Actual = ActualState.Started, Token = entry is null || !resource.IsWanted ? resource.Token : new Token(entry.Epoch, entry.Index) };
 
     /// <summary>The resource with its failures forgotten.</summary>

@@ -107,8 +107,8 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     /// </summary>
     public DateTimeOffset? UnseenSince { get; init; }
 
-    /// <summary>Whether it has been in error since it last ran. That is when people start a guest by hand. It only decides whose answers a start waits for.</summary>
-    public bool WasInError { get; init; }
+    /// <summary>Whether it has been in error or frozen since it last ran. That is when people start a guest by hand. It only decides whose answers a start waits for.</summary>
+    public bool AwaitsEveryAnswer { get; init; }
 
     /// <summary>Whether an operator has added it, or wants it again, and no start was ordered since. No entry is refused for it.</summary>
     public bool IsNewlyWanted { get; init; }

@@ -47,7 +47,7 @@ internal static class ResourceTransitions
                 LastAway = command.At - state.Resources[command.Id].AwaySince ?? state.Resources[command.Id].LastAway,
                 AwaySince = null,
                 UnseenSince = null,
-                WasInError = false,
+                AwaitsEveryAnswer = false,
                 AwaitedHosts = [],
                 Actual = ActualState.Started,
                 StartedAt = command.At,

@@ -34,7 +34,7 @@ internal static class ResourceRecordMapping
             AskedTwice = resource.IsAskedTwice,
             MayHaveMoved = resource.MayHaveMoved,
             MovedByHand = resource.IsMovedByHand,
-            WasInError = resource.WasInError,
+            AwaitsEveryAnswer = resource.AwaitsEveryAnswer,
             NewlyWanted = resource.IsNewlyWanted,
             StartInDoubt = resource.IsStartInDoubt,
         };
@@ -110,7 +110,7 @@ internal static class ResourceRecordMapping
         IsAskedTwice = wire.AskedTwice,
         MayHaveMoved = wire.MayHaveMoved,
         IsMovedByHand = wire.MovedByHand,
-        WasInError = wire.WasInError,
+        AwaitsEveryAnswer = wire.AwaitsEveryAnswer,
         IsNewlyWanted = wire.NewlyWanted,
         AwaitedHosts = [.. wire.AwaitedHosts.Select(b => b.FromWire())],
         IsStartInDoubt = wire.StartInDoubt,

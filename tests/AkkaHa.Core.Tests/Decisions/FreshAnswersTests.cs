@@ -195,7 +195,21 @@ public sealed class FreshAnswersTests
 
         Assert.Empty(Starts(asked with { Now = asked.Now + FreshAnswers.Patience }));
         _cluster.Run();
-        Assert.Equal((ActualState.Started, false), (_cluster[1].Actual, _cluster[1].WasInError));
+        Assert.Equal((ActualState.Started, false), (_cluster[1].Actual, _cluster[1].AwaitsEveryAnswer));
+    }
+
+    [Fact]
+    public void A_guest_that_is_thawed_waits_for_every_answer()
+    {
+        _cluster.Give(new SetShutdownPolicy(ShutdownPolicy.Freeze));
+        _cluster.Give(new BeginLeave(Cluster.Node(1), LeaveKind.Reboot));
+        _cluster.Run();
+        _cluster.Give(new CancelLeave(Cluster.Node(1)));
+        _cluster.Give(new Thaw(Cluster.Vm(1)));
+        var asked = Seen(TimeSpan.Zero).WithSought([_cluster[1]], TimeSpan.FromHours(1));
+
+        Assert.Empty(Starts(asked with { Now = asked.Now + FreshAnswers.Patience }));
+        Assert.Single(Starts(Seen(TimeSpan.Zero, answered: FreshAnswers.Round(asked))));
     }
 
     [Fact]

@@ -60,31 +60,21 @@ public sealed class HandStartTests
     }, isHidden: true);
 
     [SimulatedFact]
-    public void One_that_is_thawed_waits_for_the_host_that_it_was_frozen_with_while_that_is_on_without_its_daemon()
+    public void One_that_is_thawed_waits_for_the_host_that_it_was_frozen_with_while_that_is_on_without_its_daemon() => ThawAfterHandStart((world, home, other) =>
     {
-        var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes] });
-        var client = new OperatorClient(world);
-        world.PowerOn();
-        Assert.True(world.RunUntil(() => client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == 3, TimeSpan.FromSeconds(60)));
-        var definition = OperatorClient.Definition(_vm, 512);
-        client.Submit(_nodes[0], new AddResource(definition, RequestedState.Started));
-        client.Submit(_nodes[0], new SetShutdownPolicy(ShutdownPolicy.Freeze));
-        Assert.True(world.RunUntil(() => client.Status(_nodes[0])?.Resources is [{ Actual: "started" }], TimeSpan.FromSeconds(60)));
-        var home = Runner(world)!;
-        var other = _nodes.First(n => n != home.Name);
-        client.Submit(other, new BeginLeave(home.Name, LeaveKind.Reboot));
-        Assert.True(world.RunUntil(() => client.Status(other)?.Resources is [{ Actual: "frozen" }], TimeSpan.FromSeconds(60)));
         home.HoldDaemon();
         Assert.True(world.RunUntil(() => home.Daemon is null, TimeSpan.FromSeconds(30)));
-        home.Continue(home.Spawn(new VmDefinition(_vm, definition.Uuid, [.. definition.Disks.Select(disk => new VmDisk(disk.Path))]), Token.None));
+        return home;
+    });
 
-        client.Submit(other, new Thaw(_vm));
-        world.RunFor(TimeSpan.FromSeconds(60));
-
-        Assert.Null(world.Oracles.Violation);
-        Assert.Single(world.RunningOn(_vm));
-        Assert.True(world.RunUntil(() => client.Status(other)?.Resources is [{ Actual: not "frozen" }], TimeSpan.FromSeconds(5)));
-    }
+    [SimulatedFact]
+    public void One_that_is_thawed_waits_for_a_member_whose_hypervisor_does_not_answer() => ThawAfterHandStart((world, home, other) =>
+    {
+        home.Shutdown(isReboot: false);
+        world.RunFor(TimeSpan.FromSeconds(20));
+        other.IsHypervisorSilent = true;
+        return other;
+    });
 
     [SimulatedTheory]
     [InlineData(true)]
@@ -274,6 +264,33 @@ public sealed class HandStartTests
             foreach (var machine in world.Machines.Values)
                 machine.Daemon?.Kill();
         }
+    }
+
+    /// <summary>A guest is frozen with its node. Somebody starts it on the host that <paramref name="prepare"/> returns, and then thaws it.</summary>
+    private static void ThawAfterHandStart(Func<SimulatedWorld, Machine, Machine, Machine> prepare)
+    {
+        var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes], StartsByCommand = true });
+        var client = new OperatorClient(world);
+        world.PowerOn();
+        Assert.True(world.RunUntil(() => client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == 3, TimeSpan.FromSeconds(60)));
+        client.Submit(_nodes[0], new AddResource(OperatorClient.Definition(_vm, 512), RequestedState.Started));
+        client.Submit(_nodes[0], new SetShutdownPolicy(ShutdownPolicy.Freeze));
+        Assert.True(world.RunUntil(() => client.Status(_nodes[0])?.Resources is [{ Actual: "started" }], TimeSpan.FromSeconds(60)));
+        var home = Runner(world)!;
+        var (definition, other) = (home.Guests[_vm].Definition, _nodes.Last(n => n != home.Name));
+        client.Submit(other, new BeginLeave(home.Name, LeaveKind.Reboot));
+        Assert.True(world.RunUntil(() => client.Status(other)?.Resources is [{ Actual: "frozen" }], TimeSpan.FromSeconds(60)));
+        var host = prepare(world, home, world.Machine(other));
+        var guest = host.Spawn(definition, Token.None);
+        guest.IsForgotten = true;
+        host.Continue(guest);
+
+        client.Submit(other, new Thaw(_vm));
+        world.RunFor(TimeSpan.FromSeconds(60));
+
+        Assert.Null(world.Oracles.Violation);
+        Assert.Single(world.RunningOn(_vm));
+        Assert.True(world.RunUntil(() => client.Status(other)?.Resources is [{ Actual: not "frozen" }], TimeSpan.FromSeconds(5)));
     }
 
     private static void Want(OperatorClient client) => client.Submit(_nodes[0], new SetRequested(_vm, RequestedState.Started));
