@@ -24,6 +24,7 @@ public sealed partial class FenceTestActor
     // The nodes that are no members, and since when. What goes down in good order has power for a while after its daemon has ended.
     private ImmutableSortedDictionary<NodeName, TimeSpan> _away = ImmutableSortedDictionary<NodeName, TimeSpan>.Empty;
     private ImmutableSortedSet<(NodeName Node, string Device)> _doubted = [];
+    private ImmutableSortedSet<NodeName> _mayBeOn = [];
     private DeviceReadings _readings = new([]);
     private int _call;
 
@@ -46,6 +47,7 @@ public sealed partial class FenceTestActor
         Receive<ReplicaStatus>(m =>
         {
             _doubted = DeviceDoubts.Of(m.Committed);
+            _mayBeOn = DeviceReadings.MayBeOn(m.Committed);
             foreach (var node in m.Committed.Nodes.Values.Where(node => node.SystemUuid is not null))
                 _node.PowerOwners.Recall(node.Name, node.SystemUuid!);
         });
@@ -100,8 +102,9 @@ public sealed partial class FenceTestActor
     private void Judge(Read m, ImmutableSortedSet<NodeName> alive)
     {
         ImmutableList<DeviceReading> readings = [.. m.Checked.Uses.Zip(m.Readings, Reading)];
-        var longAway = new AwayReadings(
-            _away.Where(a => DeviceReadings.Cover(Now - a.Value, ProvingDevices(a.Key), readings)).ToImmutableSortedDictionary(a => a.Key, a => ReadingsOf(m, a.Key)));
+        var mayBeOn = _mayBeOn.Union(alive);
+        var longAway = new AwayReadings(_away
+            .Where(a => DeviceReadings.Cover(Now - a.Value, mayBeOn.Contains(a.Key), ProvingDevices(a.Key), readings)).ToImmutableSortedDictionary(a => a.Key, a => ReadingsOf(m, a.Key)));
         (_readings, var wrong) = _readings.Hear(readings, alive);
         foreach (var (use, _) in m.Checked.Uses.Zip(readings).Where(r => r.Second.IsConfirmed(alive)))
             _node.PowerOwners.NoteOn(use.Node, use.Device, longAway);

@@ -38,6 +38,31 @@ public sealed class CrossedDevicesTests(ITestOutputHelper output)
         }
     }
 
+    [SimulatedTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_silent_device_does_not_show_that_a_host_whose_daemon_is_stopped_has_no_power(bool isThatHostCutOff)
+    {
+        for (var seed = 1; seed <= 3; seed++)
+        {
+            var at = 22 + (seed * 0.37);
+            var result = Run.Of(new RunPlan
+            {
+                Seed = seed,
+                Nodes = 5,
+                Vms = 1,
+                SafetySeconds = 170,
+                Faults =
+                [
+                    _crossed with { LastsSeconds = 160 }, new(FaultKind.BmcDead, at - 2, 140, ["n2"]), new(FaultKind.DaemonRestart, at, 140, ["n2"]),
+                    .. isThatHostCutOff ? [new Fault(FaultKind.Partition, at + 10, 125, ["n2"])] : Array.Empty<Fault>(),
+                    new(FaultKind.Freeze, at + 90, 45, ["n1"]), new(FaultKind.Partition, at + 90, 45, ["n1"]),
+                ],
+            });
+            Assert.True(result.Violation is null, $"seed {seed}: {result.Violation}");
+        }
+    }
+
     [SimulatedFact]
     public void Devices_that_are_exchanged_with_those_of_an_offline_node_after_their_last_test_prove_nothing()
     {

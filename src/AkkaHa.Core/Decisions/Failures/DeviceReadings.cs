@@ -43,13 +43,18 @@ public sealed record DeviceReadings(ImmutableSortedSet<DeviceUse> Contradicted)
 {
     /// <summary>
     /// Whether a test tells how a node reads that is away: it has been for so long that it has no power left from an orderly end, and all devices that prove it off were
-    /// read.
+    /// read. A silent device counts as one without mains, but not where the host may be on: it may only hang, or be that of another machine.
     /// </summary>
     /// <param name="away">How long the node has been away.</param>
+    /// <param name="mayBeOn">Whether its host answers, or is one of <see cref="MayBeOn"/>.</param>
     /// <param name="proving">Those devices.</param>
     /// <param name="read">The devices that were read.</param>
-    public static bool Cover(TimeSpan away, IEnumerable<DeviceUse> proving, IReadOnlyCollection<DeviceReading> read) =>
-        away >= TestedDevices.AgainSoon && proving.All(use => read.Any(r => r.Use == use));
+    public static bool Cover(TimeSpan away, bool mayBeOn, IEnumerable<DeviceUse> proving, IReadOnlyCollection<DeviceReading> read) =>
+        away >= TestedDevices.AgainSoon && proving.All(use => read.Any(r => r.Use == use && (r.IsOff || !mayBeOn)));
+
+    /// <summary>The nodes of the log that were neither proven to have no power nor shut down in order.</summary>
+    public static ImmutableSortedSet<NodeName> MayBeOn(ClusterState state) =>
+        [.. from node in state.Nodes.Values where node.Condition != NodeCondition.Offline || node.HostMayBeOn select node.Name];
 
     /// <summary>Some devices were tested.</summary>
     /// <param name="readings">What they read.</param>

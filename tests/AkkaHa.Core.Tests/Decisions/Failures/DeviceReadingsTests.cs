@@ -63,10 +63,17 @@ public class DeviceReadingsTests
     {
         var minute = TimeSpan.FromMinutes(1);
 
-        Assert.True(DeviceReadings.Cover(minute, [_off.Use], [_off]));
-        Assert.False(DeviceReadings.Cover(minute, [_off.Use, new DeviceUse(_pve2, "plug2")], [_off]));
-        Assert.False(DeviceReadings.Cover(minute - TimeSpan.FromSeconds(1), [_off.Use], [_off]));
+        Assert.True(DeviceReadings.Cover(minute, mayBeOn: false, [_off.Use], [_off]));
+        Assert.False(DeviceReadings.Cover(minute, mayBeOn: false, [_off.Use, new DeviceUse(_pve2, "plug2")], [_off]));
+        Assert.False(DeviceReadings.Cover(minute - TimeSpan.FromSeconds(1), mayBeOn: false, [_off.Use], [_off]));
     }
+
+    [Theory]
+    [InlineData(false, false, true)]
+    [InlineData(true, true, true)]
+    [InlineData(true, false, false)]
+    public void A_silent_device_tells_nothing_of_a_host_that_may_be_on(bool mayBeOn, bool readsOff, bool tells) =>
+        Assert.Equal(tells, DeviceReadings.Cover(TimeSpan.FromMinutes(1), mayBeOn, [_off.Use], [_off with { IsOff = readsOff }]));
 
     [Fact]
     public void A_level_proves_a_node_off_only_if_each_of_its_devices_can_and_nothing_speaks_against_any()
