@@ -9,11 +9,11 @@ namespace AkkaHa.Core.Node;
 /// majority behind ends healthy guests on other nodes, unless those hold leases for a restart as well.
 /// </summary>
 /// <param name="Dependents">The nodes with guests whose leases could be renewed no more.</param>
-/// <param name="IsAlone">Whether others that are being stopped, too, may still need the vote to get their longer leases.</param>
-public sealed record Departure(ImmutableSortedSet<NodeName> Dependents, bool IsAlone)
+/// <param name="MayGoAtOnce">False where others that are being stopped may still need the vote to get their longer leases, or where it counts on an arbiter to stay.</param>
+public sealed record Departure(ImmutableSortedSet<NodeName> Dependents, bool MayGoAtOnce)
 {
     /// <summary>Nobody needs it.</summary>
-    public static Departure Free { get; } = new([], IsAlone: true);
+    public static Departure Free { get; } = new([], MayGoAtOnce: true);
 
     /// <summary>
     /// Judges by the log. Of voters that are stopped at the same time each counts on those that the log names after itself, and not on those before it. So two
@@ -27,8 +27,10 @@ public sealed record Departure(ImmutableSortedSet<NodeName> Dependents, bool IsA
         if (committed.Configuration is not { } votes || !committed.IsArmed || votes.VoterOn(self) is null || !votes.IsMajority(members))
             return Free;
         var own = GoesSince(committed, self) ?? long.MaxValue;
-        if (votes.IsMajority(members.Where(node => node != self && !(GoesSince(committed, node) < own))))
-            return Free;
+        var staying = members.Where(node => node != self && !(GoesSince(committed, node) < own)).ToList();
+        // The log does not tell that an arbiter goes, and it may have decided so a moment ago.
+        if (votes.IsMajority(staying))
+            return Free with { MayGoAtOnce = votes.IsMajority(staying.Where(committed.Nodes.ContainsKey)) };
         var hosts = committed.Resources.Values.SelectMany(resource => resource.MayRun).ToHashSet();
         var others = committed.Nodes.Values.Where(
             node => node.Name != self && node is { Condition: NodeCondition.Online, LeaseFreeSince: null, Admitted: { } boot } && hosts.Contains(boot)).ToList();

@@ -37,8 +37,8 @@ public sealed record StoppedDaemon(NodeName Self, bool IsLogged, TimeSpan Stoppe
             return (next, false);
         if (!departure.Dependents.IsEmpty)
             return (next with { FreeSince = null, IsNeeded = true }, false);
-        // That a lease for a restart is asked for is committed before the lease is granted.
+        // That a lease for a restart is asked for is committed before the lease is granted. And an arbiter that goes is heard for a moment more.
         var since = FreeSince ?? now;
-        return (next with { FreeSince = since }, departure.IsAlone || now - since >= leaseRound);
+        return (next with { FreeSince = since }, departure.MayGoAtOnce || now - since >= leaseRound);
     }
 }

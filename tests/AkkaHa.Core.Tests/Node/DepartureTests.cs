@@ -50,7 +50,19 @@ public class DepartureTests
         Restart(2, at: 11);
         Restart(3, at: 12);
         Assert.Equal(Departure.Free, Of(1));
-        Assert.All([2, 3], number => Assert.Equal((0, false), (Of(number).Dependents.Count, Of(number).IsAlone)));
+        Assert.All([2, 3], number => Assert.Equal((0, false), (Of(number).Dependents.Count, Of(number).MayGoAtOnce)));
+    }
+
+    [Fact]
+    public void A_daemon_that_counts_on_an_arbiter_looks_for_a_round_whether_that_stays()
+    {
+        _state = _state with { Nodes = _state.Nodes.Remove(_nodes[2]) };
+        Restart(1, at: 10);
+        var (stopped, mayGo) = Stop(1).Look(_state, _members, _round, Second(1));
+
+        Assert.False(mayGo);
+        Assert.True(stopped.Look(_state, _members, _round, Second(3)).MayGo);
+        Assert.False(stopped.Look(_state, _members.Remove(_nodes[2]), _round, Second(3)).MayGo);
     }
 
     [Fact]

@@ -48,6 +48,25 @@ public sealed class DaemonRestartTests(ITestOutputHelper output)
     }
 
     [SimulatedFact]
+    public void No_guest_ends_when_the_arbiter_is_restarted_just_before_the_log_tells_that_another_daemon_goes()
+    {
+        for (var milliseconds = 600; milliseconds <= 900; milliseconds += 100)
+        {
+            var (world, _) = Start(seed: 1, arbiters: _nodes[2]);
+            var before = world.Machine(_nodes[0]).Guests.Values.ToList();
+
+            world.Machine(_nodes[1]).Daemon!.Stop(TimeSpan.FromSeconds(8));
+            world.RunFor(TimeSpan.FromMilliseconds(milliseconds));
+            world.Machine(_nodes[2]).Daemon!.Stop(TimeSpan.FromSeconds(8));
+            world.RunFor(TimeSpan.FromSeconds(30));
+
+            Assert.True(before.SequenceEqual(world.Machine(_nodes[0]).Guests.Values), $"{milliseconds} ms between the two: guests of the third node have ended");
+            foreach (var machine in world.Machines.Values)
+                machine.Daemon?.Kill();
+        }
+    }
+
+    [SimulatedFact]
     public void A_node_that_loses_its_power_while_its_daemon_is_away_is_not_waited_for()
     {
         for (var seed = 1; seed <= 6; seed++)
@@ -63,15 +82,16 @@ public sealed class DaemonRestartTests(ITestOutputHelper output)
         }
     }
 
-    private static (SimulatedWorld World, OperatorClient Client) Start(int seed)
+    private static (SimulatedWorld World, OperatorClient Client) Start(int seed, params NodeName[] arbiters)
     {
-        var world = new SimulatedWorld(new WorldSettings { Seed = seed, Nodes = [.. _nodes] });
+        var world = new SimulatedWorld(new WorldSettings { Seed = seed, Nodes = [.. _nodes], Arbiters = [.. arbiters] });
+        var hosts = _nodes.Except(arbiters).ToList();
         var client = new OperatorClient(world);
         world.PowerOn();
-        Assert.True(world.RunUntil(() => client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == 3, TimeSpan.FromSeconds(60)));
+        Assert.True(world.RunUntil(() => client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") >= hosts.Count, TimeSpan.FromSeconds(60)));
         for (var number = 101; number <= 106; number++)
             client.Submit(_nodes[1], new AddResource(OperatorClient.Definition(ResourceId.Vm(number), 512), RequestedState.Started));
-        Assert.True(world.RunUntil(() => _nodes.All(n => world.Machine(n).Guests.Count == 2), TimeSpan.FromSeconds(30)));
+        Assert.True(world.RunUntil(() => hosts.All(n => world.Machine(n).Guests.Count == 6 / hosts.Count), TimeSpan.FromSeconds(30)));
         world.RunFor(TimeSpan.FromSeconds(5));
         return (world, client);
     }
