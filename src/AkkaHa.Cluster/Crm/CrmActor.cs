@@ -263,7 +263,12 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
 
         var until = leadership.Leader.AuthorityUntil(_node.Times.AuthorityTtl)!.Value;
         var power = PowerRequests.Open(leadership.Committed);
-        _fencing.Tell(new PursueFences(Orders.OpenFences(leadership.Committed), leadership.Leader.Epoch, until) { Power = power, Doubted = DeviceDoubts.Of(leadership.Committed) });
+        _fencing.Tell(new PursueFences(Orders.OpenFences(leadership.Committed), leadership.Leader.Epoch, until)
+        {
+            Power = power,
+            Doubted = DeviceDoubts.Of(leadership.Committed),
+            LeadsSince = leadership.Leader.NoOpIndex,
+        });
         _bounds.Tell(new PursueBounds(Orders.OpenBounds(leadership.Committed), leadership.Committed.Configuration, leadership.Leader.Epoch));
         PursueDrill(leadership.Committed, seen);
         _seen = _seen.WithoutSettled(leadership.Committed, power);

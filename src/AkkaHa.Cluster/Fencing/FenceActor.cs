@@ -90,6 +90,9 @@ public sealed class FenceActor : ReceiveActor, IWithTimers
     protected override void PreStart() => Do(_pursuit.Begin(_order, _node.Nodes.Keys));
 
     /// <inheritdoc />
+    protected override void PostRestart(Exception reason) => Do(_pursuit.Begin(_order with { IsResumed = true }, _node.Nodes.Keys));
+
+    /// <inheritdoc />
     protected override void PostStop()
     {
         _stopped.Cancel();

@@ -10,6 +10,9 @@ namespace AkkaHa.Cluster.Fencing;
 /// <param name="Until">Until when, on the monotonic clock, that CRM has authority: a device is not asked later.</param>
 public sealed record PursueFences(ImmutableList<FenceTask> Open, Epoch Epoch, TimeSpan Until)
 {
+    /// <summary>The first entry of this epoch: attempts before it were begun in an earlier one.</summary>
+    public long LeadsSince { get; init; } = -1;
+
     /// <summary>The open orders to switch the power of nodes that run nothing.</summary>
     public ImmutableList<PowerTask> Power { get; init; } = [];
 

@@ -12,6 +12,7 @@ public sealed class FencingSupervisor : ReceiveActor
     private readonly NodeContext _node;
     private readonly IActorRef _events;
     private readonly HashSet<string> _attempts = [];
+    private long _newestBegun = -1;
 
     /// <summary>Begins without an attempt.</summary>
     public FencingSupervisor(NodeContext node, IActorRef events)
@@ -32,7 +33,10 @@ public sealed class FencingSupervisor : ReceiveActor
     {
         // This comes with every look of the CRM, and props are costly to make: only a new attempt needs them.
         var fences = message.Open.ToDictionary(ActorName);
-        var open = message.Open.ToDictionary(ActorName, order => new Func<Props>(() => Props.Create(() => new FenceActor(_node, order, message.Epoch, _events))));
+        var begun = Math.Max(_newestBegun, message.LeadsSince);
+        var open = message.Open.Select(order => order with { IsResumed = order.Attempt.StartedIndex <= begun })
+            .ToDictionary(ActorName, order => new Func<Props>(() => Props.Create(() => new FenceActor(_node, order, message.Epoch, _events))));
+        _newestBegun = message.Open.Select(order => order.Attempt.StartedIndex).Append(begun).Max();
         foreach (var task in message.Power)
             open[ActorName(task)] = () => Props.Create(() => new PowerActor(_node, task));
         foreach (var ended in _attempts.Except(open.Keys).ToList())

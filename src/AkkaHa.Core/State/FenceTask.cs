@@ -16,4 +16,7 @@ public sealed record FenceTask(FenceAttempt Attempt, long DenialIndex)
 
     /// <summary>The nodes that are offline: what a device reads as off may be one of them.</summary>
     public ImmutableSortedSet<NodeName> Offline { get; init; } = [];
+
+    /// <summary>Whether devices may have been switched for it before, as by an earlier CRM. Who answered before that is not known any more.</summary>
+    public bool IsResumed { get; init; }
 }

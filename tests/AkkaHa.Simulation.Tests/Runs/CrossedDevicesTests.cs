@@ -1,6 +1,9 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 using AkkaHa.Simulation.Faults;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.World;
 using Xunit.Abstractions;
 
 namespace AkkaHa.Simulation.Tests.Runs;
@@ -61,6 +64,30 @@ public sealed class CrossedDevicesTests(ITestOutputHelper output)
             });
             Assert.True(result.Violation is null, $"seed {seed}: {result.Violation}");
         }
+    }
+
+    [SimulatedFact]
+    public void A_new_CRM_waits_for_an_arbiter_that_the_one_before_has_switched_off_in_place_of_the_node()
+    {
+        NodeName[] hosts = [new("n1"), new("n2"), new("n3"), new("n4")];
+        var (lost, arbiter) = (hosts[3], new NodeName("n5"));
+        var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. hosts, arbiter], Arbiters = [arbiter], Fenceable = [.. hosts] });
+        var (client, faults) = (new OperatorClient(world), new FaultInjector(world));
+        world.PowerOn();
+        Assert.True(world.RunUntil(() => client.Status(hosts[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") >= 4, TimeSpan.FromSeconds(60)));
+        for (var number = 101; number <= 104; number++)
+            client.Submit(hosts[0], new AddResource(OperatorClient.Definition(ResourceId.Vm(number), 512), RequestedState.Started));
+        Assert.True(world.RunUntil(() => world.Machine(lost).Guests.Count == 1, TimeSpan.FromSeconds(30)));
+        world.Machine(lost).BmcWiredTo = world.Machine(arbiter);
+        faults.Schedule(new Fault(FaultKind.Freeze, 5, 200, [lost.Value]));
+        faults.Schedule(new Fault(FaultKind.Partition, 5, 200, [lost.Value]));
+        Assert.True(world.RunUntil(() => !world.Machine(arbiter).IsOn, TimeSpan.FromSeconds(60)));
+        world.RunFor(TimeSpan.FromSeconds(10));
+
+        world.Machine(hosts[0]).Daemon!.Stop(TimeSpan.FromSeconds(1));
+        world.RunFor(TimeSpan.FromSeconds(60));
+
+        Assert.Null(world.Oracles.Violation);
     }
 
     [SimulatedFact]

@@ -51,6 +51,9 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
     // Those of them that have answered since the attempt began.
     private ImmutableSortedSet<NodeName> Answering { get; init; } = [];
 
+    // Then one of them that is silent may have been switched off in place of the node, though it has no devices of its own.
+    private bool IsResumed { get; init; }
+
     private ImmutableSortedSet<NodeName> Awaited { get; init; } = [];
 
     private ImmutableSortedSet<NodeName> ReadOff { get; init; } = [];
@@ -123,7 +126,7 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
     public (FencePursuit Next, ImmutableList<FenceStep> Steps) Begin(FenceTask fence, IEnumerable<NodeName> configured)
     {
         var unlogged = configured.ToImmutableSortedSet().Except(fence.Witnesses).Except(fence.Lost).Except(fence.Offline).Remove(Self).Remove(Target);
-        return (this with { Unlogged = unlogged }, unlogged.IsEmpty ? [] : [new FenceStep.Call(unlogged, Round)]);
+        return (this with { Unlogged = unlogged, IsResumed = fence.IsResumed }, unlogged.IsEmpty ? [] : [new FenceStep.Call(unlogged, Round)]);
     }
 
     /// <summary>How the other nodes stand, those that the log does not tell of included: one that has not answered may be what the devices of the node read as off.</summary>
@@ -137,7 +140,7 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
         {
             Witnesses = fence.Witnesses.Intersect(all),
             Lost = fence.Lost.Intersect(all),
-            Offline = fence.Offline.Union(Unlogged.Except(Answering).Where(isSwitched)).Intersect(all),
+            Offline = fence.Offline.Union(Unlogged.Except(Answering).Where(node => IsResumed || isSwitched(node))).Intersect(all),
         };
     }
 
