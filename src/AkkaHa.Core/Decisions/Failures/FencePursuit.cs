@@ -51,7 +51,7 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
     // Those of them that have answered since the attempt began.
     private ImmutableSortedSet<NodeName> Answering { get; init; } = [];
 
-    // Then one of them that is silent may have been switched off in place of the node, though it has no devices of its own.
+    // A resumed attempt may already have switched off an unlogged node in place of the target, even one without devices of its own.
     private bool IsResumed { get; init; }
 
     private ImmutableSortedSet<NodeName> Awaited { get; init; } = [];
