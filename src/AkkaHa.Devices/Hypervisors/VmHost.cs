@@ -72,8 +72,8 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
             _closings++;
             closed = _closed;
         }
-        // Not under the lock: the callbacks of a cancellation run the code of whoever waits for it.
-        await closed.CancelAsync().ConfigureAwait(false);
+        // Not under the lock: the callbacks of a cancellation run the code of whoever waits for it. Nor on the caller's thread, which may hold a lock of its own.
+        await closed.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var allDead = false;
         try
         {

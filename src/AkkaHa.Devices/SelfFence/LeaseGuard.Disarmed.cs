@@ -106,7 +106,6 @@ public sealed partial class LeaseGuard
     // What the watchdog or the disk does not take is tried again; without them the lease ends as any other.
     private void Retry()
     {
-        int end;
         lock (_state)
         {
             var left = _until - _bootTime();
@@ -116,10 +115,8 @@ public sealed partial class LeaseGuard
                 return;
             }
 
-            (_enforced, end) = (true, ++_ends);
+            _ = Enforce();
         }
-
-        _ = Enforce(end);
     }
 
     private void Write(TimeSpan until)

@@ -233,7 +233,6 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
 
     private void Look()
     {
-        int end;
         lock (_state)
         {
             if (_leaseFree is not null && !_retired)
@@ -250,15 +249,16 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
                 return;
             }
 
-            (_enforced, end) = (true, ++_ends);
+            _ = Enforce();
         }
-
-        _ = Enforce(end);
     }
 
     // From the end of a lease to the next one: what somebody starts here by hand meanwhile may start elsewhere at any moment, since the others take this node for empty.
-    private async Task Enforce(int end)
+    // It begins under the lock: else a lease that comes just now opens the gate before it is closed, and what starts under that lease is killed.
+    private async Task Enforce()
     {
+        _enforced = true;
+        var end = ++_ends;
         await EndAllAsync(CloseAsync("the lease of this node has ended")).ConfigureAwait(false);
         while (!_disposed.IsCancellationRequested && IsWithoutLeaseSince(end))
         {

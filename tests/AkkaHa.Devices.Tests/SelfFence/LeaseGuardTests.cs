@@ -60,6 +60,25 @@ public sealed class LeaseGuardTests : IDisposable
         Assert.Equal(5, _host.Closings);
     }
 
+    [Fact]
+    public async Task A_lease_that_comes_just_as_the_one_before_ends_leaves_the_gate_open()
+    {
+        using var guard = Guard();
+        await guard.HoldAsync(At(1010));
+        var renewal = new Thread(() => guard.HoldAsync(At(1020)).GetAwaiter().GetResult());
+        _host.BeforeClosing = () =>
+        {
+            renewal.Start();
+            // It runs to its end, or waits for the guard before it has told the feeder.
+            SpinWait.SpinUntil(() => !renewal.IsAlive || (renewal.ThreadState.HasFlag(ThreadState.WaitSleepJoin) && _feeder.Deadlines.Count == 1));
+        };
+
+        LetTimePassUntil(1010);
+        renewal.Join();
+
+        Assert.Equal(At(1020), _host.OpenUntil);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -329,6 +348,8 @@ public sealed class LeaseGuardTests : IDisposable
 
         public string[] Kills { get; set; } = [];
 
+        public Action? BeforeClosing { get; set; }
+
         public TimeSpan? OpenUntil { get; private set; }
 
         public IReadOnlyList<RunningGuest> Guests { get; set; } = [];
@@ -345,6 +366,7 @@ public sealed class LeaseGuardTests : IDisposable
 
         public Task<GateClosed> CloseGateAsync(string reason, TimeSpan timeout)
         {
+            BeforeClosing?.Invoke();
             OpenUntil = null;
             _leftAlive = LivesThrough-- > 0;
             Closings++;
