@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace AkkaHa.Core.Membership;
 
 /// <summary>
-/// The best set of members that all hear each other: most votes, then most members, then the one with the CRM, then the lowest names. Equal
+/// The best set of members that all hear each other: most votes, then most members, then the one with the CRM, then most hosts, then the lowest names. Equal
 /// knowledge gives the equal set on every member.
 /// </summary>
 /// <remarks>
@@ -24,12 +24,13 @@ public static class ConnectedSet
     /// <param name="hasVote">Whether a member's vote counts.</param>
     /// <param name="crm">The member that hosts the CRM, if one is known.</param>
     /// <param name="holding">Only sets with this member; null for all.</param>
+    /// <param name="hosts">The members that are no arbiters. A host that has to leave may lose its guests; an arbiter has none.</param>
     public static ImmutableSortedSet<Peer> Best(
-        ImmutableSortedSet<Peer> members, IEnumerable<(Peer, Peer)> apart, Func<Peer, bool> hasVote, Peer? crm = null, Peer? holding = null)
+        ImmutableSortedSet<Peer> members, IEnumerable<(Peer, Peer)> apart, Func<Peer, bool> hasVote, Peer? crm = null, Peer? holding = null, ImmutableSortedSet<Peer>? hosts = null)
     {
         if (members.Count > MaxMembers)
             throw new ArgumentOutOfRangeException(nameof(members), members.Count, FormattableString.Invariant($"a cluster has at most {MaxMembers} members"));
-        var search = new Search(members, apart, hasVote, crm);
+        var search = new Search(members, apart, hasVote, crm, hosts ?? []);
         search.Run(holding is { } self ? members.IndexOf(self) : null);
         return search.Best;
     }
@@ -43,10 +44,11 @@ public static class ConnectedSet
         private readonly UInt128[] _neighbours;
         private readonly UInt128 _votes;
         private readonly UInt128 _crm;
+        private readonly UInt128 _hosts;
         private UInt128 _best;
         private int _steps;
 
-        public Search(ImmutableSortedSet<Peer> members, IEnumerable<(Peer, Peer)> apart, Func<Peer, bool> hasVote, Peer? crm)
+        public Search(ImmutableSortedSet<Peer> members, IEnumerable<(Peer, Peer)> apart, Func<Peer, bool> hasVote, Peer? crm, ImmutableSortedSet<Peer> hosts)
         {
             _members = members;
             _neighbours = new UInt128[members.Count];
@@ -56,6 +58,8 @@ public static class ConnectedSet
                     _votes |= Bit(i);
                 if (members[i] == crm)
                     _crm = Bit(i);
+                if (hosts.Contains(members[i]))
+                    _hosts |= Bit(i);
                 _neighbours[i] = All & ~Bit(i);
             }
 
@@ -133,6 +137,8 @@ public static class ConnectedSet
                 difference = Count(set) - Count(_best);
             if (difference == 0)
                 difference = Count(set & _crm) - Count(_best & _crm);
+            if (difference == 0)
+                difference = Count(set & _hosts) - Count(_best & _hosts);
             // Members are numbered by name: of two sets the one that holds the first member in which they differ has the lower names.
             return difference > 0 || (difference == 0 && set != _best && (set & Bit((int)UInt128.TrailingZeroCount(set ^ _best))) != 0);
         }

@@ -160,8 +160,8 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
                 $"{Self} hears {Names(withSelf)} at most, which is {withSelf.Votes(electorate)} of {electorate.Voters.Count} votes, and {electorate.Majority} are needed"));
         }
 
-        var best = ConnectedSet.Best(settled, cut, HasVote, seen.Crm);
-        if (!best.SetEquals(ConnectedSet.Best(settled, Links.Apart(withChanging: true, now), HasVote, seen.Crm)))
+        var best = ConnectedSet.Best(settled, cut, HasVote, seen.Crm, hosts: seen.Hosts);
+        if (!best.SetEquals(ConnectedSet.Best(settled, Links.Apart(withChanging: true, now), HasVote, seen.Crm, hosts: seen.Hosts)))
             return new Verdict.Wait($"links are changing: {Links.Describe(LinkCondition.Changing, now)}");
         // Who has not come up yet and is cut off from one that stays would keep everybody else from coming up.
         var others = seen.Settled.Except(best).Union(seen.Joining.Where(j => best.Any(p => Links.Between(p, j, now) == LinkCondition.Cut)));

@@ -25,8 +25,9 @@ public class ConnectedSetTests
             bool Connected(Peer a, Peer b) => !cut.Contains(a.CompareTo(b) < 0 ? (a, b) : (b, a));
             var voters = members.Where(_ => !chance.OneIn(3)).ToHashSet();
             var crm = chance.OneIn(3) ? (Peer?)null : members[chance.Below(members.Count)];
+            var hosts = members.Where(_ => !chance.OneIn(3)).ToImmutableSortedSet();
 
-            Assert.Equal(BestByTryingAll(members, Connected, voters.Contains, crm), ConnectedSet.Best(members, cut, voters.Contains, crm));
+            Assert.Equal(BestByTryingAll(members, Connected, voters.Contains, crm, hosts: hosts), ConnectedSet.Best(members, cut, voters.Contains, crm, hosts: hosts));
             var self = members[chance.Below(members.Count)];
             Assert.Equal(
                 BestByTryingAll(members, Connected, voters.Contains, crm, self), ConnectedSet.Best(members, cut, voters.Contains, crm, self));
@@ -48,7 +49,7 @@ public class ConnectedSetTests
     }
 
     public static ImmutableSortedSet<Peer> BestByTryingAll(
-        ImmutableSortedSet<Peer> members, Func<Peer, Peer, bool> connected, Func<Peer, bool> hasVote, Peer? crm = null, Peer? holding = null)
+        ImmutableSortedSet<Peer> members, Func<Peer, Peer, bool> connected, Func<Peer, bool> hasVote, Peer? crm = null, Peer? holding = null, ImmutableSortedSet<Peer>? hosts = null)
     {
         var best = ImmutableSortedSet<Peer>.Empty;
         for (var mask = 1; mask < 1 << members.Count; mask++)
@@ -71,7 +72,8 @@ public class ConnectedSetTests
             if (bySize != 0)
                 return bySize;
             var byCrm = (crm is { } c && a.Contains(c)).CompareTo(crm is { } d && b.Contains(d));
-            return byCrm != 0 ? byCrm : -string.CompareOrdinal(string.Join(' ', a), string.Join(' ', b));
+            var byHosts = a.Intersect(hosts ?? []).Count.CompareTo(b.Intersect(hosts ?? []).Count);
+            return byCrm != 0 ? byCrm : byHosts != 0 ? byHosts : -string.CompareOrdinal(string.Join(' ', a), string.Join(' ', b));
         }
     }
 }
