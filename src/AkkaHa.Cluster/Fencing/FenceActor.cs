@@ -56,7 +56,8 @@ public sealed class FenceActor : ReceiveActor, IWithTimers
             .. _levels.Select(l => l.Select(d => d.Name).ToImmutableList()),
             .. _relays.Select(r => r.Devices.ConvertAll(d => Proof.Relayed(d, r.By))),
         ];
-        _pursuit = new FencePursuit(node.Self, Target, names, node.Times.FenceRetryMin, node.Times.FenceRetryMax);
+        var outlets = _levels.SelectMany(level => level).Where(d => d.MayBeOutlet).SelectMany(d => _relays.Select(r => Proof.Relayed(d.Name, r.By)).Append(d.Name));
+        _pursuit = new FencePursuit(node.Self, Target, names, node.Times.FenceRetryMin, node.Times.FenceRetryMax) { Outlets = [.. outlets] };
         Receive<Proceed>(permission =>
         {
             _permission = permission;

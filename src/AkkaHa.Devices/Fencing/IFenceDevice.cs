@@ -25,6 +25,9 @@ public interface IFenceDevice
     /// <summary>Whether it reads the power of the machine itself. An outlet may be on though its machine is off.</summary>
     bool ReadsMachine => false;
 
+    /// <summary>Whether it may switch an outlet. A machine runs on for a moment after that reads off.</summary>
+    bool MayBeOutlet => !ReadsMachine;
+
     /// <summary>Whether a state of off that this device reads back proves that the node runs nothing.</summary>
     bool ProvesOff { get; }
 

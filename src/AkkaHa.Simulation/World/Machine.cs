@@ -39,6 +39,7 @@ internal sealed class Machine
                 Stranger = wanted;
         });
         Outlets = [Outlet(0), Outlet(1)];
+        RunDown = new Chance(world.Settings.Seed, $"supplies {name}").Span(TimeSpan.Zero, TimeSpan.FromSeconds(2.5));
         Watchdog = new SimulatedWatchdog(this, world.Loop);
         _clockRate = 1 + (world.Settings.ClockDrift * Chance.NextDouble());
     }
@@ -61,6 +62,12 @@ internal sealed class Machine
 
     /// <summary>It has two power supplies, each on an outlet of another PDU: off is only what has neither.</summary>
     public ImmutableArray<PowerControl> Outlets { get; }
+
+    /// <summary>The machine that <see cref="Outlets"/> really feed; null where that is this one.</summary>
+    public Machine? OutletsFeed { get; set; }
+
+    /// <summary>How long it runs on when both of its outlets read off.</summary>
+    public TimeSpan RunDown { get; set; }
 
     public SimulatedWatchdog Watchdog { get; }
 
@@ -414,13 +421,24 @@ internal sealed class Machine
     }
 
     private PowerControl Outlet(int number) => new(
-        this, World.Loop, FormattableString.Invariant($"pdu{number + 1}-{Name}"), () => _outletsOff.Contains(number) ? PowerState.Off : PowerState.On, wanted =>
+        this, World.Loop, FormattableString.Invariant($"pdu{number + 1}-{Name}"), () => (OutletsFeed ?? this)._outletsOff.Contains(number) ? PowerState.Off : PowerState.On,
+        wanted => (OutletsFeed ?? this).Feed(number, wanted));
+
+    private void Feed(int supply, PowerState wanted)
+    {
+        if (wanted == PowerState.On)
         {
-            if (wanted == PowerState.On)
-                _outletsOff.Remove(number);
-            else if (_outletsOff.Add(number) && _outletsOff.Count == 2)
-                PowerOff("both of its outlets are off");
-        });
+            _outletsOff.Remove(supply);
+        }
+        else if (_outletsOff.Add(supply) && _outletsOff.Count == 2)
+        {
+            World.Loop.After(RunDown, () =>
+            {
+                if (_outletsOff.Count == 2)
+                    PowerOff("both of its outlets are off");
+            });
+        }
+    }
 
     private void RestartDaemonAfter(TimeSpan pause)
     {

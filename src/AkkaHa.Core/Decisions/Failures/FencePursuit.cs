@@ -26,6 +26,11 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
 
     private const int MostRelays = 2;
 
+    /// <summary>The devices, by their names in <see cref="Levels"/>, that may switch an outlet, not the machine itself.</summary>
+    public ImmutableHashSet<string> Outlets { get; init; } = [];
+
+    private OutletReadings OutletsRead { get; init; } = new();
+
     private int Level { get; init; }
 
     private bool IsBusy { get; init; }
@@ -94,7 +99,7 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
         while (Banned.Contains(level))
             level++;
         var next = this with { Level = level };
-        if (Doubtful.Contains(level))
+        if (Doubtful.Contains(level) || OutletsRead.AreOff(level))
             return next.Read(level, sight);
         if (level >= Levels.Count)
             return next.Pause(sight, []);
@@ -111,7 +116,8 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
     /// <summary>The devices of a level could not be used.</summary>
     public (FencePursuit Next, ImmutableList<FenceStep> Steps) Fail(int level, string reason, FenceSight sight)
     {
-        var next = this with { Before = FormattableString.Invariant($"; before that, level {level + 1} failed: {reason}"), Level = level + 1, IsBusy = false };
+        var before = FormattableString.Invariant($"; before that, level {level + 1} failed: {reason}");
+        var next = this with { Before = before, Level = level + 1, IsBusy = false, OutletsRead = OutletsRead.Without(level) };
         ImmutableList<FenceStep> steps =
         [
             new FenceStep.Record(FormattableString.Invariant($"fence level {level + 1} ({Names(level)}) failed: {reason}"), IsExhausted: false),
@@ -232,7 +238,18 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
 
         if (sight.Now - HostAnsweredAt < HostAnswers.RunDown)
             return Fail(level, $"the host of {Target} has answered a moment ago", sight);
+        if (!Levels[level].Exists(Outlets.Contains))
+            return CallOthers(level, readOff, sight);
 
+        var next = this with { OutletsRead = OutletsRead.With(level, readOff.Add(Target), sight.Now) };
+        var deadAt = next.OutletsRead.RunDownAt(level);
+        return sight.Now >= deadAt
+            ? next.CallOthers(level, readOff, sight)
+            : (next with { IsBusy = false, NotBefore = deadAt }, [new FenceStep.Tell($"{Names(level)} reads {Target} off; its machine may run on for a moment, so it is read again")]);
+    }
+
+    private (FencePursuit Next, ImmutableList<FenceStep> Steps) CallOthers(int level, ImmutableSortedSet<NodeName> readOff, FenceSight sight)
+    {
         // After the reading: who answers now has had power then, for nobody starts anew so fast.
         var absent = Absent(level, sight);
         var awaited = sight.Fence.Witnesses.Union(Answering).Union(absent).Except(absent.Intersect(readOff)).Remove(Target).Remove(Self);

@@ -1,0 +1,42 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Simulation.Faults;
+using AkkaHa.Simulation.Runs;
+using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.World;
+
+namespace AkkaHa.Simulation.Tests.World;
+
+/// <summary>Outlets are the only fence devices, and every machine runs on for a moment after they read off. The daemon of n5 hangs, and its host is cut off.</summary>
+public sealed class RunDownTests
+{
+    private static readonly NodeName[] _nodes = [new("n1"), new("n2"), new("n3"), new("n4"), new("n5")];
+
+    [SimulatedTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_guest_starts_elsewhere_only_when_its_machine_has_run_down(bool areCordsExchanged)
+    {
+        var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes], HasBmcs = false, HasPdus = true });
+        var (client, faults) = (new OperatorClient(world), new FaultInjector(world));
+        var (other, lost) = (world.Machine(_nodes[3]), world.Machine(_nodes[4]));
+        other.RunDown = lost.RunDown = TimeSpan.FromSeconds(2.9);
+        world.PowerOn();
+        Assert.True(world.RunUntil(() => client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == 5, TimeSpan.FromSeconds(60)));
+        for (var number = 101; number <= 105; number++)
+            client.Submit(_nodes[0], new AddResource(OperatorClient.Definition(ResourceId.Vm(number), 512), RequestedState.Started));
+        Assert.True(world.RunUntil(() => world.Machines.Values.All(m => m.Guests.Count == 1), TimeSpan.FromSeconds(30)));
+        var guest = lost.Guests.Keys.Single();
+        if (areCordsExchanged)
+            (other.OutletsFeed, lost.OutletsFeed) = (lost, other);
+
+        faults.Schedule(new Fault(FaultKind.Freeze, 5, 200, [lost.Name.Value]));
+        faults.Schedule(new Fault(FaultKind.Partition, 5, 200, [lost.Name.Value]));
+
+        var isRecovered = world.RunUntil(() => world.Machines.Values.Any(m => m != lost && m.Guests.ContainsKey(guest)), TimeSpan.FromSeconds(60));
+
+        Assert.Null(world.Oracles.Violation);
+        Assert.True(isRecovered, string.Join('\n', world.Trace.Tail));
+        Assert.False(lost.IsOn);
+    }
+}
