@@ -17,6 +17,8 @@ internal sealed class FakeFenceDevice(string name, ConcurrentQueue<string> calls
 
     public bool ReadsMachine { get; init; }
 
+    public bool MayBeOutlet { get; init; }
+
     public FenceVerdict Verdict { get; init; } = FenceVerdict.Verified;
 
     public PowerState ReadAgain { get; set; } = PowerState.Off;

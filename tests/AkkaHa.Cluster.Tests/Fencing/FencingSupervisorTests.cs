@@ -28,6 +28,15 @@ public sealed class FencingSupervisorTests : ActorTests
     }
 
     [Fact]
+    public void An_outlet_is_read_once_more_when_its_machine_has_run_down()
+    {
+        Pursue([[new FakeFenceDevice("pdu", _calls) { MayBeOutlet = true }]]);
+
+        Assert.Equal("pdu", AwaitProof().By);
+        Assert.Equal(["pdu off", "pdu status", "pdu status"], _calls);
+    }
+
+    [Fact]
     public void All_devices_of_a_level_must_confirm_and_are_read_again_together()
     {
         Pursue([[new FakeFenceDevice("pdu-a", _calls), new FakeFenceDevice("pdu-b", _calls)]]);

@@ -155,6 +155,14 @@ public sealed class AgentDeviceTests
         Assert.False(new AgentDevice(new AgentSettings("d", agent, new Dictionary<string, string>()), Real.Tools, Real.Time).ProvesOff);
 
     [Theory]
+    [InlineData("fence_apc_snmp", true)]
+    [InlineData("fence_of_my_own", true)]
+    [InlineData("/usr/sbin/fence_ipmilan", false)]
+    [InlineData("fence_redfish", false)]
+    public void Every_agent_but_those_of_BMCs_may_switch_an_outlet(string agent, bool mayBeOutlet) =>
+        Assert.Equal(mayBeOutlet, new AgentDevice(new AgentSettings("d", agent, new Dictionary<string, string>()), Real.Tools, Real.Time).MayBeOutlet);
+
+    [Theory]
     [InlineData("missing_as_off")]
     [InlineData("missing-as-off")]
     public void An_agent_that_takes_a_missing_plug_for_off_proves_nothing(string parameter) =>
