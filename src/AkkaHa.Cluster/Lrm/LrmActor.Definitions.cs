@@ -56,8 +56,7 @@ public sealed partial class LrmActor
 
     private bool IsKnown(ImmutableArray<ResourceDefinition> definitions) => _definitions is { } known && definitions.SequenceEqual(known, (one, other) => ReferenceEquals(one, other));
 
-    private static List<GuestTraits> TraitsOf(ImmutableArray<ResourceDefinition> definitions) =>
-        [.. definitions.Select(d => new GuestTraits(d.Id, d.Uuid, [.. d.AllDisks.Select(disk => disk.Path), .. DiskUse.WrittenNames(d.Hardware.ExtraArguments)]))];
+    private static List<GuestTraits> TraitsOf(ImmutableArray<ResourceDefinition> definitions) => [.. definitions.Select(ResourceActor.Definition).Select(GuestTraits.Of)];
 
     private void GoOnLooking()
     {

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace AkkaHa.Core.Model;
 
-/// <summary>Finds the disks in QEMU's block options: a name of the form <c>json:{…}</c>, or the arguments <c>-drive</c> and <c>-blockdev</c>.</summary>
+/// <summary>Finds the disks in QEMU's block options: a name of the form <c>json:{…}</c>, or arguments such as <c>-drive</c> and <c>-blockdev</c>.</summary>
 internal static class BlockOptions
 {
     // Options of a driver, not nodes below it.
@@ -29,20 +29,13 @@ internal static class BlockOptions
     }
 
     /// <summary>The disks that a guest has by its further arguments for QEMU.</summary>
-    public static IEnumerable<DiskDefinition> Drives(IReadOnlyList<string> arguments)
-    {
-        for (var i = 0; i + 1 < arguments.Count; i++)
-        {
-            var value = arguments[i + 1];
-            if (arguments[i].StartsWith('-') && NameOf(arguments[i].TrimStart('-'), value) is { } name)
-                yield return new DiskDefinition("", name);
-        }
-    }
+    public static IEnumerable<DiskDefinition> Drives(IReadOnlyList<string> arguments) =>
+        QemuOptions.Of(arguments).Select(option => NameOf(option.Name, option.Value)).OfType<string>().Select(name => new DiskDefinition("", name));
 
-    /// <summary>The disks that a QEMU with this command line writes. With <c>snapshot</c> it writes a temporary file instead.</summary>
+    /// <summary>The disks that a QEMU with these arguments writes. With <c>snapshot</c> it writes a temporary file instead.</summary>
     public static IEnumerable<DiskUse> Written(IReadOnlyList<string> arguments)
     {
-        var options = arguments.Zip(arguments.Skip(1)).Where(pair => pair.First.StartsWith('-') && pair.Second.Length <= LongestOption).Select(pair => (Name: pair.First.TrimStart('-'), Value: pair.Second)).ToList();
+        var options = QemuOptions.Of(arguments).Where(option => option.Value.Length <= LongestOption).ToList();
         // Libvirt says "read-only" of the node for the format, which names the node for the disk itself.
         var onlyRead = options.Where(o => o.Name == "blockdev").Select(o => Node(o.Value)).Where(IsReadOnly).Select(node => Text(node, "file")).Where(name => name.Length > 0).ToHashSet();
         var isSnapshot = arguments.Any(argument => argument is "-snapshot" or "--snapshot");
@@ -75,7 +68,9 @@ internal static class BlockOptions
 
     private static string? NameOf(string argument, string value) => argument switch
     {
-        "hda" or "hdb" or "hdc" or "hdd" or "sd" or "pflash" or "mtdblock" => value,
+        "hda" or "hdb" or "hdc" or "hdd" or "fda" or "fdb" or "sd" or "pflash" or "mtdblock" => value,
+        // drive.ID.KEY=VALUE; commas are not doubled here.
+        "set" when value.Split('=', 2) is [var key, var set] && key.Split('.', 3) is ["drive", _, var option] => Named(Drive(new JsonObject { [option] = set }).ToJsonString()),
         "drive" => Named(Drive(Options(value)).ToJsonString()),
         "blockdev" => Named(value.StartsWith('{') ? value : Options(value).ToJsonString()),
         _ => null,

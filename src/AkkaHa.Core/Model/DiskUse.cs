@@ -16,10 +16,10 @@ public sealed record DiskUse(DiskDefinition Disk, DiskIdentity Identity)
     /// <summary>The disks behind one name.</summary>
     public static IEnumerable<DiskUse> Of(DiskDefinition disk) => DiskNames.Read(disk.Storage, disk.Path).Select(identity => new DiskUse(disk, identity));
 
-    /// <inheritdoc cref="BlockOptions.Written" />
-    public static IEnumerable<DiskIdentity> WrittenBy(IReadOnlyList<string> arguments) => BlockOptions.Written(arguments).Select(use => use.Identity);
+    /// <summary>The disks that a QEMU with this command line writes. It begins with the name of the program.</summary>
+    public static IEnumerable<DiskIdentity> WrittenBy(IReadOnlyList<string> commandLine) => BlockOptions.Written([.. commandLine.Skip(1)]).Select(use => use.Identity);
 
-    /// <summary>The same by names that a definition could give them.</summary>
+    /// <summary>The disks that these arguments make QEMU write, by names that a definition could give them.</summary>
     public static IEnumerable<string> WrittenNames(IReadOnlyList<string> arguments) => BlockOptions.Written(arguments).Select(use => use.Identity.Path ?? use.Disk.Path).Distinct();
 
     /// <summary>The disks that a guest is started with, without those of its further arguments that it only reads.</summary>

@@ -1,34 +1,76 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Hypervisors;
 
-// A command starts its guest by a description of its own, such as a domain's XML. That may name a disk which HA has given to another guest.
+// A guest may come up with a disk that its definition does not name: by a command's own description of it, by further arguments, or by a link that was changed.
+// HA may have given that disk to another guest, and no node can tell that the other guest does not run, or is not about to.
 public sealed partial class VmHost
 {
-    /// <summary>Fails a start whose QEMU has come up with such a disk: no node can tell that the other guest does not run, or is not about to.</summary>
-    private async Task<StartOutcome> WithOwnDisksAsync(VmDefinition definition, StartOutcome started)
+    // The kernel tells the age of a process in hundredths of a second.
+    private static readonly TimeSpan AgeError = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>Lets a guest run that was spawned, unless it has such a disk.</summary>
+    /// <param name="definition">The guest.</param>
+    /// <param name="spawned">What was spawned of it.</param>
+    /// <param name="letRun">Lets it run. A command starts its QEMU only then.</param>
+    private async Task<StartOutcome> WithOwnDisksAsync(VmDefinition definition, StartOutcome spawned, Func<Task<StartOutcome>> letRun)
     {
-        if (started is not { Verdict: StartVerdict.Started, Guest.ProcessId: 0 } || OwnerOfForeignDisk(definition) is not { } owner)
-            return started;
-        var killed = await KillAsync(definition.Id, CancellationToken.None).ConfigureAwait(false);
-        return new StartOutcome(
-            StartVerdict.Failed,
-            $"{definition.Id} must not run: its command has started it with a disk of {owner}. Take that disk out of what the command starts. {killed.Detail}",
-            killed.IsGone ? null : started.Guest);
+        if (spawned.Guest is { ProcessId: > 0 and var waiting } && definition.ExtraArguments.Count > 0 && OwnerOfForeignDisk(definition, [waiting]) is { } named)
+            return await FailAsync(spawned, $"its extra arguments give it a disk of {named}. Take that disk out of them.").ConfigureAwait(false);
+        var began = time.GetTimestamp();
+        var started = await letRun().ConfigureAwait(false);
+        return started is { Verdict: StartVerdict.Started, Guest.ProcessId: 0 } && OwnerOfForeignDisk(definition, await ProcessesOfCommandAsync(definition.Id, began).ConfigureAwait(false)) is { } owner
+            ? await FailAsync(started, $"its command has started it with a disk of {owner}. Take that disk out of what the command starts.").ConfigureAwait(false)
+            : started;
+
+        async Task<StartOutcome> FailAsync(StartOutcome outcome, string why)
+        {
+            var killed = await KillAsync(definition.Id, CancellationToken.None).ConfigureAwait(false);
+            return new StartOutcome(StartVerdict.Failed, $"{definition.Id} must not run: {why} {killed.Detail}", killed.IsGone ? null : outcome.Guest);
+        }
     }
 
-    private ResourceId? OwnerOfForeignDisk(VmDefinition definition)
+    /// <summary>The QEMUs that a command may have started for a guest. One that has only the disks of another guest looks like a new copy of that one.</summary>
+    private async Task<List<int>> ProcessesOfCommandAsync(ResourceId id, long began)
+    {
+        var copies = Strays.Look().ToLookup(copy => copy.Guest.Id, copy => copy.Process);
+        if (copies.Contains(id) || copies.Count == 0)
+            return [.. copies[id]];
+        // After the look: the guests of other starts that are under way are listed.
+        var listed = (await hypervisor.ListAsync(CancellationToken.None).ConfigureAwait(false)).Select(guest => guest.Id).ToHashSet();
+        return
+        [
+            .. from guest in copies
+               let processes = guest.Select(ProcessStat.Read).OfType<ProcessStat>().ToList()
+               from process in processes
+               where IsNew(process) && (!listed.Contains(guest.Key) || !processes.TrueForAll(IsNew)) && TraitBook.After(process.Arguments() ?? [], "-incoming") is null
+               select process.Id,
+        ];
+
+        bool IsNew(ProcessStat process) => process.Uptime() <= time.GetElapsedTime(began) + AgeError;
+    }
+
+    private ResourceId? OwnerOfForeignDisk(VmDefinition definition, IEnumerable<int> processes)
     {
         // This node's list may be behind, and still give a disk of this start to the guest that had it before.
-        var own = TraitsOf(definition).Disks;
-        var others = Traits().FindAll(guest => guest.Id != definition.Id && !guest.IsRemoved && !guest.Disks.Intersect(own).Any());
-        return (from copy in Strays.Look()
-                where copy.Guest.Id == definition.Id
-                let arguments = ProcessStat.Read(copy.Process)?.Arguments()
+        var own = PathsOf(_aliases.Complete(GuestTraits.Of(definition))).ToHashSet(StringComparer.Ordinal);
+        var others = Traits().FindAll(guest => guest.Id != definition.Id && !guest.IsRemoved && !own.Overlaps(PathsOf(guest)));
+        return (from process in processes
+                let arguments = ProcessStat.Read(process)?.Arguments()
                 where arguments is not null
-                from other in others.Where(TraitBook.Writes(copy.Process, arguments))
+                from other in others.Where(TraitBook.Writes(process, arguments))
                 select (ResourceId?)other.Id).FirstOrDefault();
+
+        static IEnumerable<string> PathsOf(GuestTraits guest) => guest.Disks.Select(TraitBook.Resolved).Concat(guest.Aliases);
+    }
+
+    /// <summary>Whether the guest of a disk's record is still defined with that disk.</summary>
+    private bool IsCurrent(OwnershipRecord record)
+    {
+        lock (_knowing)
+            return _traits.Exists(guest => guest.Id == record.Guest && guest.Disks.Contains(record.Disk));
     }
 }

@@ -40,7 +40,7 @@ public sealed partial class VmHost
     {
         // The daemon that saw it live here may have lost its files.
         if (isPlaced)
-            NoteWriters([TraitsOf(definition)]);
+            NoteWriters([GuestTraits.Of(definition)]);
         else
             _departures.Forget(definition.Id);
         try
@@ -72,7 +72,7 @@ public sealed partial class VmHost
                     continue;
             }
 
-            var sought = _aliases.Complete(TraitsOf(definition with { Disks = [.. definition.Disks.Where(disk => disk.IsWritten)] }));
+            var sought = _aliases.Complete(GuestTraits.Of(definition));
             return sight.Guests.FirstOrDefault(guest => guest.Id == definition.Id)
                 ?? sight.Guests.FirstOrDefault(guest => guest.Id is { } id && (hypervisor as IGuestSearch)?.HasDiskOf(id, definition) == true)
                 ?? sight.Writers.FirstOrDefault(writer => writer.Guest.Id != definition.Id && writer.Writes(sought)).Guest;
@@ -122,15 +122,12 @@ public sealed partial class VmHost
         lock (_knowing)
         {
             if (!IsKnown(definition))
-                KnowAlso([TraitsOf(definition)]);
+                KnowAlso([GuestTraits.Of(definition)]);
         }
     }
 
     private bool IsKnown(VmDefinition definition) =>
-        _traits.Exists(known => known.Id == definition.Id && known.Uuid == definition.Uuid && TraitsOf(definition).Disks.All(known.Disks.Contains));
-
-    private static GuestTraits TraitsOf(VmDefinition definition) =>
-        new(definition.Id, definition.Uuid, [.. definition.Disks.Select(disk => disk.Path).Append(definition.Firmware?.Variables).OfType<string>(), .. DiskUse.WrittenNames(definition.ExtraArguments)]);
+        _traits.Exists(known => known.Id == definition.Id && known.Uuid == definition.Uuid && GuestTraits.Of(definition).Disks.All(known.Disks.Contains));
 
     /// <summary>Looks at the disks of all guests, if they have changed or somebody has started a QEMU that nothing is known of.</summary>
     private async Task LearnAliasesAsync()
@@ -157,7 +154,7 @@ public sealed partial class VmHost
     {
         lock (_asking)
         {
-            _soughtDisks.AddRange(TraitsOf(sought).Disks.Select(path => sought.Disks.FirstOrDefault(disk => disk.Path == path) ?? new VmDisk(path)));
+            _soughtDisks.AddRange(GuestTraits.Of(sought).Disks.Select(path => sought.Disks.FirstOrDefault(disk => disk.Path == path) ?? new VmDisk(path)));
             return _nextLook ??= AfterAsync(_look);
         }
 
@@ -285,5 +282,5 @@ public sealed partial class VmHost
         hypervisor is IGuestFinder finder ? finder.HandOverAsync(guest, step, cancellationToken) : Task.FromResult(new HandOverOutcome(null));
 
     // As much as a command needs to find a guest and to end it.
-    private static VmDefinition DefinitionOf(GuestTraits guest) => new(guest.Id, guest.Uuid, [.. guest.Disks.Select(path => new VmDisk(path))]);
+    private static VmDefinition DefinitionOf(GuestTraits guest) => new(guest.Id, guest.Uuid, [.. guest.AllDisks.Select(path => new VmDisk(path))]);
 }

@@ -111,15 +111,15 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
 
         async Task<StartOutcome> SpawnAsync()
         {
-            NoteWriters([TraitsOf(definition)]);
+            NoteWriters([GuestTraits.Of(definition)]);
             if (Begin(admission, abort => hypervisor.SpawnPausedAsync(definition, token, abort)) is not { } spawning)
                 return ClosedMeanwhile(definition.Id);
             var spawned = await spawning.ConfigureAwait(false);
             // Again: a look in between did not find it yet, and took it for ended.
-            NoteWriters([TraitsOf(definition)]);
+            NoteWriters([GuestTraits.Of(definition)]);
             // One that the hypervisor made after the try before had been given up waits to be let run as well.
             return spawned is { Verdict: StartVerdict.Started } or { Verdict: StartVerdict.AlreadyRunning, Guest.State: RunState.Prelaunch }
-                ? await WithOwnDisksAsync(definition, await LetRunAsync(definition.Id, admission, spawned, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false)
+                ? await WithOwnDisksAsync(definition, spawned, () => LetRunAsync(definition.Id, admission, spawned, cancellationToken)).ConfigureAwait(false)
                 : spawned;
         }
     }
@@ -136,7 +136,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
             return closed;
         try
         {
-            if (ownership is not null && await ownership.WrongDeviceAsync(definition, admission.Abort).ConfigureAwait(false) is { } wrong)
+            if (ownership is not null && await ownership.WrongDiskAsync(definition, IsCurrent, admission.Abort).ConfigureAwait(false) is { } wrong)
                 return new IncomingOutcome(new StartOutcome(StartVerdict.NotOwned, $"{definition.Id} is not received: {wrong}"));
             var incoming = await WithVolumesAsync(
                 definition,
@@ -166,7 +166,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
         {
             if (await NotOwnedAsync(definition, token, arrives: true, admission.Abort).ConfigureAwait(false) is { } refused)
                 return await EndCopyAsync(definition, refused).ConfigureAwait(false);
-            NoteWriters([TraitsOf(definition)]);
+            NoteWriters([GuestTraits.Of(definition)]);
             return Begin(admission, _ => hypervisor.ContinueAsync(id, cancellationToken)) is { } running
                 ? await running.ConfigureAwait(false)
                 : ClosedMeanwhile(id);

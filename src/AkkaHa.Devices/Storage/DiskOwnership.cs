@@ -17,8 +17,11 @@ public interface IDiskOwnership
     /// <param name="cancellationToken">Ends the attempt; what hangs in the kernel is left behind.</param>
     Task<OwnershipOutcome?> TakeAsync(VmDefinition definition, Token token, bool arrives, CancellationToken cancellationToken = default);
 
-    /// <summary>Why a running guest cannot come here: the name of a disk of it leads to another guest's device. Null where none does. Changes no record.</summary>
-    Task<string?> WrongDeviceAsync(VmDefinition definition, CancellationToken cancellationToken = default);
+    /// <summary>Why a running guest cannot come here: the name of a disk of it leads to another guest's device or file. Null where none does. Changes no record.</summary>
+    /// <param name="definition">The guest.</param>
+    /// <param name="isCurrent">Whether the guest of a record still has that disk. A guest that was adopted has left the records of its disks as they were.</param>
+    /// <param name="cancellationToken">Ends the attempt.</param>
+    Task<string?> WrongDiskAsync(VmDefinition definition, Predicate<OwnershipRecord> isCurrent, CancellationToken cancellationToken = default);
 
     /// <summary>The guest of that record does not run with the disk any more, says the CRM: the record keeps no other from it.</summary>
     void Forget(OwnershipRecord holder);
@@ -58,12 +61,14 @@ public sealed class DiskOwnership(Boot self, IEnumerable<StorageDefinition> stor
     public void Join(Guid cluster) => _cluster = new(cluster);
 
     /// <inheritdoc />
-    public async Task<string?> WrongDeviceAsync(VmDefinition definition, CancellationToken cancellationToken = default)
+    public async Task<string?> WrongDiskAsync(VmDefinition definition, Predicate<OwnershipRecord> isCurrent, CancellationToken cancellationToken = default)
     {
         foreach (var disk in definition.Disks.Where(disk => _records.ContainsKey(disk.Storage)))
         {
             if ((await _records[disk.Storage].ReadDeviceAsync(disk, cancellationToken).ConfigureAwait(false)).Find(record => record.Guest != definition.Id) is { } other)
                 return $"on {self.Node} its disk {disk.Path} is the device that {other.Guest} had as {other.Disk} on {other.Owner.Node}. Name its disks by paths in /dev/disk/by-id.";
+            if (disk.IsWritten && (await _records[disk.Storage].ReadDiskAsync(disk, cancellationToken).ConfigureAwait(false)).Find(record => record.Guest != definition.Id && isCurrent(record)) is { } owner)
+                return $"on {self.Node} its disk {disk.Path} is {owner.Disk}, the disk of {owner.Guest}. Make that path lead to the disk that {definition.Id} runs with, then migrate it again.";
         }
 
         return null;

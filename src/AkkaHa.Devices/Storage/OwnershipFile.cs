@@ -22,12 +22,16 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
         _thread.RunAsync(() => Read(RecordPath(id)), timeout, time, cancellationToken);
 
     /// <summary>The records of the block device that a disk is on this node; none where they cannot be read.</summary>
-    internal async Task<List<OwnershipRecord>> ReadDeviceAsync(VmDisk disk, CancellationToken cancellationToken)
+    internal Task<List<OwnershipRecord>> ReadDeviceAsync(VmDisk disk, CancellationToken cancellationToken) => ReadAllAsync(() => DiskRecordName.OfDevice(storage, disk), cancellationToken);
+
+    /// <summary>The record of what the name of a disk leads to on this node; none where it cannot be read.</summary>
+    internal Task<List<OwnershipRecord>> ReadDiskAsync(VmDisk disk, CancellationToken cancellationToken) => ReadAllAsync(() => [DiskRecordName.Of(storage, disk)], cancellationToken);
+
+    private async Task<List<OwnershipRecord>> ReadAllAsync(Func<List<string>> names, CancellationToken cancellationToken)
     {
         try
         {
-            return await _thread.RunAsync(
-                () => DiskRecordName.OfDevice(storage, disk).Select(name => Read(RecordPath(name))).OfType<OwnershipRecord>().ToList(), timeout, time, cancellationToken).ConfigureAwait(false);
+            return await _thread.RunAsync(() => names().Select(name => Read(RecordPath(name))).OfType<OwnershipRecord>().ToList(), timeout, time, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or TimeoutException)
         {

@@ -388,7 +388,7 @@ public sealed class LrmActorTests : ActorTests
         public Task<OwnershipOutcome?> TakeAsync(VmDefinition definition, Token token, bool arrives, CancellationToken cancellationToken = default) =>
             Task.FromResult<OwnershipOutcome?>(null);
 
-        public Task<string?> WrongDeviceAsync(VmDefinition definition, CancellationToken cancellationToken = default) => Task.FromResult<string?>(null);
+        public Task<string?> WrongDiskAsync(VmDefinition definition, Predicate<OwnershipRecord> isCurrent, CancellationToken cancellationToken = default) => Task.FromResult<string?>(null);
 
         public void Forget(OwnershipRecord holder) => Forgotten.Add(holder);
 

@@ -68,6 +68,10 @@ public sealed class DiskIdentityTests
     [InlineData("-blockdev", """{"driver":"file","node-name":"d","filename":"/vm/1,2.raw"}""")]
     [InlineData("--blockdev", "driver=file,node-name=d,filename=/vm/1,,2.raw")]
     [InlineData("-hdb", "/vm/1,2.raw")]
+    [InlineData("-fda", "/vm/1,2.raw")]
+    [InlineData("-set", "drive.disk0.file=/vm/1,2.raw")]
+    [InlineData("-enable-kvm", "/vm/1,2.raw")]
+    [InlineData("/vm/1,2.raw", "-usb")]
     public void A_disk_that_further_arguments_give_to_a_guest_is_its_disk(string argument, string value)
     {
         var definition = Decisions.Placement.Cluster.Definition(1) with { Hardware = GuestHardware.None with { ExtraArguments = ["-cpu", "host", argument, value] } };
@@ -79,17 +83,19 @@ public sealed class DiskIdentityTests
     [InlineData("-blockdev", "driver=qcow2,node-name=disk0,file=file0")]
     [InlineData("-blockdev", """{"driver":"null-co","node-name":"nothing"}""")]
     [InlineData("-device", "virtio-blk,drive=disk0")]
+    [InlineData("-set", "drive.disk0.serial=/vm/1.raw")]
+    [InlineData("-kernel", "/vm/linux")]
     public void Arguments_that_name_no_disk_take_none(string argument, string value) =>
         Assert.Single(DiskUse.Of(Decisions.Placement.Cluster.Definition(1) with { Hardware = GuestHardware.None with { ExtraArguments = [argument, value] } }));
 
     [Fact]
     public void No_command_line_makes_the_search_for_written_disks_fail()
     {
-        string[] options = ["-drive", "-blockdev", "--blockdev", "-hda", "-snapshot", "-", ""];
+        string[] options = ["-drive", "-blockdev", "--blockdev", "-hda", "-set", "-snapshot", "-", ""];
         string[] pieces =
         [
             "{", "}", "[", "]", ":", ",", ",,", "=", ".", "/", "@", "%", "\\", "\"", "null", "1", "true", "on", "file", "filename", "driver", "server", "read-only", "nbd", "rbd:", "nbd://", "json:",
-            "\"file\":", "\"driver\":\"nbd\"", "\"server\":", "\"file.file\":", "\"\\ud800\"", "{\"filename\":", "{\"file\":", "file=", "\"x\"}",
+            "\"file\":", "\"driver\":\"nbd\"", "\"server\":", "\"file.file\":", "\"\\ud800\"", "{\"filename\":", "{\"file\":", "file=", "\"x\"}", "drive.d.",
         ];
 #pragma warning disable RS0030, CA5394 // Seeded: the same command lines in every run.
         var random = new Random(1);

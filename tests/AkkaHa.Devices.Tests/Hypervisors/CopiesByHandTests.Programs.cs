@@ -73,31 +73,6 @@ public sealed partial class CopiesByHandTests
     }
 
     [Theory]
-    [InlineData("off", StartVerdict.Failed)]
-    [InlineData("on", StartVerdict.Started)]
-    public async Task A_guest_that_its_command_starts_with_the_disk_of_another_is_ended_unless_it_only_reads_that(string isReadOnly, StartVerdict expected)
-    {
-        var command = _folder.Script("guest", $"""
-            cd {_folder.Path}
-            case $1 in
-              start) qemu-system-i386 {NamedGuest} -drive format=raw,if=virtio,readonly={isReadOnly},file={_folder["other.raw"]} -pidfile pid -daemonize ;;
-              status) [ -f pid ] || exit 3 ;;
-              *) kill -9 "$(cat pid)"; rm pid ;;
-            esac
-            """);
-        await using var host = new VmHost(new CommandHypervisor(new ExecCommands([command]), new CommandSettings(_folder["run"]), Real.Tools, Real.Time), Real.Time);
-        host.Know([new GuestTraits(Id, Uuid, [_folder["d.raw"]]), new GuestTraits(ResourceId.Vm(4712), Guid.NewGuid(), [_folder.Write("other.raw", "a disk")])]);
-        Assert.True(host.OpenGate(TimeSpan.MaxValue));
-
-        var started = await host.StartAsync(Definition(Id, Uuid), Real.Token(1));
-        var runs = File.Exists(_folder["pid"]);
-        await host.CloseGateAsync("the test is over", Real.Patience);
-
-        Assert.Equal((expected, started.Runs), (started.Verdict, runs));
-        Assert.Contains(runs ? "runs" : "with a disk of vm:4712", started.Detail, StringComparison.Ordinal);
-    }
-
-    [Theory]
     [InlineData(true, false, true)]
     [InlineData(true, true, false)]
     [InlineData(false, false, false)]

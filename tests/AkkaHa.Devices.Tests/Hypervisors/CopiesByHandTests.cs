@@ -77,6 +77,19 @@ public sealed partial class CopiesByHandTests : IDisposable
         Assert.Empty(await host.ListAsync());
     }
 
+    [Theory]
+    [InlineData("readonly=on")]
+    [InlineData("snapshot=on")]
+    public async Task One_that_writes_a_disk_which_the_guest_only_reads_is_no_copy(string options)
+    {
+        await using var host = Host();
+        host.Know([GuestTraits.Of(new VmDefinition(Id, Uuid, [new VmDisk(_folder["own.raw"]), new VmDisk(_folder["d.raw"]) { Options = options }]))]);
+        Start("-name", "update", "-drive", "format=raw,if=ide,file={disk}");
+        await WritesAsync(_byHand[0], _folder["d.raw"]);
+
+        Assert.Empty(await host.ListAsync());
+    }
+
     [Fact]
     public async Task One_that_waits_for_a_migration_is_known_by_the_disk_that_it_is_to_write_and_stands_still()
     {
@@ -292,13 +305,17 @@ public sealed partial class CopiesByHandTests : IDisposable
         Assert.Null(await host.SearchAsync(Definition(Id, Uuid), isPlaced: false));
     }
 
-    [Fact]
-    public async Task A_guest_outside_of_HA_that_has_the_disk_attached_is_named_as_long_as_it_writes_it_and_is_no_copy()
+    [Theory]
+    [InlineData("-drive", "format=raw,if=ide,file={folder}/rescue.raw")]
+    [InlineData("-drive", "format=raw,if=ide,file={folder}/link/rescue.raw")]
+    [InlineData("-cdrom", "{folder}/rescue.raw")]
+    public async Task A_guest_outside_of_HA_that_has_the_disk_attached_is_named_as_long_as_it_writes_it_and_is_no_copy(string option, string own)
     {
         await using var host = Host();
         CanaryDisk.Create(_folder["rescue.raw"]);
-        Start("-name", "rescue", "-drive", "format=raw,if=ide,file=" + _folder["rescue.raw"], "-monitor", $"unix:{_folder["monitor"]},server=on,wait=off");
-        await WritesAsync(_byHand[0], _folder["rescue.raw"]);
+        Directory.CreateSymbolicLink(_folder["link"], _folder.Path);
+        Start("-name", "rescue", option, own, "-monitor", $"unix:{_folder["monitor"]},server=on,wait=off");
+        await OpensAsync(_byHand[0], _folder["rescue.raw"]);
         using var monitor = await MonitorAsync();
 
         await monitor.SendAsync(Encoding.UTF8.GetBytes($"drive_add 0 if=none,id=lent,format=raw,file={_folder["d.raw"]}\ndevice_add virtio-blk-pci,drive=lent\n"));
@@ -350,11 +367,15 @@ public sealed partial class CopiesByHandTests : IDisposable
         Assert.True((await host.CloseGateAsync("the test is over", Real.Patience)).AllDead);
     }
 
-    [Fact]
-    public async Task One_that_has_sent_its_guest_away_stands_still_and_one_that_writes_a_snapshot_runs()
+    [Theory]
+    [InlineData]
+    [InlineData("-mem-path", "{folder}")]
+    [InlineData("-object", "memory-backend-file,id=m,size=16M,mem-path={folder}/memory,share=on", "-machine", "memory-backend=m")]
+    [InlineData("-object", """{"qom-type":"memory-backend-file","id":"m","size":16777216,"mem-path":"{folder}/memory"}""", "-machine", "memory-backend=m")]
+    public async Task One_that_has_sent_its_guest_away_stands_still_and_one_that_writes_a_snapshot_runs(params string[] memory)
     {
         await using var host = Host();
-        Start("-drive", "id=d,format=raw,if=ide,file={disk}", "-monitor", $"unix:{_folder["monitor"]},server=on,wait=off");
+        Start([.. memory, "-drive", "id=d,format=raw,if=ide,file={disk}", "-monitor", $"unix:{_folder["monitor"]},server=on,wait=off"]);
         await WritesAsync(_byHand[0], _folder["d.raw"]);
         Assert.Equal(RunState.Running, Assert.Single(await host.ListAsync()).State);
         using var monitor = await MonitorAsync();
@@ -480,5 +501,7 @@ public sealed partial class CopiesByHandTests : IDisposable
 
     private void Start(params string[] arguments) => _byHand.Add(ChildProcess.Start(new ChildOptions(
         "qemu-system-i386",
-        ["-accel", "tcg,tb-size=8", "-M", "pc", "-m", "16", "-nodefaults", "-display", "none", .. arguments.Select(a => a.Replace("{disk}", _folder["d.raw"], StringComparison.Ordinal))])));
+        ["-accel", "tcg,tb-size=8", "-M", "pc", "-m", "16", "-nodefaults", "-display", "none", .. arguments.Select(Filled)])));
+
+    private string Filled(string argument) => argument.Replace("{disk}", _folder["d.raw"], StringComparison.Ordinal).Replace("{folder}", _folder.Path, StringComparison.Ordinal);
 }

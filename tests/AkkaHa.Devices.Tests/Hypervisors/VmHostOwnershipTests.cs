@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Qemu;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Tests.Storage;
@@ -125,6 +126,24 @@ public sealed class VmHostOwnershipTests : IDisposable
         Assert.Equal(StartVerdict.NotOwned, (await pve1.Host.StartAsync(With(101, disk), Real.Token(5))).Verdict);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_guest_does_not_arrive_where_a_link_leads_to_the_file_of_another_as_long_as_that_one_has_it(bool hasIt)
+    {
+        var disk = _folder.Write("d.raw", new string(' ', 4096));
+        var (first, second) = (With(101, disk), With(102, File.CreateSymbolicLink(_folder["current"], disk).FullName) with { MemoryMib = 16 });
+        Assert.True((await Node("pve1").Host.StartAsync(first, Real.Token(5))).Runs);
+        await using var receiver = new VmHost(new QemuHypervisor(QemuHypervisorTests.Settings(_folder["run"], "pve2"), Real.Tools, Real.Time), Real.Time, ownership: Node("pve2").Ownership);
+        receiver.Know([GuestTraits.Of(hasIt ? first : With(101, _folder["new.raw"]))]);
+        receiver.OpenGate(TimeSpan.MaxValue);
+
+        var incoming = await receiver.PrepareIncomingAsync(second, Real.Token(6), "tcp:127.0.0.1:0");
+        await receiver.KillAsync(second.Id);
+
+        Assert.Equal((hasIt, hasIt), (incoming.Address is null, incoming.Outcome.Detail.Contains("the disk of vm:101", StringComparison.Ordinal)));
+    }
+
     [Network.NamespacesFact]
     public async Task A_guest_neither_starts_nor_arrives_where_the_name_of_its_disk_leads_to_the_device_of_another()
     {
@@ -141,7 +160,7 @@ public sealed class VmHostOwnershipTests : IDisposable
             var incoming = await receiver.PrepareIncomingAsync(second, Real.Token(6), "tcp:127.0.0.1:0");
             await receiver.KillAsync(second.Id);
             Assert.Contains("is the device that vm:101 had", incoming.Outcome.Detail, StringComparison.Ordinal);
-            Assert.Null(await pve2.Ownership.WrongDeviceAsync(first));
+            Assert.Null(await pve2.Ownership.WrongDiskAsync(first, _ => true));
         }
         finally
         {

@@ -9,7 +9,10 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 /// <param name="Disks">The files and devices that it writes, as its definition names them.</param>
 public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string> Disks)
 {
-    /// <summary>Other paths of those disks on this node.</summary>
+    /// <summary>All its disks, also those that it only reads. Whoever writes one of those is no copy of it.</summary>
+    public IReadOnlyList<string> AllDisks { get => field ?? Disks; init; }
+
+    /// <summary>Other paths of the disks that it writes on this node.</summary>
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
     /// <summary>The processes on this node that were once recognized as it. They stay so, whatever they write by now: after a live snapshot that is another file.</summary>
@@ -23,6 +26,16 @@ public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string>
 
     /// <summary>Whether it is HA's no more. Only the processes that it had then are copies of it: its UUID and its disks are free for others.</summary>
     internal bool IsRemoved { get; init; }
+
+    /// <summary>What its definition tells.</summary>
+    public static GuestTraits Of(VmDefinition definition)
+    {
+        string[] others = [.. new[] { definition.Firmware?.Variables }.OfType<string>(), .. DiskUse.WrittenNames(definition.ExtraArguments)];
+        return new(definition.Id, definition.Uuid, [.. definition.Disks.Where(disk => disk.IsWritten).Select(disk => disk.Path), .. others])
+        {
+            AllDisks = [.. definition.Disks.Select(disk => disk.Path), .. others],
+        };
+    }
 }
 
 /// <summary>One process, also when its number is used again.</summary>

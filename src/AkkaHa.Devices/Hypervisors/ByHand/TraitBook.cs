@@ -9,6 +9,9 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 /// </summary>
 internal sealed class TraitBook
 {
+    // How QEMU begins the name of the file for its guest's memory, where it was given a folder for that.
+    private const string MemoryInFolder = "qemu_back_mem.";
+
     private readonly Dictionary<Guid, GuestTraits> _byUuid = [];
     private readonly Dictionary<ResourceId, GuestTraits> _byId = [];
     private readonly Dictionary<KnownProcess, GuestTraits> _byProcess = [];
@@ -70,8 +73,18 @@ internal sealed class TraitBook
         HashSet<string> named = [.. disks.Select(disk => disk.Path).OfType<string>().Select(Resolved)];
         if (After(arguments, "-incoming") is not null)
             written = [.. written, .. OpenFile.Of(pid).Select(file => file.Path).Where(named.Contains)];
-        return disks.Count > 0 && named.IsSubsetOf(written) ? [.. named, .. written.Where(file => arguments.Any(argument => argument.EndsWith(Path.GetFileName(file), StringComparison.Ordinal)))] : written;
+        // A link on the way to a file mostly leaves it its name.
+        var names = named.Select(Path.GetFileName).ToList();
+        var booted = written.Where(file => names.Contains(Path.GetFileName(file))).ToList();
+        var isPlain = (disks.Count > 0 || BootsWithoutDisk(arguments)) && After(arguments, "-readconfig") is null
+            && names.CountBy(name => name!).All(name => booted.Count(file => Path.GetFileName(file) == name.Key) >= name.Value);
+        return isPlain ? [.. booted, .. written.Where(file => arguments.Any(argument => argument.EndsWith(Path.GetFileName(file), StringComparison.Ordinal)))] : written;
     }
+
+    // As a rescue system does. One that waits for its monitor may get its disks there before it boots.
+    private static bool BootsWithoutDisk(string[] arguments) =>
+        arguments.Any(argument => argument.TrimStart('-') is "cdrom" or "kernel" || argument.Contains("media=cdrom", StringComparison.Ordinal))
+        && !arguments.Any(argument => argument.TrimStart('-') is "S" or "preconfig" or "incoming");
 
     /// <summary>Whether a resource is one of HA's.</summary>
     public bool Has(ResourceId? id) => id is { } known && _byId.ContainsKey(known);
@@ -99,8 +112,13 @@ internal sealed class TraitBook
     public static bool HasLetGo(int pid, string[] arguments, GuestTraits guest)
     {
         var open = OpenFile.Of(pid).ToList();
-        return !open.Exists(file => file.MayBeWrittenDisk) && !Writes(pid, arguments, [])(guest) && Writes(pid, arguments, [.. open.Select(file => file.Path)])(guest);
+        return !open.Exists(file => IsWrittenDisk(file, arguments)) && !Writes(pid, arguments, [])(guest) && Writes(pid, arguments, [.. open.Select(file => file.Path)])(guest);
     }
+
+    /// <summary>Whether a file of a QEMU may be a disk that it writes. The file that holds its guest's memory is none, and stays open when the guest has left.</summary>
+    public static bool IsWrittenDisk(OpenFile file, string[] arguments) =>
+        file.MayBeWrittenDisk && !Path.GetFileName(file.Path).StartsWith(MemoryInFolder, StringComparison.Ordinal) && After(arguments, "-mem-path") != file.Path
+        && !arguments.Any(argument => $"{argument},".Contains($"mem-path={file.Path},", StringComparison.Ordinal) || argument.Contains($"\"mem-path\":\"{file.Path}\"", StringComparison.Ordinal));
 
     /// <summary>An alias that holds for one process alone.</summary>
     public static string AsOpenedBy(int pid, string path) => FormattableString.Invariant($"/proc/{pid}/root{path}");
@@ -109,7 +127,7 @@ internal sealed class TraitBook
     {
         HashSet<string> aliases = [.. written, .. written.Select(path => AsOpenedBy(pid, path))];
         // What QEMU reaches over the network is no file of its process, and libvirt spells it otherwise than people do.
-        var remote = DiskUse.WrittenBy(WithFirstDisk(arguments)).Where(disk => disk.Path is null).ToList();
+        var remote = DiskUse.WrittenBy(arguments).Where(disk => disk.Path is null).ToList();
         return guest => guest.Aliases.Any(aliases.Contains) || guest.Disks.Any(disk => !new VmDisk(disk).IsRemote && !disk.StartsWith("json:", StringComparison.Ordinal)
             ? written.Contains(Resolved(disk))
             : DiskUse.Of(new DiskDefinition("", disk)).Any(use => !use.Identity.IsBelow && (use.Identity.Path is { } file ? written.Contains(Resolved(file)) : remote.Exists(use.Identity.ClashesWith))));
@@ -122,10 +140,6 @@ internal sealed class TraitBook
     // Guests that HA has started hold their pidfile open for life, and it is named after them.
     private static string PidFileIn(IEnumerable<string> written) =>
         Path.GetFileNameWithoutExtension(written.FirstOrDefault(file => file.EndsWith(".pid", StringComparison.Ordinal))) ?? "";
-
-    // QEMU takes a disk without an option for -hda.
-    private static string[] WithFirstDisk(string[] arguments) =>
-        [.. arguments.SelectMany((argument, i) => i > 0 && new VmDisk(argument).IsRemote && arguments[i - 1].TrimStart('-') is not ("cdrom" or "fda" or "fdb") ? ["-hda", argument] : new[] { argument })];
 
     /// <summary>Whether a process is QEMU, by what it was called or by the file that it runs.</summary>
     internal static bool IsQemu(int pid, string[] arguments) => IsQemu(Path.GetFileName(arguments[0])) || (ProcessStat.ProgramOf(pid) is { } program && IsQemu(program));

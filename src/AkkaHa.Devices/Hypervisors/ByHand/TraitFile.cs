@@ -18,7 +18,9 @@ public sealed partial class TraitFile(string runDirectory, (string Folder, TimeP
     /// <summary>Replaces it as a whole. The copy follows when its disk answers.</summary>
     /// <exception cref="IOException">It cannot be written; it is left empty, which tells the feeder that it is behind.</exception>
     public void Write(IEnumerable<GuestTraits> guests) => _file.Write(
-        JsonSerializer.Serialize([.. guests.Select(guest => new Entry(guest.Id.ToString(), guest.Uuid, guest.Disks, guest.Aliases, guest.Processes, guest.WrittenOnShares, guest.IsRemoved, guest.MayRespawn))], Json.Default.EntryArray));
+        JsonSerializer.Serialize(
+            [.. guests.Select(guest => new Entry(guest.Id.ToString(), guest.Uuid, guest.Disks, guest.Aliases, guest.Processes, guest.WrittenOnShares, guest.IsRemoved, guest.MayRespawn, guest.AllDisks))],
+            Json.Default.EntryArray));
 
     /// <summary>Reads it.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
@@ -35,6 +37,7 @@ public sealed partial class TraitFile(string runDirectory, (string Folder, TimeP
             return [.. JsonSerializer.Deserialize(File.ReadAllText(file), Json.Default.EntryArray)!
                 .Select(entry => new GuestTraits(ResourceId.Parse(entry.Id), entry.Uuid, entry.Disks)
                 {
+                    AllDisks = entry.AllDisks ?? entry.Disks,
                     Aliases = entry.Aliases ?? [],
                     Processes = entry.Processes ?? [],
                     MayRespawn = entry.MayRespawn ?? [],
@@ -63,7 +66,7 @@ public sealed partial class TraitFile(string runDirectory, (string Folder, TimeP
 
     internal sealed record Entry(
         string Id, Guid Uuid, IReadOnlyList<string> Disks, IReadOnlyList<string>? Aliases, IReadOnlyList<KnownProcess>? Processes, IReadOnlyList<string>? WrittenOnShares, bool IsRemoved,
-        IReadOnlyList<KnownProcess>? MayRespawn);
+        IReadOnlyList<KnownProcess>? MayRespawn, IReadOnlyList<string>? AllDisks);
 
     // Written ahead of time: the native program has no other way.
     [JsonSerializable(typeof(Entry[]))]

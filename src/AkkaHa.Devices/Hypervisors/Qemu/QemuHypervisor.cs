@@ -66,7 +66,7 @@ public sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, Tim
     {
         var arguments = ProcessStat.Read(guest.Process.Id)?.Arguments() ?? [];
         var own = DiskUse.WrittenBy(arguments).ToList();
-        return opened.SelectMany(disk => DiskUse.Of(disk with { Storage = "" })).All(use => use.Identity.IsBelow || own.Exists(use.Identity.ClashesWith)) ? null : string.Join(", ", DiskUse.WrittenNames(arguments));
+        return opened.SelectMany(disk => DiskUse.Of(disk with { Storage = "" })).All(use => use.Identity.IsBelow || own.Exists(use.Identity.ClashesWith)) ? null : string.Join(", ", DiskUse.WrittenNames([.. arguments.Skip(1)]));
     }
 
     private Task<MigrationOutcome> WithAsync(ResourceId id, Func<LiveGuest, Task<MigrationOutcome>> work) =>

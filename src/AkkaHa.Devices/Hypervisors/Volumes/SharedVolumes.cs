@@ -95,7 +95,7 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
         lock (_changing)
         {
             foreach (var guest in guests.Where(guest => !_volumes.ContainsKey(guest.Id)))
-                _volumes[guest.Id] = VolumesOf(guest.Disks);
+                _volumes[guest.Id] = VolumesOf(guest.AllDisks);
         }
     }
 
