@@ -16,6 +16,11 @@ internal static class DiskRecordName
         ? [.. DiskSight.LinksOf(device).Where(IsLasting).Append(DiskSight.FileBehind(device)).OfType<string>().Select(path => Of(storage, disk with { Path = path })).Except([Of(storage, disk)])]
         : [];
 
+    /// <summary>The further record of an image whose data lie in other files: a copy of the image names them too. The first stands for all, since there may be a thousand.</summary>
+    public static IEnumerable<string> OfData(StorageDefinition storage, VmDisk disk) => disk is { Format: not DiskFormat.Raw, IsWritten: true, Path: ['/', ..] }
+        ? ImageFiles.DataPathsOf(disk.Path).Take(1).Select(path => Of(storage, disk with { Path = path }))
+        : [];
+
     private static bool IsLasting(string link) => _lasting.Any(start => link.StartsWith(start, StringComparison.Ordinal));
 
     /// <summary>By the file's number where the disk is a file of that storage, else by what its name tells. May hang with the storage.</summary>

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using System.Text.RegularExpressions;
+using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Storage;
 
@@ -31,6 +32,13 @@ internal sealed partial record ImageFiles(string? Backing, IReadOnlyList<string>
             return _none;
         }
     }
+
+    /// <summary>The paths of the files of this host that hold the data of an image. May hang with the storage.</summary>
+    public static IEnumerable<string> DataPathsOf(string image) =>
+        from name in Of(image).Data
+        from identity in DiskNames.Read("", name)
+        where identity.Path is not null
+        select Path.Combine(Path.GetDirectoryName(Path.GetFullPath(image))!, identity.Path!);
 
     internal static ImageFiles Parse(ReadOnlySpan<byte> head) => head.Length >= Version3Length && BinaryPrimitives.ReadUInt32BigEndian(head) == Qcow2Magic ? OfQcow2(head) : OfVmdk(head);
 

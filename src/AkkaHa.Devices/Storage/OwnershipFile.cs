@@ -24,8 +24,9 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
     /// <summary>The records of the block device that a disk is on this node; none where they cannot be read.</summary>
     internal Task<List<OwnershipRecord>> ReadDeviceAsync(VmDisk disk, CancellationToken cancellationToken) => ReadAllAsync(() => DiskRecordName.OfDevice(storage, disk), cancellationToken);
 
-    /// <summary>The record of what the name of a disk leads to on this node; none where it cannot be read.</summary>
-    internal Task<List<OwnershipRecord>> ReadDiskAsync(VmDisk disk, CancellationToken cancellationToken) => ReadAllAsync(() => [DiskRecordName.Of(storage, disk)], cancellationToken);
+    /// <summary>The records of what the name of a disk leads to on this node; none where they cannot be read.</summary>
+    internal Task<List<OwnershipRecord>> ReadDiskAsync(VmDisk disk, CancellationToken cancellationToken) =>
+        ReadAllAsync(() => [DiskRecordName.Of(storage, disk), .. DiskRecordName.OfData(storage, disk)], cancellationToken);
 
     private async Task<List<OwnershipRecord>> ReadAllAsync(Func<List<string>> names, CancellationToken cancellationToken)
     {
@@ -58,9 +59,9 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
     /// <param name="cancellationToken">Ends the attempt.</param>
     public async Task<OwnershipOutcome> TakeDiskAsync(ResourceId id, VmDisk disk, OwnershipRecord wanted, Func<OwnershipRecord, bool> isVoid, CancellationToken cancellationToken = default)
     {
-        List<string> ofDevice = [];
+        List<string> further = [];
         var outcome = await TakeRecordAsync(LookUp).ConfigureAwait(false);
-        foreach (var name in ofDevice)
+        foreach (var name in further)
         {
             if (outcome.Verdict == OwnershipVerdict.Taken)
                 outcome = await TakeRecordAsync(() => name).ConfigureAwait(false);
@@ -71,7 +72,7 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
         // Runs on the storage's thread, since it may hang.
         string LookUp()
         {
-            ofDevice = DiskRecordName.OfDevice(storage, disk);
+            further = [.. DiskRecordName.OfDevice(storage, disk), .. DiskRecordName.OfData(storage, disk)];
             return DiskRecordName.Of(storage, disk);
         }
 

@@ -50,6 +50,19 @@ public sealed partial class CopiesByHandTests
         Assert.False(writer.Process.HasExited);
     }
 
+    [Fact]
+    public async Task So_is_one_that_writes_the_extent_of_its_image()
+    {
+        await using var host = Host();
+        await Real.RunAsync("qemu-img", "create", "-f", "vmdk", "-o", "subformat=monolithicFlat", _folder["d.vmdk"], "1M");
+        var writer = StartShell("exec sleep 1000 3<>d-flat.vmdk");
+        await WritesAsync(writer, _folder["d-flat.vmdk"]);
+
+        var found = await host.SearchAsync(new VmDefinition(Id, Uuid, [new VmDisk(_folder["d.vmdk"]) { Format = DiskFormat.Vmdk }]), isPlaced: false);
+
+        Assert.Equal(writer.Process.Id, found?.ProcessId);
+    }
+
     [Theory]
     [InlineData("exec sleep 1000 <d.raw")]
     [InlineData("cp /bin/bash smbd; mkfifo never; exec ./smbd -c 'exec 3<>d.raw; read <>never'")]

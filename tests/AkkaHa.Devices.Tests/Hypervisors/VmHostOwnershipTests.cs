@@ -144,6 +144,22 @@ public sealed class VmHostOwnershipTests : IDisposable
         Assert.Equal((hasIt, hasIt), (incoming.Address is null, incoming.Outcome.Detail.Contains("the disk of vm:101", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public async Task A_copy_of_a_descriptor_gives_no_second_guest_the_extent_that_it_names()
+    {
+        VmDefinition Vmdk(int vm, string name) => With(vm, "") with { Disks = [new VmDisk(_folder[name]) { Storage = "nfs-vm", Format = DiskFormat.Vmdk }] };
+        await Real.RunAsync("qemu-img", "create", "-f", "vmdk", "-o", "subformat=monolithicFlat", _folder["one.vmdk"], "1M");
+        File.Copy(_folder["one.vmdk"], _folder["two.vmdk"]);
+        var pve2 = Node("pve2");
+        Assert.True((await Node("pve1").Host.StartAsync(Vmdk(101, "one.vmdk"), Real.Token(5))).Runs);
+
+        var refused = await pve2.Host.StartAsync(Vmdk(102, "two.vmdk"), Real.Token(6));
+
+        Assert.Equal(Id, refused.HeldBy?.Guest);
+        pve2.Ownership.Forget(refused.HeldBy!);
+        Assert.True((await pve2.Host.StartAsync(Vmdk(102, "two.vmdk"), Real.Token(7))).Runs);
+    }
+
     [Network.NamespacesFact]
     public async Task A_guest_neither_starts_nor_arrives_where_the_name_of_its_disk_leads_to_the_device_of_another()
     {

@@ -70,7 +70,8 @@ internal sealed class DiskAliases(TimeProvider time)
         var real = LibC.RealPath(disk) is { } path && !path.StartsWith("/dev/", StringComparison.Ordinal) ? path : disk;
         var opened = DiskSight.Look(disk, isImage).Where(identity => !identity.IsBelow).SelectMany(identity => open[identity.Key]).Where(file => file.Path != real && file.Path != disk);
         var device = disk.StartsWith("/dev/", StringComparison.Ordinal) ? null : QueuedWrites.FolderOf(disk);
-        return [.. opened.Select(file => TraitBook.AsOpenedBy(file.Process, file.Path)).Append(real).Append(device ?? disk).Where(alias => alias != disk).Distinct().Order(StringComparer.Ordinal)];
+        var data = isImage ? ImageFiles.DataPathsOf(disk).Select(LibC.RealPath).OfType<string>().Where(file => !file.StartsWith("/dev/", StringComparison.Ordinal)) : [];
+        return [.. opened.Select(file => TraitBook.AsOpenedBy(file.Process, file.Path)).Concat(data).Append(real).Append(device ?? disk).Where(alias => alias != disk).Distinct().Order(StringComparer.Ordinal)];
     }
 
     private async Task<T?> WithinAsync<T>(DeviceThread thread, Func<T> look)
