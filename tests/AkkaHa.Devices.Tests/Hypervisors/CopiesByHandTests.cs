@@ -102,6 +102,16 @@ public sealed partial class CopiesByHandTests : IDisposable
     }
 
     [Fact]
+    public async Task So_does_one_that_has_not_opened_its_disk_yet()
+    {
+        await using var host = Host();
+        Start("-uuid", Uuid.ToString(), "-incoming", "defer", "-chardev", "socket,id=console,path={folder}/console,server=on,wait=on", "-drive", "format=raw,if=ide,file={disk}");
+        await Real.EventuallyAsync(() => File.Exists(_folder["console"]), isThere => isThere, "the socket that it waits at");
+
+        Assert.Equal(RunState.Paused, Assert.Single(await host.ListAsync()).State);
+    }
+
+    [Fact]
     public async Task One_that_writes_an_overlay_on_the_disk_is_no_copy_and_is_named_before_a_start()
     {
         await using var host = Host();
