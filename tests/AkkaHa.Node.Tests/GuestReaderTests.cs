@@ -43,7 +43,7 @@ public sealed class GuestReaderTests : IDisposable
     {
         var known = Empty with { Name = "web", MemoryMib = 64, Disks = [new DiskDefinition("a", "/b")] };
 
-        var guest = GuestReader.ReadFile(File("cpus = 3"), known);
+        var guest = GuestReader.ReadFile(File("cpus = 3"))(known);
 
         Assert.Equal(("web", 64, 3, "/b"), (guest.Name, guest.MemoryMib, guest.Cpus, guest.Disks[0].Path));
     }
@@ -63,7 +63,16 @@ public sealed class GuestReaderTests : IDisposable
         Assert.Contains(message, error.Message, StringComparison.Ordinal);
     }
 
-    private ResourceDefinition Read(string text) => GuestReader.ReadFile(File(text), Empty);
+    [Fact]
+    public void A_file_that_can_be_read_only_once_changes_every_definition_that_it_is_put_into()
+    {
+        var change = GuestReader.ReadFile(File("cpus = 3"));
+        File("");
+
+        Assert.Equal((3, 3), (change(Empty).Cpus, change(Empty).Cpus));
+    }
+
+    private ResourceDefinition Read(string text) => GuestReader.ReadFile(File(text))(Empty);
 
     private string File(string text)
     {

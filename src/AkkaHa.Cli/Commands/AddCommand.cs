@@ -43,7 +43,8 @@ internal static class AddCommand
             var isNamed = !options.SayDisks(parsed) && !wanted.Contains(':', StringComparison.Ordinal) && !wanted.All(char.IsAsciiDigit);
             ResourceId? given = parsed.GetValue(id) is { } text ? Words.Resource(text) : isNamed ? null : Words.Resource(wanted);
             // Read once here, so that a bad word is told before anybody is asked.
-            var definition = options.Apply(parsed, new ResourceDefinition(given ?? ResourceId.Vm(1), new Guid(RandomNumberGenerator.GetBytes(16)), "", ResourceCommands.DefaultMemoryMib, 1, []));
+            var change = options.Read(parsed);
+            var definition = change(new ResourceDefinition(given ?? ResourceId.Vm(1), new Guid(RandomNumberGenerator.GetBytes(16)), "", ResourceCommands.DefaultMemoryMib, 1, []));
             var requested = Words.Requested(parsed.GetValue(state)!);
             NodeName? node = parsed.GetValue(on) is { } name ? Words.Node(name) : null;
             var waiting = wait.Read(parsed);
@@ -57,7 +58,7 @@ internal static class AddCommand
                 }
                 else
                 {
-                    made = await TakeOver(client, endpoint, wanted, given, requested, found => options.Apply(parsed, found)).ConfigureAwait(false);
+                    made = await TakeOver(client, endpoint, wanted, given, requested, change).ConfigureAwait(false);
                 }
 
                 return await WaitOption.Until(waiting, client, endpoint, made.Definition.Id, requested, stop).ConfigureAwait(false);

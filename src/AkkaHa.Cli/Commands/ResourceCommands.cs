@@ -41,8 +41,9 @@ internal static class ResourceCommands
                 throw new FormatException("No state is given: expected --state with --for or --within.");
             if (requested is null && !isDefined)
                 throw new FormatException("Nothing is to be set: expected --state or another option; 'akkaha resource set --help' lists them.");
-            // Read once here, so that a bad word is told before anybody is asked.
-            options.Apply(parsed, new ResourceDefinition(resource, Guid.Empty, "", DefaultMemoryMib, 1, []) { Health = new HealthCheck(HealthKind.GuestAgent, "") });
+            var change = options.Read(parsed);
+            // Tried here, so that a bad word is told before anybody is asked.
+            change(new ResourceDefinition(resource, Guid.Empty, "", DefaultMemoryMib, 1, []) { Health = new HealthCheck(HealthKind.GuestAgent, "") });
             var waiting = wait.Read(parsed);
             return async (client, endpoint, stop) =>
             {
@@ -52,7 +53,7 @@ internal static class ResourceCommands
                     var reply = await client.Resources(endpoint, resource, StatusCommand.Timeout).ConfigureAwait(false);
                     var known = reply.Resources[0];
                     // Made of the committed definition: what was changed since must not be undone by it.
-                    made = new SetResource(options.Apply(parsed, known.Definition))
+                    made = new SetResource(change(known.Definition))
                     {
                         Requested = requested,
                         Until = until,

@@ -49,9 +49,12 @@ internal sealed class ResourceOptions
     /// <summary>Whether they say which nodes it prefers.</summary>
     public bool SayPlace(ParseResult parsed) => parsed.GetResult(_group) is { Implicit: false } || parsed.GetResult(_failback) is { Implicit: false };
 
-    /// <summary>The definition with what is given put into it.</summary>
-    public ResourceDefinition Apply(ParseResult parsed, ResourceDefinition to) =>
-        Put(parsed, parsed.GetValue(_from) is { } file ? GuestReader.ReadFile(file.FullName, to) : to);
+    /// <summary>What puts all that is given into a definition.</summary>
+    public Func<ResourceDefinition, ResourceDefinition> Read(ParseResult parsed)
+    {
+        var ofFile = parsed.GetValue(_from) is { } file ? GuestReader.ReadFile(file.FullName) : null;
+        return to => Put(parsed, ofFile?.Invoke(to) ?? to);
+    }
 
     private ResourceDefinition Put(ParseResult parsed, ResourceDefinition to) => to with
     {

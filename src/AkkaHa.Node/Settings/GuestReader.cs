@@ -14,13 +14,15 @@ public static partial class GuestReader
     private const long BytesPerMib = 1024 * 1024;
     private const int MaxCpus = 4096;
 
-    /// <summary>Puts what a file says into a definition; what it does not name stays as it is.</summary>
+    /// <summary>Reads a file once, since it may be a pipe.</summary>
+    /// <returns>What puts the file's settings into a definition; what it does not name stays as it is.</returns>
     /// <exception cref="SettingsException">The file cannot be read, or says something that cannot be.</exception>
-    public static ResourceDefinition ReadFile(string path, ResourceDefinition into)
+    public static Func<ResourceDefinition, ResourceDefinition> ReadFile(string path)
     {
         try
         {
-            return Read(HoconConfigurationFactory.FromFile(path), path, into);
+            var config = HoconConfigurationFactory.FromFile(path);
+            return into => Read(config, path, into);
         }
         catch (Exception e) when (e is HoconParserException or IOException or UnauthorizedAccessException)
         {
