@@ -1,7 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Hypervisors;
 
