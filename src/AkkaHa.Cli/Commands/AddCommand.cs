@@ -42,8 +42,8 @@ internal static class AddCommand
                 return (client, endpoint, _) => List(client, endpoint, parsed.GetValue(json));
             var isNamed = !options.SayDisks(parsed) && !wanted.Contains(':', StringComparison.Ordinal) && !wanted.All(char.IsAsciiDigit);
             ResourceId? given = parsed.GetValue(id) is { } text ? Words.Resource(text) : isNamed ? null : Words.Resource(wanted);
-            // Read once here, so that a bad word is told before anybody is asked.
             var change = options.Read(parsed);
+            // Tried here, so that a bad word is told before anybody is asked.
             var definition = change(new ResourceDefinition(given ?? ResourceId.Vm(1), new Guid(RandomNumberGenerator.GetBytes(16)), "", ResourceCommands.DefaultMemoryMib, 1, []));
             var requested = Words.Requested(parsed.GetValue(state)!);
             NodeName? node = parsed.GetValue(on) is { } name ? Words.Node(name) : null;

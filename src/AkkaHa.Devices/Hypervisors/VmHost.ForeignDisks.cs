@@ -55,15 +55,13 @@ public sealed partial class VmHost
     private ResourceId? OwnerOfForeignDisk(VmDefinition definition, IEnumerable<int> processes)
     {
         // This node's list may be behind, and still give a disk of this start to the guest that had it before.
-        var own = PathsOf(_aliases.Complete(GuestTraits.Of(definition))).ToHashSet(StringComparer.Ordinal);
-        var others = Traits().FindAll(guest => guest.Id != definition.Id && !guest.IsRemoved && !own.Overlaps(PathsOf(guest)));
+        var own = _aliases.Complete(GuestTraits.Of(definition)).Paths().ToHashSet(StringComparer.Ordinal);
+        var others = Traits().FindAll(guest => guest.Id != definition.Id && !guest.IsRemoved && !own.Overlaps(guest.Paths()));
         return (from process in processes
                 let arguments = ProcessStat.Read(process)?.Arguments()
                 where arguments is not null
                 from other in others.Where(TraitBook.Writes(process, arguments))
                 select (ResourceId?)other.Id).FirstOrDefault();
-
-        static IEnumerable<string> PathsOf(GuestTraits guest) => guest.Disks.Select(TraitBook.Resolved).Concat(guest.Aliases);
     }
 
     /// <summary>Whether the guest of a disk's record is still defined with that disk.</summary>

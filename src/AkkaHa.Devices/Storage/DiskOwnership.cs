@@ -19,7 +19,7 @@ public interface IDiskOwnership
 
     /// <summary>Why a running guest cannot come here: the name of a disk of it leads to another guest's device or file. Null where none does. Changes no record.</summary>
     /// <param name="definition">The guest.</param>
-    /// <param name="isCurrent">Whether the guest of a record still has that disk. A guest that was adopted has left the records of its disks as they were.</param>
+    /// <param name="isCurrent">Whether the guest of a record still has that disk. A record stays when its guest gives the disk up.</param>
     /// <param name="cancellationToken">Ends the attempt.</param>
     Task<string?> WrongDiskAsync(VmDefinition definition, Predicate<OwnershipRecord> isCurrent, CancellationToken cancellationToken = default);
 

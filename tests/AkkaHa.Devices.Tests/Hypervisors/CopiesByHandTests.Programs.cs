@@ -51,7 +51,7 @@ public sealed partial class CopiesByHandTests
     }
 
     [Fact]
-    public async Task So_is_one_that_writes_the_extent_of_its_image()
+    public async Task A_program_that_writes_the_extent_of_an_image_is_named_before_a_start()
     {
         await using var host = Host();
         await Real.RunAsync("qemu-img", "create", "-f", "vmdk", "-o", "subformat=monolithicFlat", _folder["d.vmdk"], "1M");

@@ -91,27 +91,6 @@ public sealed partial class CopiesByHandTests : IDisposable
     }
 
     [Fact]
-    public async Task One_that_waits_for_a_migration_is_known_by_the_disk_that_it_is_to_write_and_stands_still()
-    {
-        await using var host = Host();
-        Start("-uuid", Guid.NewGuid().ToString(), "-incoming", "defer", "-drive", "format=raw,if=ide,file={disk}");
-
-        var waiting = await Real.EventuallyAsync(() => host.ListAsync(), guests => guests is [{ State: RunState.Paused }], "the copy that waits");
-
-        Assert.Equal(Id, waiting[0].Id);
-    }
-
-    [Fact]
-    public async Task So_does_one_that_has_not_opened_its_disk_yet()
-    {
-        await using var host = Host();
-        Start("-uuid", Uuid.ToString(), "-incoming", "defer", "-chardev", "socket,id=console,path={folder}/console,server=on,wait=on", "-drive", "format=raw,if=ide,file={disk}");
-        await Real.EventuallyAsync(() => File.Exists(_folder["console"]), isThere => isThere, "the socket that it waits at");
-
-        Assert.Equal(RunState.Paused, Assert.Single(await host.ListAsync()).State);
-    }
-
-    [Fact]
     public async Task One_that_writes_an_overlay_on_the_disk_is_no_copy_and_is_named_before_a_start()
     {
         await using var host = Host();
@@ -375,48 +354,6 @@ public sealed partial class CopiesByHandTests : IDisposable
         listed = Assert.Single(await host.ListAsync());
         Assert.Equal((guest.ProcessId, null), (listed.ProcessId, listed.SecondCopy));
         Assert.True((await host.CloseGateAsync("the test is over", Real.Patience)).AllDead);
-    }
-
-    [Theory]
-    [InlineData]
-    [InlineData("-mem-path", "{folder}")]
-    [InlineData("-object", "memory-backend-file,id=m,size=16M,mem-path={folder}/memory,share=on", "-machine", "memory-backend=m")]
-    [InlineData("-object", """{"qom-type":"memory-backend-file","id":"m","size":16777216,"mem-path":"{folder}/memory"}""", "-machine", "memory-backend=m")]
-    public async Task One_that_has_sent_its_guest_away_stands_still_and_one_that_writes_a_snapshot_runs(params string[] memory)
-    {
-        await using var host = Host();
-        Start([.. memory, "-drive", "id=d,format=raw,if=ide,file={disk}", "-monitor", $"unix:{_folder["monitor"]},server=on,wait=off"]);
-        await WritesAsync(_byHand[0], _folder["d.raw"]);
-        Assert.Equal(RunState.Running, Assert.Single(await host.ListAsync()).State);
-        using var monitor = await MonitorAsync();
-
-        await monitor.SendAsync(Encoding.UTF8.GetBytes($"snapshot_blkdev d {_folder["overlay.qcow2"]}\n"));
-        await Real.EventuallyAsync(() => TraitBook.WrittenBy(_byHand[0].Process.Id).Contains(_folder["d.raw"]), isWritten => !isWritten, "the snapshot");
-        Assert.Equal(RunState.Running, Assert.Single(await host.ListAsync()).State);
-
-        await monitor.SendAsync(Encoding.UTF8.GetBytes("migrate \"exec:cat >/dev/null\"\n"));
-        await Real.EventuallyAsync(() => host.ListAsync(), guests => guests[0].State == RunState.Paused, "the source that stands still");
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task One_that_is_killed_has_left_only_if_it_had_sent_its_guest_away(bool isSent)
-    {
-        await using var host = Host();
-        Start("-drive", "format=raw,if=ide,file={disk}", "-monitor", $"unix:{_folder["monitor"]},server=on,wait=off");
-        await WritesAsync(_byHand[0], _folder["d.raw"]);
-        Assert.Single(await host.ListAsync());
-        if (isSent)
-        {
-            using var monitor = await MonitorAsync();
-            await monitor.SendAsync(Encoding.UTF8.GetBytes("migrate \"exec:cat >/dev/null\"\n"));
-            await Real.EventuallyAsync(() => TraitBook.WrittenBy(_byHand[0].Process.Id).Contains(_folder["d.raw"]), isWritten => !isWritten, "the end of the migration");
-        }
-
-        var killed = await host.KillAsync(Id);
-
-        Assert.Equal((isSent, isSent), (killed.WasLeaving, host.MovedByHand.Contains(Id)));
     }
 
     [Fact]

@@ -9,7 +9,7 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 /// <param name="Disks">The files and devices that it writes, as its definition names them.</param>
 public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string> Disks)
 {
-    /// <summary>All its disks, also those that it only reads. Whoever writes one of those is no copy of it.</summary>
+    /// <summary>All its disks, also those that it only reads.</summary>
     public IReadOnlyList<string> AllDisks { get => field ?? Disks; init; }
 
     /// <summary>Other paths of the disks that it writes on this node.</summary>
@@ -26,6 +26,9 @@ public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string>
 
     /// <summary>Whether it is HA's no more. Only the processes that it had then are copies of it: its UUID and its disks are free for others.</summary>
     internal bool IsRemoved { get; init; }
+
+    /// <summary>Every path by which a process of this node may have a disk open that the guest writes.</summary>
+    internal IEnumerable<string> Paths() => Disks.Select(TraitBook.Resolved).Concat(Aliases);
 
     /// <summary>What its definition tells.</summary>
     public static GuestTraits Of(VmDefinition definition)

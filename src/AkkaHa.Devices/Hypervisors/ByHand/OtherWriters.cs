@@ -16,17 +16,15 @@ internal static class OtherWriters
     /// <summary>Each such process, and whether it writes a disk of a guest.</summary>
     public static IEnumerable<(RunningGuest Guest, Func<GuestTraits, bool> Writes)> Of(IEnumerable<GuestTraits> guests)
     {
-        var disks = guests.SelectMany(PathsOf).Where(OpenFile.MayBeDisk).ToHashSet(StringComparer.Ordinal);
+        var disks = guests.SelectMany(guest => guest.Paths()).Where(OpenFile.MayBeDisk).ToHashSet(StringComparer.Ordinal);
         return
             from process in ProcessStat.ReadAll()
             where !process.IsDead && process.Id != Environment.ProcessId
             let written = OpenFile.Of(process.Id, disks.Contains).Where(file => file.IsWritten).Select(file => file.Path).ToHashSet(StringComparer.Ordinal)
             where written.Count > 0 && !MachineMark.IsOfAnother(process.Id) && !_storageServers.Contains(ProcessStat.ProgramOf(process.Id))
             where process.Arguments() is { } arguments && !TraitBook.IsQemu(process.Id, arguments)
-            select (new RunningGuest(NameOf(process), Guid.Empty, process.Id, RunState.Running), new Func<GuestTraits, bool>(guest => written.Overlaps(PathsOf(guest))));
+            select (new RunningGuest(NameOf(process), Guid.Empty, process.Id, RunState.Running), new Func<GuestTraits, bool>(guest => written.Overlaps(guest.Paths())));
     }
-
-    private static IEnumerable<string> PathsOf(GuestTraits guest) => guest.Disks.Select(TraitBook.Resolved).Concat(guest.Aliases);
 
     // A process chooses its name itself, and this one is shown in terminals.
     private static string NameOf(ProcessStat process) => FormattableString.Invariant($"the process {process.Id} ({string.Concat(process.Name.Where(letter => !char.IsControl(letter)))})");

@@ -60,8 +60,8 @@ internal sealed class Stray : IDisposable
             isStill = _status?.IsPausedByMigration() == true || TraitBook.HasLetGo(Process.Id, arguments, Copied with { Aliases = [.. Copied.Aliases, .. _written] }) || (awaits && isNew && _status is not null);
             List<string> written = [.. OpenFile.Of(Process.Id).Where(file => TraitBook.IsWrittenDisk(file, arguments)).Select(file => file.Path)];
             var isWriting = written.Count > 0 || TraitBook.Writes(Process.Id, arguments)(Copied);
-            // The destination of a migration may wait for a socket before it opens its files at all.
-            isStill |= awaits && !_hasHadDisks && !isWriting && DiskUse.WrittenBy(arguments).Any(disk => disk.Path is not null);
+            // The destination of a migration may wait for a socket before it opens its disks. One whose descriptors cannot be read may have opened them.
+            isStill |= awaits && !_hasHadDisks && !isWriting && DiskUse.WrittenBy(arguments).Any(disk => disk.Path is not null) && OpenFile.Descriptors(Process.Id).Any();
             // Only a disk that it writes shows that it runs again: a process that is ending has none open.
             if (!isStill && isWriting)
                 (_hasHadDisks, _isLeaving, _written) = (true, false, written);

@@ -73,7 +73,7 @@ internal sealed class TraitBook
         HashSet<string> named = [.. disks.Select(disk => disk.Path).OfType<string>().Select(Resolved)];
         if (After(arguments, "-incoming") is not null)
             written = [.. written, .. OpenFile.Of(pid).Select(file => file.Path).Where(named.Contains)];
-        // A link on the way to a file mostly leaves it its name.
+        // File names are compared, not paths: the command line may reach a disk through a linked folder.
         var names = named.Select(Path.GetFileName).ToList();
         var booted = written.Where(file => names.Contains(Path.GetFileName(file))).ToList();
         var isPlain = (disks.Count > 0 || BootsWithoutDisk(arguments)) && After(arguments, "-readconfig") is null
@@ -81,7 +81,7 @@ internal sealed class TraitBook
         return isPlain ? [.. booted, .. written.Where(file => arguments.Any(argument => argument.EndsWith(Path.GetFileName(file), StringComparison.Ordinal)))] : written;
     }
 
-    // As a rescue system does. One that waits for its monitor may get its disks there before it boots.
+    // A rescue system boots from a CD or a kernel. A QEMU that starts paused does not count: its monitor may give it disks before it boots.
     private static bool BootsWithoutDisk(string[] arguments) =>
         arguments.Any(argument => argument.TrimStart('-') is "cdrom" or "kernel" || argument.Contains("media=cdrom", StringComparison.Ordinal))
         && !arguments.Any(argument => argument.TrimStart('-') is "S" or "preconfig" or "incoming");
