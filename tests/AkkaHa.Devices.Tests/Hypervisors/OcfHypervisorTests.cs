@@ -189,7 +189,7 @@ public sealed class OcfHypervisorTests : IDisposable
             case "$1" in
               start) setsid sleep 1000 </dev/null >/dev/null 2>&1 & echo $! >"$pid" ;;
               stop) [ -f "$here/stubborn" ] && exit 1; [ -f "$pid" ] && kill -9 "$(cat "$pid")" 2>/dev/null; rm -f "$pid" ;;
-              monitor) [ -f "$here/sick" ] && { echo >>"$here/sick"; exit 1; }; [ -f "$here/liar" ] && exit 7; [ -f "$pid" ] || exit 7; kill -0 "$(cat "$pid")" 2>/dev/null || exit 1 ;;
+              monitor) [ -f "$here/liar" ] && exit 7; [ -f "$pid" ] || exit 7; [ -f "$here/sick" ] && { echo >>"$here/sick"; exit 1; }; kill -0 "$(cat "$pid")" 2>/dev/null || exit 1 ;;
             esac
             """, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         return _folder["agent"];

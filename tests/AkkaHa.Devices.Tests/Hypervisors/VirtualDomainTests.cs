@@ -50,6 +50,53 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_guest_whose_agent_has_lost_its_configuration_must_be_taken_for_running(bool isLostDuringStart)
+    {
+        await daemons.ReadyAsync("pve1");
+        var config = _folder.Write("vm-107.xml", """
+            <domain type='qemu'>
+              <name>vm-107</name>
+              <memory>16384</memory><os><type arch='x86_64'>hvm</type></os>
+            </domain>
+            """);
+        try
+        {
+            await using var hypervisor = Make(Real.Patience, afterStart: isLostDuringStart ? $"mv {config} {_folder["away"]}" : ":");
+            await hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
+            var started = await hypervisor.ContinueAsync(Id);
+            Assert.True(started.Guest is not null, started.Detail);
+            if (!isLostDuringStart)
+                File.Move(config, _folder["away"]);
+
+            var stopped = await hypervisor.StopAsync(Id, Real.Patience);
+
+            Assert.False(stopped.IsGone);
+            Assert.Contains("still calls it failed", stopped.Detail, StringComparison.Ordinal);
+            File.Move(_folder["away"], config);
+            Assert.True((await hypervisor.KillAsync(Id)).IsGone);
+        }
+        finally
+        {
+            await daemons.EmptyAsync("pve1", "vm-107");
+        }
+    }
+
+    [Fact]
+    public async Task A_start_that_the_agent_refuses_for_a_missing_configuration_leaves_no_guest_to_wait_for()
+    {
+        await using var hypervisor = Make(Real.Patience);
+        await hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
+
+        var started = await hypervisor.ContinueAsync(Id);
+
+        Assert.Equal(StartVerdict.Failed, started.Verdict);
+        Assert.Null(started.Guest);
+        Assert.Empty(await hypervisor.ListAsync());
+    }
+
     private async Task BreakOffStartAsync()
     {
         await using var hypervisor = Make(killTimeout: TimeSpan.FromSeconds(5));
@@ -66,9 +113,12 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
         Assert.Single(LibvirtStarts.Open(new GuestRecord(Definition, Real.Token(5)), _folder["run"]));
     }
 
-    private CommandHypervisor Make(TimeSpan killTimeout)
+    private CommandHypervisor Make(TimeSpan killTimeout, string afterStart = ":")
     {
-        var agent = _folder.Script("VirtualDomain", $"""HA_RSCTMP={_folder.Path} HA_LOGFACILITY=none exec /usr/lib/ocf/resource.d/heartbeat/VirtualDomain "$@" """);
+        var agent = _folder.Script("VirtualDomain", $"""
+            HA_RSCTMP={_folder.Path} HA_LOGFACILITY=none /usr/lib/ocf/resource.d/heartbeat/VirtualDomain "$@" || exit
+            [ "$1" != start ] || {afterStart}
+            """);
         var parameters = new Dictionary<string, string> { ["config"] = _folder["{name}.xml"], ["hypervisor"] = daemons.UriOf("pve1"), ["force_stop"] = "true" };
         return new CommandHypervisor(new OcfCommands(agent, parameters), new CommandSettings(_folder["run"]) { KillTimeout = killTimeout, StatusTimeout = Real.Patience }, Real.Tools, Real.Time);
     }

@@ -86,7 +86,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
             return new StartOutcome(e is TimeoutException ? StartVerdict.Unreachable : StartVerdict.Failed, $"{definition.Id} is not started: its record cannot be written ({e.Message}).");
         }
 
-        turn.IsPrepared = true;
+        (turn.IsPrepared, turn.IsUnstarted) = (true, true);
         return new StartOutcome(StartVerdict.Started, $"{definition.Id} is ready to be started.", Guest(record, RunState.Paused));
     }
 
@@ -96,12 +96,13 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         using var turn = await TurnAsync(id, cancellationToken).ConfigureAwait(false);
         if (_records.Find(id) is not { } record)
             return new StartOutcome(StartVerdict.Failed, $"{id} is not started: nothing is known of it here.");
-        turn.IsPrepared = false;
+        (turn.IsPrepared, turn.IsUnstarted) = (false, false);
         var start = turn.BeginStart(cancellationToken);
         string failure;
         try
         {
             var (result, problem) = await CallAsync(GuestAction.Start, record, _settings.StartTimeout, start).ConfigureAwait(false);
+            turn.IsUnstarted = result is null or { TimedOut: false, Exit.Code: > 0 };
             var (status, doubt) = await StatusAsync(record with { HasStarted = true }, start).ConfigureAwait(false);
             if (result is { Succeeded: true } && status == GuestStatus.Running)
             {
@@ -365,9 +366,13 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         // A launcher may have called virsh again during the stop.
         if (!isAnswered || LibvirtStarts.Open(record, _settings.RunDirectory).Count > 0)
             return new StopOutcome(StopVerdict.Failed, $"{record.Definition.Id} must be taken for running: libvirt has not answered the virsh that starts it. Look at libvirt on this node.");
+        // An agent that lacks its configuration answers a stop with "done" and a probe with "not running", and looks at nothing. Only the question for a started guest shows that.
+        var asked = Turn(record.Definition.Id).IsUnstarted ? record : record with { HasStarted = true };
         // What a call that failed has done is not known; an own command may call it a failure that nothing runs.
-        var (status, doubt) = await (hasEnded ? StatusAsync(record, CancellationToken.None) : SureStatusAsync(record, CancellationToken.None)).ConfigureAwait(false);
-        if (hasEnded ? status is GuestStatus.Running or GuestStatus.Unknown : status != GuestStatus.NotRunning || _commands.StopsWhatDoesNotRun)
+        var (status, doubt) = await (hasEnded ? StatusAsync(asked, CancellationToken.None) : SureStatusAsync(asked, CancellationToken.None)).ConfigureAwait(false);
+        if (hasEnded && status == GuestStatus.Failed)
+            problem = "Its agent has reported the stop as done, and still calls it failed. Look whether the agent has its configuration and its programs on this node.";
+        if (status != GuestStatus.NotRunning || (!hasEnded && _commands.StopsWhatDoesNotRun))
             return new StopOutcome(StopVerdict.Failed, $"{record.Definition.Id} must be taken for running. {problem} {doubt}".TrimEnd());
         await _records.RemoveAsync(record.Definition.Id).ConfigureAwait(false);
         return new StopOutcome(action == GuestAction.Stop ? StopVerdict.Stopped : StopVerdict.Killed, $"{record.Definition.Id} does not run any more.");
@@ -413,7 +418,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
     {
         var (result, problem) = await CallAsync(GuestAction.Status, record, _settings.StatusTimeout, cancellationToken).ConfigureAwait(false);
         var status = StatusOf(record, result);
-        return (status, status == GuestStatus.Unknown ? problem : "");
+        return (status, status is GuestStatus.Unknown or GuestStatus.Failed ? problem : "");
     }
 
     private GuestStatus StatusOf(GuestRecord record, ToolResult? result)

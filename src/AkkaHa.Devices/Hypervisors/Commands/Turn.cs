@@ -52,6 +52,9 @@ internal sealed class Turn : IDisposable
     /// <summary>Whether the record of a start is written and its command has not been called yet.</summary>
     public bool IsPrepared { get; set; }
 
+    /// <summary>Whether this daemon's start of the guest has not been called yet, or has said itself that it failed.</summary>
+    public bool IsUnstarted { get; set; }
+
     public void BreakStart() => _start?.Cancel();
 
     /// <summary>Ends the turn.</summary>
