@@ -16,6 +16,11 @@ public sealed record Departure(ImmutableSortedSet<NodeName> Dependents, bool May
     public static Departure Free { get; } = new([], MayGoAtOnce: true);
 
     /// <summary>
+    /// Whether a node would be left without a majority whose guests need no lease, but whose watchdog needs one for a restart. Its daemon may be stopped in this very moment.
+    /// </summary>
+    public bool MayBeNeeded { get; init; }
+
+    /// <summary>
     /// Judges by the log. Of voters that are stopped at the same time each counts on those that the log names after itself, and not on those before it. So two
     /// never go because each takes the other one to stay, and never wait for each other.
     /// </summary>
@@ -24,19 +29,28 @@ public sealed record Departure(ImmutableSortedSet<NodeName> Dependents, bool May
     /// <param name="self">The node.</param>
     public static Departure Of(ClusterState committed, ImmutableSortedSet<NodeName> members, NodeName self)
     {
-        if (committed.Configuration is not { } votes || !committed.IsArmed || votes.VoterOn(self) is null || !votes.IsMajority(members))
+        if (committed.Configuration is not { } votes || votes.VoterOn(self) is null || !votes.IsMajority(members))
             return Free;
         var own = GoesSince(committed, self) ?? long.MaxValue;
         var staying = members.Where(node => node != self && !(GoesSince(committed, node) < own)).ToList();
+        if (!committed.IsArmed && !committed.Nodes.Values.Any(HasWatchdog))
+            return Free;
         // The log does not tell that an arbiter goes, and it may have decided so a moment ago.
         if (votes.IsMajority(staying))
             return Free with { MayGoAtOnce = votes.IsMajority(staying.Where(committed.Nodes.ContainsKey)) };
         var hosts = committed.Resources.Values.SelectMany(resource => resource.MayRun).ToHashSet();
         var others = committed.Nodes.Values.Where(
-            node => node.Name != self && node is { Condition: NodeCondition.Online, LeaseFreeSince: null, Admitted: { } boot } && hosts.Contains(boot)).ToList();
+            node => node.Name != self && node is { Condition: NodeCondition.Online, Admitted: { } boot } && hosts.Contains(boot) && (GoesByLease(node) || HasWatchdog(node))).ToList();
         return new Departure(
-            [.. others.Where(node => !node.Terms.IsRestarting).Select(node => node.Name)],
-            !others.Exists(node => node.Terms.IsRestarting && members.Contains(node.Name)));
+            [.. others.Where(node => GoesByLease(node) && !node.Terms.IsRestarting).Select(node => node.Name)],
+            !others.Exists(node => node.Terms.IsRestarting && members.Contains(node.Name)))
+        {
+            MayBeNeeded = others.Exists(node => !GoesByLease(node) && !node.Terms.IsRestarting && members.Contains(node.Name)),
+        };
+
+        bool GoesByLease(NodeRecord node) => committed.IsArmed && node.LeaseFreeSince is null;
+
+        static bool HasWatchdog(NodeRecord node) => node.Terms.WatchdogTimeout > TimeSpan.Zero;
     }
 
     /// <summary>The entry by which the log knows that a node's daemon is being stopped, or is away; null for one that stays.</summary>

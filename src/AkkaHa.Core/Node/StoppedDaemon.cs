@@ -35,8 +35,8 @@ public sealed record StoppedDaemon(NodeName Self, bool IsLogged, TimeSpan Stoppe
         // Before the log tells that this node goes, it may not tell of another one either that goes before it.
         if (IsLogged && Departure.GoesSince(committed, Self) is null)
             return (next, false);
-        if (!departure.Dependents.IsEmpty)
-            return (next with { FreeSince = null, IsNeeded = true }, false);
+        if (!departure.Dependents.IsEmpty || departure.MayBeNeeded)
+            return (next with { FreeSince = null, IsNeeded = !departure.Dependents.IsEmpty }, false);
         // That a lease for a restart is asked for is committed before the lease is granted. And an arbiter that goes is heard for a moment more.
         var since = FreeSince ?? now;
         return (next with { FreeSince = since }, departure.MayGoAtOnce || now - since >= leaseRound);

@@ -89,6 +89,26 @@ public class DepartureTests
     }
 
     [Fact]
+    public void In_a_disarmed_cluster_a_daemon_stays_until_a_node_with_a_watchdog_could_get_its_longer_lease()
+    {
+        var guarded = _state.Nodes[_nodes[2]] with { LeaseFreeSince = 3, Terms = _terms with { WatchdogTimeout = TimeSpan.FromSeconds(3) } };
+        _state = _state.With(guarded) with { DisarmedSince = 3 };
+        Restart(1, at: 10);
+        Restart(2, at: 11);
+        Assert.Equal(Departure.Free, Of(1));
+        var (stopped, mayGo) = Stop(2).Look(_state, _members, _round, Second(1));
+        (stopped, var mayGoLater) = stopped.Look(_state, _members, _round, Second(4));
+        Assert.Equal((false, false), (mayGo, mayGoLater));
+        Assert.Empty(stopped.Dependents);
+
+        _state = _state.With(guarded with { Terms = guarded.Terms with { RestartsAt = Second(4) }, TermsIndex = 12 });
+        (stopped, mayGo) = stopped.Look(_state, _members, _round, Second(5));
+
+        Assert.False(mayGo);
+        Assert.True(stopped.Look(_state, _members, _round, Second(7)).MayGo);
+    }
+
+    [Fact]
     public void A_vote_that_makes_no_majority_keeps_nobody_alive()
     {
         _members = [_nodes[1]];
