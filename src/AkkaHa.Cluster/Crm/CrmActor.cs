@@ -199,7 +199,10 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
             return;
         }
 
+        var wasDisarmed = _leadership?.Projected.IsArmed == false;
         Offer(commands, Sender, submit.By);
+        if (wasDisarmed && _leadership?.Projected.IsArmed == true)
+            _seen = _seen with { ArmedAt = Now };
         Advance();
     }
 

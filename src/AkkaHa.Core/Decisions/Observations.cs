@@ -21,6 +21,9 @@ public sealed partial record Observations
     /// <summary>When this CRM began to lead.</summary>
     public required TimeSpan LeadingSince { get; init; }
 
+    /// <summary>When this CRM last armed the cluster, on the monotonic clock; null where it has not.</summary>
+    public TimeSpan? ArmedAt { get; init; }
+
     /// <summary>The newest report of every node that is a member now.</summary>
     public ImmutableSortedDictionary<NodeName, NodeReport> Reports { get; init; } = ImmutableSortedDictionary<NodeName, NodeReport>.Empty;
 

@@ -66,7 +66,11 @@ public static class LostNodes
             return $"{node.Name} was named as dead by 'akkaha quorum expected'";
         // A daemon that is being restarted said so before it went: its silence tells nothing, and its lease is as long as it may take.
         var grace = node.Terms.IsRestarting && node.Terms.NodeTtl > settings.RejoinGrace ? node.Terms.NodeTtl : settings.RejoinGrace;
-        if (seen.Absences.TryGetValue(node.Name, out var absence))
+        var absence = seen.Absences.GetValueOrDefault(node.Name);
+        // People disarm for work on the network, and arm as soon as it is done. A node that was cut off meanwhile has not joined yet.
+        if (seen.ArmedAt is { } armed && !(absence?.Since > armed) && seen.Now - armed < settings.RejoinGrace)
+            return null;
+        if (absence is not null)
         {
             if (absence.Downed && !node.Terms.IsRestarting)
                 return $"{node.Name} was downed by the split-brain resolver";
