@@ -365,7 +365,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
             return StartGoesOn(record.Definition.Id);
         // A launcher may have called virsh again during the stop.
         if (!isAnswered || LibvirtStarts.Open(record, _settings.RunDirectory).Count > 0)
-            return new StopOutcome(StopVerdict.Failed, $"{record.Definition.Id} must be taken for running: libvirt has not answered the virsh that starts it. Look at libvirt on this node.");
+            return new StopOutcome(StopVerdict.Failed, $"{record.Definition.Id} must be taken for running: libvirt has not answered the virsh that starts it. Do not kill that virsh: libvirt may start the guest later all the same. Look at libvirt on this node.");
         // An agent that lacks its configuration answers a stop with "done" and a probe with "not running", and looks at nothing. Only the question for a started guest shows that.
         var asked = Turn(record.Definition.Id).IsUnstarted ? record : record with { HasStarted = true };
         // What a call that failed has done is not known; an own command may call it a failure that nothing runs.
