@@ -199,10 +199,9 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
             return;
         }
 
-        var wasDisarmed = _leadership?.Projected.IsArmed == false;
+        var before = _leadership?.Projected;
         Offer(commands, Sender, submit.By);
-        if (wasDisarmed && _leadership?.Projected.IsArmed == true)
-            _seen = _seen with { ArmedAt = Now };
+        _seen = _seen.WithArming(before, _leadership?.Projected, Now);
         Advance();
     }
 

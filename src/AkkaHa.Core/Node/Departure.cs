@@ -16,7 +16,7 @@ public sealed record Departure(ImmutableSortedSet<NodeName> Dependents, bool May
     public static Departure Free { get; } = new([], MayGoAtOnce: true);
 
     /// <summary>
-    /// Whether a node would be left without a majority whose guests need no lease, but whose watchdog needs one for a restart. Its daemon may be stopped in this very moment.
+    /// Whether a disarmed node with a watchdog would be left without a majority. Its guests need none. But its daemon may be stopped next, and then needs one for the lease of its restart.
     /// </summary>
     public bool MayBeNeeded { get; init; }
 
@@ -31,10 +31,10 @@ public sealed record Departure(ImmutableSortedSet<NodeName> Dependents, bool May
     {
         if (committed.Configuration is not { } votes || votes.VoterOn(self) is null || !votes.IsMajority(members))
             return Free;
-        var own = GoesSince(committed, self) ?? long.MaxValue;
-        var staying = members.Where(node => node != self && !(GoesSince(committed, node) < own)).ToList();
         if (!committed.IsArmed && !committed.Nodes.Values.Any(HasWatchdog))
             return Free;
+        var own = GoesSince(committed, self) ?? long.MaxValue;
+        var staying = members.Where(node => node != self && !(GoesSince(committed, node) < own)).ToList();
         // The log does not tell that an arbiter goes, and it may have decided so a moment ago.
         if (votes.IsMajority(staying))
             return Free with { MayGoAtOnce = votes.IsMajority(staying.Where(committed.Nodes.ContainsKey)) };
