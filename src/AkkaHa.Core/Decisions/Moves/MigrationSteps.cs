@@ -68,6 +68,9 @@ internal sealed class MigrationSteps
             return incident;
         if (_target.Answer is { State: not (GuestState.Incoming or GuestState.Starting) } closed)
             return Abort(closed.Reason ?? $"{_target.Session.Node} does not receive it");
+        // Not at the switch-over: libvirt has ended the source by then.
+        if (_source.Guest is not { State: GuestState.AtSwitchOver } && StorageLostOnTarget() is { } storage)
+            return Abort($"{_target.Session.Node} does not reach its storage {storage}");
         return _source.Answer?.State == GuestState.AtSwitchOver && _target.Answer?.State == GuestState.Incoming ? new HandOver(_resource.Id) : null;
     }
 
@@ -90,6 +93,11 @@ internal sealed class MigrationSteps
         where node.IsOnline && node.Name != _source.Session.Node && node.Name != _target.Session.Node
             && _seen.ReportOf(node)?.Of(_resource.Id) is { State: GuestState.Running } copy && (!copy.IsStill || Standstills.GoesOn(copy.Standstill))
         select (NodeName?)node.Name).FirstOrDefault();
+
+    private string? StorageLostOnTarget() => _resource.Running.Storages.FirstOrDefault(storage => Reaches(_source, storage) == true && Reaches(_target, storage) == false);
+
+    private bool? Reaches(Side side, string storage) =>
+        _state.Nodes.TryGetValue(side.Session.Node, out var node) && _seen.ReportOf(node) is { } report && report.Storages.TryGetValue(storage, out var sight) ? sight.IsUp : null;
 
     // Giving the migration up ends that copy, so the auditor would never see it. Null once it is told.
     private RecordIncident? CopyOnTarget()

@@ -55,14 +55,35 @@ public class HandOverTests
         Assert.Equal((MigrationPhase.Arriving, Cluster.Node(2)), (_cluster[100].Migration!.Phase, _cluster[100].Owner!.Value.Node));
     }
 
-    /// <summary>vm:1 is on its way from pve1 to pve2.</summary>
+    [Theory]
+    [InlineData("nfs", true, true)]
+    [InlineData("nfs", false, false)]
+    [InlineData("other", true, false)]
+    public void A_migration_is_given_up_where_only_its_destination_has_lost_a_storage_of_the_guest(string storage, bool isUpOnSource, bool isGivenUp)
+    {
+        var cluster = Moving();
+
+        cluster.Storages(1, (storage, isUpOnSource));
+        cluster.Storages(2, (storage, false));
+
+        var aborts = Manager.Decide(cluster.State, cluster.Seen(), cluster.Manager).OfType<AbortMigration>();
+        Assert.Equal(isGivenUp ? ["pve2 does not reach its storage nfs"] : [], aborts.Select(abort => abort.Reason));
+    }
+
     private static Cluster DisarmedWhileMoving()
+    {
+        var cluster = Moving();
+        cluster.Give(new SetArmed(false, "work on the network"));
+        return cluster;
+    }
+
+    /// <summary>vm:1 is on its way from pve1 to pve2.</summary>
+    private static Cluster Moving()
     {
         var cluster = new Cluster(3) { MigratesLive = true };
         cluster.Change(state => state.Nodes.Values.Aggregate(state, (next, node) => next.With(node with { MigratesLive = true })));
         cluster.Add(1, on: 1).Run();
         cluster.Give(new MoveResource(Cluster.Vm(1), Cluster.Node(2), MoveKind.Migrate, "a test"));
-        cluster.Give(new SetArmed(false, "work on the network"));
         return cluster;
     }
 }
