@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Commands;
+using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
@@ -18,24 +19,14 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
     [Fact]
     public async Task A_start_that_was_broken_off_may_still_run_the_guest_until_libvirt_has_answered_it()
     {
-        await daemons.ReadyAsync("pve1");
-        // Libvirt probes a QEMU that is new to it before it lists the domain. This one holds the probe up.
-        var qemu = _folder.Script("qemu-system-x86_64", $"""
-            case "$*" in *none,accel*) touch {_folder["probed"]}; while [ -e {_folder["slow"]} ]; do sleep 0.1; done;; esac
-            exec qemu-system-x86_64 "$@"
-            """);
-        _folder.Write("slow", "");
-        _folder.Write("vm-107.xml", $"""
-            <domain type='qemu'>
-              <name>vm-107</name>
-              <memory>16384</memory><os><type arch='x86_64'>hvm</type></os><devices><emulator>{qemu}</emulator></devices>
-            </domain>
-            """);
+        await HoldStartsUpAsync();
         try
         {
             await BreakOffStartAsync();
             await using var restarted = Make(killTimeout: Real.Patience);
-            Assert.Single(await restarted.ListAsync());
+            // A daemon kills what is unbegun before its first report, and would wait for libvirt with it.
+            Assert.Equal(RunState.Unknown, Assert.Single(await restarted.ListAsync()).State);
+            Assert.Equal(RunState.Unknown, (await restarted.SearchAsync(Definition, isPlaced: true))?.State);
             var killed = restarted.KillAsync(Id);
 
             File.Delete(_folder["slow"]);
@@ -48,6 +39,74 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
             File.Delete(_folder["slow"]);
             await daemons.EmptyAsync("pve1", "vm-107");
         }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_guest_whose_virsh_was_killed_must_be_taken_for_running_until_libvirt_has_started_it(bool isLogLost)
+    {
+        await HoldStartsUpAsync();
+        try
+        {
+            await using (var hypervisor = Make(Real.Patience))
+            {
+                await hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
+                var start = hypervisor.ContinueAsync(Id);
+                await Real.EventuallyAsync(() => File.Exists(_folder["probed"]), isProbed => isProbed, "libvirt's probe of QEMU");
+
+                WatchedProcess.Open(Assert.Single(LibvirtStarts.Open(new GuestRecord(Definition, Real.Token(5)), _folder["run"])).Id)!.Kill();
+
+                Assert.Equal(RunState.Unknown, (await start).Guest?.State);
+            }
+
+            if (isLogLost)
+                File.Delete(_folder["run/vm-107.libvirt-calls"]);
+            await using var restarted = Make(Real.Patience);
+            Assert.Contains("Restart libvirt", (await restarted.KillAsync(Id)).Detail, StringComparison.Ordinal);
+            Assert.False((await restarted.SpawnPausedAsync(Definition, Real.Token(6))).Runs);
+            Assert.Equal(RunState.Unknown, Assert.Single(await restarted.ListAsync()).State);
+            Assert.StartsWith("libvirt on pve1 has not answered the start of vm:107", Assert.Single(restarted.Doubts(new NodeName("pve1"))), StringComparison.Ordinal);
+
+            File.Delete(_folder["slow"]);
+
+            await Real.EventuallyAsync(() => restarted.KillAsync(Id), killed => killed.IsGone, "the end of the late guest");
+            Assert.DoesNotContain("vm-107", (await Real.RunAsync("virsh", "-c", daemons.UriOf("pve1"), "list", "--name")).Output, StringComparison.Ordinal);
+            Assert.Empty(restarted.Doubts(new NodeName("pve1")));
+        }
+        finally
+        {
+            File.Delete(_folder["slow"]);
+            await daemons.EmptyAsync("pve1", "vm-107");
+        }
+    }
+
+    [Fact]
+    public async Task A_start_that_libvirt_refuses_leaves_no_guest_to_wait_for()
+    {
+        await daemons.ReadyAsync("pve1");
+        _folder.Write("vm-107.xml", """
+            <domain type='qemu'>
+              <name>vm-107</name>
+              <memory>16384</memory><os><type arch='x86_64'>hvm</type></os><devices><emulator>/nowhere/qemu</emulator></devices>
+            </domain>
+            """);
+        await using var hypervisor = Make(Real.Patience);
+        await hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
+
+        var started = await hypervisor.ContinueAsync(Id);
+
+        Assert.Equal((StartVerdict.Failed, null), (started.Verdict, started.Guest));
+        Assert.Empty(await hypervisor.ListAsync());
+    }
+
+    [Fact]
+    public async Task A_libvirt_that_began_after_a_call_has_not_got_it()
+    {
+        await daemons.ReadyAsync("pve1");
+
+        Assert.True(LibvirtStarts.HasDaemonOlderThan(TimeSpan.Zero));
+        Assert.False(LibvirtStarts.HasDaemonOlderThan(TimeSpan.FromDays(36_500)));
     }
 
     [Theory]
@@ -97,9 +156,26 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
         Assert.Empty(await hypervisor.ListAsync());
     }
 
+    private async Task HoldStartsUpAsync()
+    {
+        await daemons.ReadyAsync("pve1");
+        // Libvirt probes a QEMU that is new to it before it lists the domain. This one holds the probe up.
+        var qemu = _folder.Script("qemu-system-x86_64", $"""
+            case "$*" in *none,accel*) touch {_folder["probed"]}; while [ -e {_folder["slow"]} ]; do sleep 0.1; done;; esac
+            exec qemu-system-x86_64 "$@"
+            """);
+        _folder.Write("slow", "");
+        _folder.Write("vm-107.xml", $"""
+            <domain type='qemu'>
+              <name>vm-107</name>
+              <memory>16384</memory><os><type arch='x86_64'>hvm</type></os><devices><emulator>{qemu}</emulator></devices>
+            </domain>
+            """);
+    }
+
     private async Task BreakOffStartAsync()
     {
-        await using var hypervisor = Make(killTimeout: TimeSpan.FromSeconds(5));
+        await using var hypervisor = Make(killTimeout: TimeSpan.FromHours(1));
         var spawned = await hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
         Assert.True(spawned.Runs, spawned.Detail);
         using var calledBack = new CancellationTokenSource();
@@ -108,7 +184,7 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
 
         await calledBack.CancelAsync();
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start.WaitAsync(Real.Patience));
         Assert.Equal(RunState.Unknown, Assert.Single(await hypervisor.ListAsync()).State);
         Assert.Single(LibvirtStarts.Open(new GuestRecord(Definition, Real.Token(5)), _folder["run"]));
     }

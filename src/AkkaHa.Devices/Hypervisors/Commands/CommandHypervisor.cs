@@ -10,7 +10,7 @@ namespace AkkaHa.Devices.Hypervisors.Commands;
 /// Runs guests by commands of the host: an operator's own, or an OCF resource agent. Such a command cannot spawn a guest paused, so the spawn only
 /// takes it into the records, and the start itself is the continuation, which the VM host begins under its gate's lock.
 /// </summary>
-public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
+public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
 {
     // A busy host lets a single question take too long.
     private const int DoubtsToTell = 3;
@@ -56,7 +56,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         if (known is not null && !await EndInheritedStartAsync(known, turn).ConfigureAwait(false))
             return new StartOutcome(StartVerdict.Failed, $"{definition.Id} is not started: an earlier start of it cannot be ended.", Guest(record, RunState.Unknown));
         var (status, problem) = await (known is null ? StatusAsync(record, cancellationToken) : SureStatusAsync(record, cancellationToken)).ConfigureAwait(false);
-        if (status == GuestStatus.NotRunning && known is not null && !await EndRestOfStartAsync(known).ConfigureAwait(false))
+        if (status == GuestStatus.NotRunning && known is not null && (!await EndRestOfStartAsync(known).ConfigureAwait(false) || AwaitsLibvirt(known)))
             return new StartOutcome(StartVerdict.Failed, $"{definition.Id} is not started: an earlier start of it cannot be ended.", Guest(record, RunState.Unknown));
         if (status == GuestStatus.Failed && await EndAsync(record, GuestAction.Kill, _settings.KillTimeout).ConfigureAwait(false) is { IsGone: false } left)
             return new StartOutcome(StartVerdict.Failed, $"{definition.Id} is not started: what is left of it here cannot be ended. {left.Detail}", Guest(record, RunState.Unknown));
@@ -78,7 +78,8 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
             record = new GuestRecord(definition, token);
             InheritedStop.End(record, [_commands.Call(GuestAction.Stop, record, _settings.KillTimeout), _commands.Call(GuestAction.Kill, record, _settings.KillTimeout)], _settings.RunDirectory);
             record = record with { StartArguments = _commands.Call(GuestAction.Start, record, _settings.StartTimeout).Arguments, Command = _commands.Origin };
-            turn.IsOwn = true;
+            CallLogOf(record)?.Begin();
+            (turn.IsOwn, turn.IsLeftToLibvirt, turn.CameUp, turn.CallLogLostAt) = (true, false, null, null);
             await _records.WriteAsync(record, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or TimeoutException)
@@ -118,8 +119,9 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
             failure = "The start was broken off.";
         }
 
-        // Half a start may have left it running.
-        var gone = await EndAsync(record, GuestAction.Kill, _settings.KillTimeout).ConfigureAwait(false);
+        // Half a start may have left it running. Libvirt is not waited for here: the node reports nothing to a new session, and gets no lease for a restart, while a start is under way.
+        turn.IsLeftToLibvirt = AwaitsLibvirt(record);
+        var gone = turn.IsLeftToLibvirt ? LibvirtGoesOn(record) : await EndAsync(record, GuestAction.Kill, _settings.KillTimeout).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         return gone.IsGone
             ? new StartOutcome(StartVerdict.Failed, $"{id} did not start. {failure}")
@@ -171,8 +173,9 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
             var turn = Turn(record.Definition.Id);
             // Also one that is said not to run: one answer ends no guest, so it is watched until the monitor has made sure.
             turn.Runs |= record.HasStarted || status == GuestStatus.Running;
+            turn.AwaitsLibvirt = status != GuestStatus.Running && !turn.IsStarting && AwaitsLibvirt(record);
             if (StateOf(record, status, turn) is { } state)
-                guests.Add(Guest(record, state) with { SeemsGone = status == GuestStatus.NotRunning });
+                guests.Add(Guest(record, state) with { SeemsGone = status == GuestStatus.NotRunning && !turn.AwaitsLibvirt });
         }
 
         return guests;
@@ -182,8 +185,11 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
     public IEnumerable<string> Doubts(NodeName node) =>
         from turn in _turns.OrderBy(turn => turn.Key)
         let doubt = turn.Value.Doubt
-        where turn.Value.Runs && doubt?.Times >= DoubtsToTell
-        select $"{node} cannot tell whether {turn.Key} still runs, so it is not started again if it has ended. Mend its command there: {doubt!.Problem}";
+        let awaitsLibvirt = turn.Value.AwaitsLibvirt
+        where awaitsLibvirt || (turn.Value.Runs && doubt?.Times >= DoubtsToTell)
+        select awaitsLibvirt
+            ? $"libvirt on {node} has not answered the start of {turn.Key}, which counts as running there until it does. {RestartLibvirt}"
+            : $"{node} cannot tell whether {turn.Key} still runs, so it is not started again if it has ended. Mend its command there: {doubt!.Problem}";
 
     /// <inheritdoc />
     public bool HidesStrangers => true;
@@ -191,6 +197,9 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
     /// <inheritdoc />
     public async Task<RunningGuest?> SearchAsync(VmDefinition definition, bool isPlaced, CancellationToken cancellationToken = default)
     {
+        // Before the turn: a kill holds that while it waits for libvirt.
+        if (!Turn(definition.Id).IsStarting && _records.Find(definition.Id) is { } awaited && AwaitsLibvirt(awaited))
+            return Guest(awaited, RunState.Unknown);
         using var turn = await TurnAsync(definition.Id, cancellationToken).ConfigureAwait(false);
         var known = _records.Find(definition.Id);
         if (known is null && !isPlaced)
@@ -208,7 +217,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
             return null;
         }
 
-        return await AdoptAsync(record, turn, status).ConfigureAwait(false);
+        return AwaitsLibvirt(record) ? Guest(record, RunState.Unknown) : await AdoptAsync(record, turn, status).ConfigureAwait(false);
     }
 
     /// <inheritdoc />
@@ -310,11 +319,12 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
     {
         GuestStatus.Running => RunState.Running,
         GuestStatus.Unknown => RunState.Unknown,
-        _ when IsInherited(record, turn) => RunState.Prelaunch,
+        // Not as unbegun: that one is killed before the node's first report, and this one cannot be.
+        _ when turn.AwaitsLibvirt => RunState.Unknown,
+        _ when IsInherited(record, turn) || (turn.IsLeftToLibvirt && !record.HasStarted) => RunState.Prelaunch,
         // What is left of it can only be ended by an order now, and that tells why it cannot.
         _ when turn.IsStuck => RunState.Stopped,
         _ when record.HasStarted || turn.IsStarting || status == GuestStatus.Failed => RunState.Unknown,
-        _ when LibvirtStarts.Open(record, _settings.RunDirectory).Count > 0 => RunState.Unknown,
         _ => null,
     };
 
@@ -357,6 +367,10 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         if (!await EndRestOfStartAsync(record).ConfigureAwait(false))
             return StartGoesOn(record.Definition.Id);
         var isAnswered = await LibvirtStarts.AwaitAsync(record, _settings.RunDirectory, timeout < _settings.KillTimeout ? timeout : _settings.KillTimeout, _time).ConfigureAwait(false);
+        // A stop that ends the domain unseen would leave its start without an end for good.
+        if (IsUnanswered(record) && (await StatusAsync(record, CancellationToken.None).ConfigureAwait(false)).Status == GuestStatus.NotRunning)
+            return LibvirtGoesOn(record);
+        isAnswered &= !IsUnanswered(record);
         // The guest is stopped even without libvirt's answer: its domain may run already.
         var (result, problem) = await CallAsync(action, record, timeout, CancellationToken.None).ConfigureAwait(false);
         var hasEnded = result is { Succeeded: true };
@@ -365,7 +379,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
             return StartGoesOn(record.Definition.Id);
         // A launcher may have called virsh again during the stop.
         if (!isAnswered || LibvirtStarts.Open(record, _settings.RunDirectory).Count > 0)
-            return new StopOutcome(StopVerdict.Failed, $"{record.Definition.Id} must be taken for running: libvirt has not answered the virsh that starts it. Do not kill that virsh: libvirt may start the guest later all the same. Look at libvirt on this node.");
+            return LibvirtGoesOn(record);
         // An agent that lacks its configuration answers a stop with "done" and a probe with "not running", and looks at nothing. Only the question for a started guest shows that.
         var asked = Turn(record.Definition.Id).IsUnstarted ? record : record with { HasStarted = true };
         // What a call that failed has done is not known; an own command may call it a failure that nothing runs.
@@ -374,6 +388,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
             problem = "Its agent has reported the stop as done, and still calls it failed. Look whether the agent has its configuration and its programs on this node.";
         if (status != GuestStatus.NotRunning || (!hasEnded && _commands.StopsWhatDoesNotRun))
             return new StopOutcome(StopVerdict.Failed, $"{record.Definition.Id} must be taken for running. {problem} {doubt}".TrimEnd());
+        Turn(record.Definition.Id).AwaitsLibvirt = false;
         await _records.RemoveAsync(record.Definition.Id).ConfigureAwait(false);
         return new StopOutcome(action == GuestAction.Stop ? StopVerdict.Stopped : StopVerdict.Killed, $"{record.Definition.Id} does not run any more.");
     }
@@ -426,6 +441,8 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         var status = result is null ? GuestStatus.Unknown : _commands.StatusOf(result);
         if (status != GuestStatus.Unknown)
             Turn(record.Definition.Id).WasInstalled = true;
+        if (status == GuestStatus.Running && !record.HasStarted)
+            Turn(record.Definition.Id).CameUp = record.Token;
         return status;
     }
 
@@ -437,7 +454,7 @@ public sealed class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
         {
             var marked = action switch
             {
-                GuestAction.Start => GuestGroup.Within(StartKeeper.Around(InheritedStart.Marked(command, record, _settings.RunDirectory, Spared(record))), "commands"),
+                GuestAction.Start => GuestGroup.Within(StartKeeper.Around(InheritedStart.Marked(CallLogOf(record)?.WrittenBy(command) ?? command, record, _settings.RunDirectory, Spared(record))), "commands"),
                 GuestAction.Status => command,
                 _ => InheritedStop.Marked(command, record, _settings.RunDirectory),
             };

@@ -1,13 +1,17 @@
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Commands;
 
 /// <summary>
 /// The calls of <c>virsh</c> by which a command has asked libvirt to start a guest, as the agent VirtualDomain does. Libvirt goes on with a start whose caller is dead, and lists
-/// the domain only late: no stop finds it before. Only the end of the call tells that libvirt is done, so it is waited for and never killed.
+/// the domain only late: no stop finds it before. Only its answer tells that libvirt is done, so the call is waited for and never killed.
 /// </summary>
 internal static class LibvirtStarts
 {
+    // The kernel tells the age of a process no more exactly.
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1.0 / ProcessStat.TicksPerSecond);
+
     /// <summary>Whether a process is such a call. One that stays for the console, or whose end ends the guest, is none.</summary>
     public static bool IsCall(ProcessStat process) =>
         process.Name == "virsh" && InheritedStart.IsMarked(process) && process.Arguments()?.SelectMany(argument => argument.Split(' ')).ToList() is { } words
@@ -15,6 +19,10 @@ internal static class LibvirtStarts
 
     /// <summary>The calls for a guest that libvirt has not answered yet.</summary>
     public static List<ProcessStat> Open(GuestRecord record, string runDirectory) => InheritedStart.Left(record, runDirectory, ofAnyStart: true).FindAll(IsCall);
+
+    /// <summary>Whether a daemon of libvirt lives that may have got a call so long ago.</summary>
+    public static bool HasDaemonOlderThan(TimeSpan age) => ProcessStat.ReadAll().Any(
+        process => process is { IsDead: false, Name: "libvirtd" or "virtqemud" or "virtlxcd" or "virtxend" or "virtchd" } && process.Uptime() + Tick >= age && !MachineMark.IsOfAnother(process.Id));
 
     /// <summary>Waits for the answers; false if one has not come in time.</summary>
     public static Task<bool> AwaitAsync(GuestRecord record, string runDirectory, TimeSpan patience, TimeProvider time) =>

@@ -1,3 +1,5 @@
+using AkkaHa.Core.Model;
+
 namespace AkkaHa.Devices.Hypervisors.Commands;
 
 /// <summary>How often in a row a command could not tell whether its guest runs, and why not at first.</summary>
@@ -54,6 +56,18 @@ internal sealed class Turn : IDisposable
 
     /// <summary>Whether this daemon's start of the guest has not been called yet, or has said itself that it failed.</summary>
     public bool IsUnstarted { get; set; }
+
+    /// <summary>Whether this daemon's start of the guest has ended before libvirt answered it.</summary>
+    public bool IsLeftToLibvirt { get; set; }
+
+    /// <summary>Whether libvirt's answer to a start that has ended was still missing when the guests were listed last.</summary>
+    public bool AwaitsLibvirt { get; set; }
+
+    /// <summary>The token of the start whose guest was seen to run before that start had succeeded.</summary>
+    public Token? CameUp { get; set; }
+
+    /// <summary>When the <see cref="LibvirtCallLog"/> of its start was first missed: no call in it is younger.</summary>
+    public DateTimeOffset? CallLogLostAt { get; set; }
 
     public void BreakStart() => _start?.Cancel();
 

@@ -1,0 +1,27 @@
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Devices.Hypervisors.Commands;
+
+/// <content>Starts that a command has left to libvirt, which may carry them out at any time.</content>
+public sealed partial class CommandHypervisor
+{
+    private const string RestartLibvirt = "Restart libvirt there (libvirtd, or virtqemud): its running guests stay.";
+
+    /// <summary>Whether libvirt may still be at work on the start of a guest.</summary>
+    private bool AwaitsLibvirt(GuestRecord record) =>
+        !record.HasStarted && (LibvirtStarts.Open(record, _settings.RunDirectory).Count > 0 || IsUnanswered(record));
+
+    /// <summary>A start without an answer is over once its domain was seen, since a stop finds it from then on, or once the libvirt that was asked has ended.</summary>
+    private bool IsUnanswered(GuestRecord record)
+    {
+        var turn = Turn(record.Definition.Id);
+        return !record.HasStarted && turn.CameUp != record.Token
+            && CallLogOf(record)?.Unanswered(ifLost: () => turn.CallLogLostAt ??= _time.GetUtcNow()) is { } asked
+            && LibvirtStarts.HasDaemonOlderThan(_time.GetUtcNow() - asked);
+    }
+
+    private LibvirtCallLog? CallLogOf(GuestRecord record) => LibvirtCallLog.Of(StartOf(record), record, _settings.RunDirectory);
+
+    private static StopOutcome LibvirtGoesOn(GuestRecord record) =>
+        new(StopVerdict.Failed, $"{record.Definition.Id} must be taken for running: libvirt has not answered its start, and may still carry it out. Killing virsh does not end that. {RestartLibvirt}");
+}
