@@ -40,7 +40,8 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, ILiveMigration
                 return new IncomingOutcome(new StartOutcome(StartVerdict.GateClosed, $"{definition.Id} is not received: the gate closed meanwhile."));
             }
 
-            return new IncomingOutcome(new StartOutcome(StartVerdict.Started, $"{definition.Id} waits.", Seen(guest)), $"{machine.Name}:{guest.ProcessId}");
+            // Libvirt makes the process only when the source sends, so its driver names none.
+            return new IncomingOutcome(new StartOutcome(StartVerdict.Started, $"{definition.Id} waits.", World.Settings.SourcesEndEarly ? null : Seen(guest)), $"{machine.Name}:{guest.ProcessId}");
         });
     }
 

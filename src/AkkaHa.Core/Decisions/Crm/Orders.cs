@@ -38,8 +38,8 @@ public static class Orders
                     continue;
                 if (seen.ReportOf(node)?.Of(order.Id) is not { } known || known.Token < order.Token)
                     orders.Add(order);
-                // A second copy writes on until it has ended: a kill that failed is no answer.
-                else if (order is Order.Stop stop && resource.IsSplit && !known.IsReleased)
+                // A second copy writes on until it has ended, and a migration that was given up hides every copy on its destination: a kill that failed is no answer.
+                else if (order is Order.Stop stop && (resource.IsSplit || resource.Migration is { Phase: MigrationPhase.Aborting }) && !known.IsReleased)
                     orders.Add(stop with { IsRepeated = true });
             }
         }
