@@ -29,6 +29,16 @@ public static class DrillRefusals
     public static bool CostsMajority(ClusterState state, DrillKind kind, NodeName node, Observations seen) =>
         (Drill.TakesDown(kind) || kind == DrillKind.Crm) && !RemainingVotes.AreMajority(state, seen, node);
 
+    /// <summary>What the fault would take down with the node that is not at stake; null if nothing. Much may have changed since the drill was begun.</summary>
+    internal static string? Bystanders(ClusterState state, Drill drill, Observations seen)
+    {
+        if (drill.IsForced || !drill.TakesNodeDown)
+            return null;
+        var node = state.Nodes[drill.Node];
+        return Unwatched(state, node, seen).FirstOrDefault()?.TrimEnd('.')
+            ?? (Some(There(state, node, seen).Where(r => drill.KeepsOff(r, node.Name))) is { } left ? $"{left} would go down there" : null);
+    }
+
     /// <summary>What no word of an operator changes.</summary>
     private static string? Impossible(ClusterState state, BeginDrill command, Observations seen, ManagerSettings settings)
     {
@@ -75,15 +85,23 @@ public static class DrillRefusals
             yield break;
         if (Drill.TakesDown(command.Kind) && !node.DoubtedDevices.IsEmpty)
             yield return $"Its fence device {string.Join(", ", node.DoubtedDevices)} is not believed.";
-        // The log does not follow a guest that is ignored: where somebody has moved it, only the node tells.
-        var there = state.Resources.Values.Where(r => IsOn(r, node.Name) || seen.ReportOf(node)?.Of(r.Id) is { IsReleased: false }).ToList();
-        if (Drill.TakesDown(command.Kind) && Some(there.Where(r => !r.IsWanted)) is { } ignored)
-            yield return $"{ignored} would go down there: HA does not look after what it is to leave alone.";
-        if (Drill.TakesDown(command.Kind) && seen.ReportOf(node) is { Foreign.Guests: > 0 and var strangers })
-            yield return FormattableString.Invariant($"{strangers} guests that HA does not know would go down there.");
-        if (!command.RisksAll && Some(there.Where(r => r.IsWanted && !r.Definition.IsCanary && !MovesLive(r, node))) is { } still)
+        foreach (var loss in Drill.TakesDown(command.Kind) ? Unwatched(state, node, seen) : [])
+            yield return loss;
+        if (!command.RisksAll && Some(There(state, node, seen).Where(r => r.IsWanted && !r.Definition.IsCanary && !MovesLive(r, node))) is { } still)
             yield return $"{still} cannot move while it runs: it would be stopped, and started elsewhere.";
     }
+
+    private static IEnumerable<string> Unwatched(ClusterState state, NodeRecord node, Observations seen)
+    {
+        if (Some(There(state, node, seen).Where(r => !r.IsWanted)) is { } ignored)
+            yield return $"{ignored} would go down there: HA does not look after what it is to leave alone.";
+        if (seen.ReportOf(node) is { Foreign.Guests: > 0 and var strangers })
+            yield return FormattableString.Invariant($"{strangers} guests that HA does not know would go down there.");
+    }
+
+    // The log does not follow a guest that is ignored: where somebody has moved it, only the node tells.
+    private static IEnumerable<ResourceRecord> There(ClusterState state, NodeRecord node, Observations seen) =>
+        state.Resources.Values.Where(r => IsOn(r, node.Name) || seen.ReportOf(node)?.Of(r.Id) is { IsReleased: false });
 
     private static bool MovesLive(ResourceRecord resource, NodeRecord node) =>
         node.MigratesLive && resource.Id.Kind != ResourceKind.Ct && !resource.Definition.Disks.Any(disk => disk.IsTemporary);

@@ -46,6 +46,8 @@ public static class DrillSteps
             // Guests took minutes to move away; a voter may have gone since the drill was begun.
             if (next == DrillPhase.Struck && DrillRefusals.CostsMajority(state, drill.Kind, drill.Node, seen))
                 return [Interrupt(drill, news, $"without {drill.Node} the cluster would have no majority of the votes any more")];
+            if (next == DrillPhase.Struck && DrillRefusals.Bystanders(state, drill, seen) is { } bystanders)
+                return [Interrupt(drill, news, bystanders)];
             // A node that is not proven off is not switched on again before it is.
             var step = Ending(state, drill, news, seen) with { Phase = next };
             if (ClusterStateMachine.Refusal(state, step) is null)

@@ -1,0 +1,32 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Core.Tests.Decisions.Placement;
+
+namespace AkkaHa.Core.Tests.Decisions.Drills;
+
+/// <summary>Emptying a node for a drill may take minutes. What would have refused the drill at its beginning ends it before the fault.</summary>
+public class DrillBystanderTests
+{
+    [Theory]
+    [InlineData("nothing", false, true)]
+    [InlineData("ignored", false, false)]
+    [InlineData("stranger", false, false)]
+    [InlineData("ignored", true, true)]
+    public void A_node_is_struck_with_a_guest_that_stays_there_only_by_force(string meanwhile, bool isForced, bool isStruck)
+    {
+        var cluster = new Cluster(3) { MigratesLive = true };
+        cluster.Change(state => state.Nodes.Values.Aggregate(state, (next, node) => next.With(node with { MigratesLive = true })));
+        cluster.Add(1, on: 2).Run();
+        cluster.Submit(new BeginDrill(DrillKind.PowerOff, Cluster.Node(2)) { IsForced = isForced });
+
+        if (meanwhile == "ignored")
+            cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Ignored));
+        if (meanwhile == "stranger")
+            cluster.Foreign[Cluster.Node(2)] = new ForeignLoad(1, 0, 0);
+        cluster.Run();
+
+        var drill = cluster.State.Drills[^1];
+        Assert.Equal(isStruck, drill.StruckAt is not null);
+        Assert.Equal(!isStruck, drill.Interrupted?.Contains("would go down there", StringComparison.Ordinal) == true);
+    }
+}
