@@ -49,17 +49,19 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
         Receive<LocalEffect.Found>(m => Take(_guest.Find(m)));
         Receive<LocalEffect.StandsStill>(m => Take(_guest.StandStill(m.Guest)));
         Receive<LocalEffect.LeftOver>(_ => Take(_guest.EndLeftOver()));
-        Receive<Answer>(m => Take((_guest with { IsDisarmed = node.LeaseGuard.LeaseFreeSince is not null }).Answer(m.What, Context.System.Scheduler.MonotonicClock)));
+        Receive<Answer>(m => Take(GuestNow.Answer(m.What, Context.System.Scheduler.MonotonicClock)));
         Receive<MigrationProgress>(m => Take(_guest.Progress(m)));
         Receive<SetHealthCheck>(m => Take(_guest.Guard(m.Check)));
         Receive<GuestReady>(m => Take(_guest.Ready(m.Process)));
-        Receive<GuestHangs>(m => Take(_guest.Hang(m.Process, m.GivesUp, m.Reason)));
+        Receive<GuestHangs>(m => Take(GuestNow.Hang(m.Process, m.GivesUp, m.Reason)));
         Receive<DiskHolderAnswer>(m => EndQuestion(m.MayRun), m => m.Question == Question);
         Receive<Step>(step => step.Run());
     }
 
     /// <inheritdoc />
     public ITimerScheduler Timers { get; set; } = null!;
+
+    private GuestDriver GuestNow => _guest with { IsDisarmed = _node.LeaseGuard.LeaseFreeSince is not null };
 
     private IMigrationHost? Host => _node.VmHost as IMigrationHost;
 

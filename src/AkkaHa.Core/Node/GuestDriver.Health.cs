@@ -37,6 +37,8 @@ public sealed partial record GuestDriver
     /// <param name="reason">What it failed.</param>
     public GuestStep Hang(int process, bool givesUp, string reason) =>
         IsBusy || LookedAfter is null || process != Process || Stand != GuestState.Running ? Do()
+        // An order that was under way at the disarming has brought the check. The CRM gives it again after the arming.
+        : IsDisarmed ? Guard(null)
         : givesUp ? GiveUp(reason)
         : !Resets ? GiveUp($"{reason}; the hypervisor cannot reset it")
         : Do(new GuestEffect.Warn($"{Id} hangs and is reset: {reason}")).Then(g => g.Ask<string?>(

@@ -32,6 +32,7 @@ public sealed class GuestTranscript
         "left-over" => _guest.EndLeftOver(),
         "copied" => _guest.Progress(new MigrationProgress(0, 100 - LocalTranscript.Number(words[1]), 100)),
         "check" => _guest.Guard(new HealthCheck(HealthKind.GuestAgent, "")),
+        "disarmed" => new(_guest with { IsDisarmed = true }, []),
         "ready" => _guest.Ready(LocalTranscript.Number(words[1])),
         "hangs" => _guest.Hang(LocalTranscript.Number(words[1]), words[2] == "again", "it does not answer"),
         _ => throw new FormatException($"'{words[0]}' is no command of a transcript."),
