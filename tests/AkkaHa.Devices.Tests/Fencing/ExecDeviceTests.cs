@@ -18,6 +18,19 @@ public sealed class ExecDeviceTests : IDisposable
     private ExecDevice Device(string script, bool provesOff = true, bool hasStatus = true) =>
         new(new ExecSettings("own", [_folder.Script("fence", script)]) { ProvesOff = provesOff, HasStatus = hasStatus, Timing = Hasty }, Real.Tools, Real.Time);
 
+    [Theory]
+    [InlineData("/opt/pdu alpha", "/opt/pdu beta", true)]
+    [InlineData("/opt/bmc", "/opt/pdu", false)]
+    [InlineData("sh /opt/bmc.sh", "sh /opt/pdu.sh", false)]
+    [InlineData("/usr/bin/sudo -n python3 /opt/bmc.py", "/usr/bin/sudo -n python3 /opt/pdu.py", false)]
+    [InlineData("/usr/bin/python3 /opt/pdu.py --plug 9", "/usr/bin/python3 /opt/pdu.py --plug 10", true)]
+    public void Two_devices_are_of_one_type_by_their_script_and_not_by_what_runs_it(string one, string other, bool areAlike)
+    {
+        static string MeansOf(string command) => new ExecDevice(new ExecSettings("own", [.. command.Split(' ')]), Real.Tools, Real.Time).Means;
+
+        Assert.Equal(areAlike, MeansOf(one) == MeansOf(other));
+    }
+
     [Fact]
     public async Task The_command_gets_action_and_node_and_its_state_is_believed()
     {

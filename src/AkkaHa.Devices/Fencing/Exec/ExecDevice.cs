@@ -42,7 +42,7 @@ public sealed class ExecDevice : IFenceDevice
     public string Kind => "exec";
 
     /// <inheritdoc />
-    public string Means => $"exec {Path.GetFileName(_settings.Command[0])}";
+    public string Means => $"exec {CommandType.Of(_settings.Command)}";
 
     /// <inheritdoc />
     public bool ProvesOff => _settings.ProvesOff;
