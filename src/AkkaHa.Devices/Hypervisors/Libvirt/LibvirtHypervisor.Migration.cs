@@ -84,7 +84,8 @@ public sealed partial class LibvirtHypervisor : ILiveMigration
     {
         if (Find(id) is not { } guest)
             return await MigrationAsync(id, cancellationToken).ConfigureAwait(false);
-        var outcome = await _migration.RunOnAsync(guest, id, DestinationOf(guest), "it was cancelled").ConfigureAwait(false);
+        // A new daemon reports nothing before this has ended, and would be fenced for a libvirt that stays away, here or on the destination. It is asked again.
+        var outcome = await _migration.RunOnAsync(guest, id, DestinationOf(guest), "it was cancelled", _settings.Timeouts.Command).ConfigureAwait(false);
         if (outcome.Stage == MigrationStage.Failed)
             Forget(SendingOf(guest.Name));
         return outcome;

@@ -74,7 +74,7 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
         while (!await sending.IsCompletedWithinAsync(AbortInterval, time, CancellationToken.None).ConfigureAwait(false))
             await AskAsync("domjobabort", guest.Domain).ConfigureAwait(false);
         return (await sending.ConfigureAwait(false)).Problem is { } problem
-            ? await RunOnAsync(guest, id, target, givenUp ?? problem).ConfigureAwait(false)
+            ? await RunOnAsync(guest, id, target, givenUp ?? problem, LongestEnd).ConfigureAwait(false)
             : new MigrationOutcome(MigrationStage.AtSwitchOver, $"All of {id} has arrived on {target.Node}, where it stands still.");
     }
 
@@ -83,14 +83,14 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
     /// <param name="id">The resource.</param>
     /// <param name="target">Where it was being sent; null if that is not known.</param>
     /// <param name="reason">Why it does not leave, without a full stop.</param>
-    public async Task<MigrationOutcome> RunOnAsync(LibvirtGuest guest, ResourceId id, LibvirtDestination? target, string reason)
+    /// <param name="patience">How long a job of libvirt is waited for.</param>
+    public async Task<MigrationOutcome> RunOnAsync(LibvirtGuest guest, ResourceId id, LibvirtDestination? target, string reason, TimeSpan patience)
     {
         var started = time.GetTimestamp();
         while (!guest.Process.HasExited && time.GetElapsedTime(started) < LongestEnd)
         {
             var job = await JobAsync(guest).ConfigureAwait(false);
-            // A new daemon reports nothing before this has ended, and would be fenced for a libvirt that stays away.
-            if (job == DomainJob.Unknown && time.GetElapsedTime(started) >= settings.Timeouts.Command)
+            if (job != DomainJob.None && time.GetElapsedTime(started) >= (job == DomainJob.Unknown ? settings.Timeouts.Command : patience))
                 break;
             if (job is DomainJob.Sending or DomainJob.Other)
                 await AskAsync("domjobabort", guest.Domain).ConfigureAwait(false);
