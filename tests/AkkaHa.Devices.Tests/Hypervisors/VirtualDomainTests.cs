@@ -62,8 +62,10 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
 
             if (isLogLost)
                 File.Delete(_folder["run/vm-107.libvirt-calls"]);
-            await using var restarted = Make(Real.Patience);
+            var clock = new SteppedClock();
+            await using var restarted = Make(Real.Patience, time: clock);
             Assert.Contains("Restart libvirt", (await restarted.KillAsync(Id)).Detail, StringComparison.Ordinal);
+            clock.Step = TimeSpan.FromDays(3650);
             Assert.False((await restarted.SpawnPausedAsync(Definition, Real.Token(6))).Runs);
             Assert.Equal(RunState.Unknown, Assert.Single(await restarted.ListAsync()).State);
             Assert.StartsWith("libvirt on pve1 has not answered the start of vm:107", Assert.Single(restarted.Doubts(new NodeName("pve1"))), StringComparison.Ordinal);
@@ -100,13 +102,32 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
         Assert.Empty(await hypervisor.ListAsync());
     }
 
-    [Fact]
-    public async Task A_libvirt_that_began_after_a_call_has_not_got_it()
-    {
-        await daemons.ReadyAsync("pve1");
+    [Theory]
+    [InlineData(new[] { 9 }, true)]
+    [InlineData(new[] { 10 }, false)]
+    [InlineData(new[] { 9, 11 }, false)]
+    [InlineData(new int[0], false)]
+    public void Libvirt_counts_as_restarted_only_where_its_daemons_are_seen_and_all_are_younger_than_the_call(int[] ages, bool isRestarted) =>
+        Assert.Equal(isRestarted, LibvirtStarts.IsRestarted([.. ages.Select(age => TimeSpan.FromSeconds(age))], sinceCall: TimeSpan.FromSeconds(10)));
 
-        Assert.True(LibvirtStarts.HasDaemonOlderThan(TimeSpan.Zero));
-        Assert.False(LibvirtStarts.HasDaemonOlderThan(TimeSpan.FromDays(36_500)));
+    [Fact]
+    public async Task No_start_is_made_without_room_for_its_calls_to_libvirt()
+    {
+        Directory.CreateDirectory(_folder["run"]);
+        await Real.RunAsync("mount", "-t", "tmpfs", "-o", "size=64k", "tmpfs", _folder["run"]);
+        try
+        {
+            await using var hypervisor = Make(Real.Patience);
+
+            var spawned = await hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
+
+            Assert.Equal((StartVerdict.Failed, null), (spawned.Verdict, spawned.Guest));
+            Assert.Contains("vm-107.libvirt-calls", spawned.Detail, StringComparison.Ordinal);
+        }
+        finally
+        {
+            await Real.RunAsync("umount", _folder["run"]);
+        }
     }
 
     [Theory]
@@ -189,13 +210,20 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
         Assert.Single(LibvirtStarts.Open(new GuestRecord(Definition, Real.Token(5)), _folder["run"]));
     }
 
-    private CommandHypervisor Make(TimeSpan killTimeout, string afterStart = ":")
+    private CommandHypervisor Make(TimeSpan killTimeout, string afterStart = ":", TimeProvider? time = null)
     {
         var agent = _folder.Script("VirtualDomain", $"""
             HA_RSCTMP={_folder.Path} HA_LOGFACILITY=none /usr/lib/ocf/resource.d/heartbeat/VirtualDomain "$@" || exit
             [ "$1" != start ] || {afterStart}
             """);
         var parameters = new Dictionary<string, string> { ["config"] = _folder["{name}.xml"], ["hypervisor"] = daemons.UriOf("pve1"), ["force_stop"] = "true" };
-        return new CommandHypervisor(new OcfCommands(agent, parameters), new CommandSettings(_folder["run"]) { KillTimeout = killTimeout, StatusTimeout = Real.Patience }, Real.Tools, Real.Time);
+        return new CommandHypervisor(new OcfCommands(agent, parameters), new CommandSettings(_folder["run"]) { KillTimeout = killTimeout, StatusTimeout = Real.Patience }, Real.Tools, time ?? Real.Time);
+    }
+
+    private sealed class SteppedClock : TimeProvider
+    {
+        public TimeSpan Step { get; set; }
+
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Step;
     }
 }

@@ -11,13 +11,18 @@ public sealed partial class CommandHypervisor
     private bool AwaitsLibvirt(GuestRecord record) =>
         !record.HasStarted && (LibvirtStarts.Open(record, _settings.RunDirectory).Count > 0 || IsUnanswered(record));
 
-    /// <summary>A start without an answer is over once its domain was seen, since a stop finds it from then on, or once the libvirt that was asked has ended.</summary>
+    /// <summary>A start without an answer is over once its domain was seen, since a stop finds it from then on, or once libvirt was restarted.</summary>
     private bool IsUnanswered(GuestRecord record)
     {
         var turn = Turn(record.Definition.Id);
-        return !record.HasStarted && turn.CameUp != record.Token
-            && CallLogOf(record)?.Unanswered(ifLost: () => turn.CallLogLostAt ??= _time.GetUtcNow()) is { } asked
-            && LibvirtStarts.HasDaemonOlderThan(_time.GetUtcNow() - asked);
+        var isOpen = !record.HasStarted && turn.CameUp != record.Token && CallLogOf(record)?.MayLackAnswer() == true;
+        // Not the time in the log: a wall clock that steps forward would make libvirt look restarted.
+        var since = turn.UnansweredSince = isOpen ? turn.UnansweredSince ?? _time.GetTimestamp() : null;
+        if (since is not { } noticed)
+            return false;
+        // Before the ages are read: the time between must not make a daemon look younger than the call.
+        var sinceCall = _time.GetElapsedTime(noticed);
+        return !LibvirtStarts.IsRestarted(LibvirtStarts.DaemonAges(), sinceCall);
     }
 
     private LibvirtCallLog? CallLogOf(GuestRecord record) => LibvirtCallLog.Of(StartOf(record), record, _settings.RunDirectory);

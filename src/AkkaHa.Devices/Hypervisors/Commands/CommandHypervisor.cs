@@ -79,7 +79,7 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
             InheritedStop.End(record, [_commands.Call(GuestAction.Stop, record, _settings.KillTimeout), _commands.Call(GuestAction.Kill, record, _settings.KillTimeout)], _settings.RunDirectory);
             record = record with { StartArguments = _commands.Call(GuestAction.Start, record, _settings.StartTimeout).Arguments, Command = _commands.Origin };
             CallLogOf(record)?.Begin();
-            (turn.IsOwn, turn.IsLeftToLibvirt, turn.CameUp, turn.CallLogLostAt) = (true, false, null, null);
+            (turn.IsOwn, turn.IsLeftToLibvirt, turn.AwaitsLibvirt, turn.CameUp, turn.UnansweredSince) = (true, false, false, null, null);
             await _records.WriteAsync(record, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or TimeoutException)
@@ -109,6 +109,7 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
             {
                 turn.Runs = true;
                 await _records.KeepAsync(record with { HasStarted = true }).ConfigureAwait(false);
+                CallLogOf(record)?.End();
                 return new StartOutcome(StartVerdict.Started, $"{id} runs.", Guest(record, RunState.Running));
             }
 
@@ -185,7 +186,7 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
     public IEnumerable<string> Doubts(NodeName node) =>
         from turn in _turns.OrderBy(turn => turn.Key)
         let doubt = turn.Value.Doubt
-        let awaitsLibvirt = turn.Value.AwaitsLibvirt
+        let awaitsLibvirt = turn.Value.AwaitsLibvirt && _records.Known().Any(record => record.Definition.Id == turn.Key && !record.HasStarted)
         where awaitsLibvirt || (turn.Value.Runs && doubt?.Times >= DoubtsToTell)
         select awaitsLibvirt
             ? $"libvirt on {node} has not answered the start of {turn.Key}, which counts as running there until it does. {RestartLibvirt}"
@@ -281,6 +282,9 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
                 // One that hangs keeps its turn, and no other guest waits for it.
                 if (turn.Runs && turn.TryTake())
                     _ = LookAfterAsync(id, turn);
+                // The sooner a call is noted, the surer a libvirt that is restarted for it counts as another one.
+                else if (turn.IsStarting && _records.Known().FirstOrDefault(record => record.Definition.Id == id) is { } starting)
+                    _ = IsUnanswered(starting);
             }
         }
     }
@@ -388,7 +392,7 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
             problem = "Its agent has reported the stop as done, and still calls it failed. Look whether the agent has its configuration and its programs on this node.";
         if (status != GuestStatus.NotRunning || (!hasEnded && _commands.StopsWhatDoesNotRun))
             return new StopOutcome(StopVerdict.Failed, $"{record.Definition.Id} must be taken for running. {problem} {doubt}".TrimEnd());
-        Turn(record.Definition.Id).AwaitsLibvirt = false;
+        CallLogOf(record)?.End();
         await _records.RemoveAsync(record.Definition.Id).ConfigureAwait(false);
         return new StopOutcome(action == GuestAction.Stop ? StopVerdict.Stopped : StopVerdict.Killed, $"{record.Definition.Id} does not run any more.");
     }

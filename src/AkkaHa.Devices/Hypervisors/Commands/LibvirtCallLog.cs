@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using AkkaHa.Devices.Processes;
 
@@ -10,6 +9,9 @@ namespace AkkaHa.Devices.Hypervisors.Commands;
 /// </summary>
 internal sealed partial class LibvirtCallLog
 {
+    // A call of virsh writes about 3 KiB, and a start makes a few.
+    private const int Room = 256 * 1024;
+
     private readonly string _path;
 
     private LibvirtCallLog(string path) => _path = path;
@@ -23,27 +25,25 @@ internal sealed partial class LibvirtCallLog
             ? new LibvirtCallLog(Path.GetFullPath(Path.Combine(runDirectory, record.Name + ".libvirt-calls")))
             : null;
 
-    /// <summary>When the newest start was asked for that has no answer in a log; null if all have one.</summary>
-    public static DateTimeOffset? Unanswered(IEnumerable<string> lines)
-    {
-        var open = new Dictionary<string, DateTimeOffset>();
-        foreach (var call in lines.Select(line => StartCall().Match(line)).Where(call => call.Success))
-        {
-            var id = $"{call.Groups["thread"]} {call.Groups["serial"]}";
-            if (call.Groups["way"].Value == "RX")
-                open.Remove(id);
-            else if (DateTimeOffset.TryParseExact(call.Groups["time"].Value, "yyyy-MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var asked))
-                open[id] = asked;
-        }
-
-        return open.Count == 0 ? null : open.Values.Max();
-    }
-
-    /// <summary>Makes it empty, before the start.</summary>
+    /// <summary>Makes it empty before the start, and takes the room that it needs: libvirt drops the lines that do not fit, and says nothing.</summary>
+    /// <exception cref="IOException">The run directory has no room for it.</exception>
     public void Begin()
     {
         Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
-        File.WriteAllText(_path, "");
+        File.OpenHandle(_path, FileMode.Create, FileAccess.Write, FileShare.ReadWrite, preallocationSize: Room).Dispose();
+    }
+
+    /// <summary>Gives the room back when the start is over. The file stays, since a missing one stands for a call without an answer.</summary>
+    public void End()
+    {
+        try
+        {
+            File.OpenHandle(_path, FileMode.Truncate, FileAccess.Write, FileShare.ReadWrite).Dispose();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The next start makes it anew.
+        }
     }
 
     /// <summary>The command, told to write the log.</summary>
@@ -52,21 +52,21 @@ internal sealed partial class LibvirtCallLog
         Environment = new Dictionary<string, string?>(start.Environment) { ["LIBVIRT_LOG_FILTERS"] = "2:rpc.netclient", ["LIBVIRT_LOG_OUTPUTS"] = $"2:file:{_path}" },
     };
 
-    /// <summary>When a start was asked for that libvirt has not answered; null if there is none.</summary>
-    /// <param name="ifLost">The answer where the log cannot be read: that is no good news.</param>
-    public DateTimeOffset? Unanswered(Func<DateTimeOffset> ifLost)
+    /// <summary>Whether a start was asked for that libvirt has not answered. A log that cannot be read is no good news.</summary>
+    public bool MayLackAnswer()
     {
         try
         {
-            return Unanswered(File.ReadAllLines(_path));
+            return File.ReadLines(_path).Select(line => StartCall().Match(line)).Where(call => call.Success)
+                .GroupBy(call => (call.Groups["thread"].Value, call.Groups["serial"].Value)).Any(call => call.Last().Groups["way"].Value != "RX");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return ifLost();
+            return true;
         }
     }
 
-    // 10 is DOMAIN_CREATE_XML and 54 is DOMAIN_RESTORE of libvirt's remote protocol: 'virsh create' and 'virsh restore'.
-    [GeneratedRegex(@"^(?<time>[-0-9]+ [:.0-9]+)\+0000: (?<thread>[0-9]+): .* RPC_CLIENT_MSG_(?<way>TX_QUEUE|RX): .* prog=536903814 vers=1 proc=(10|54) .* serial=(?<serial>[0-9]+)$")]
+    // Of libvirt's remote protocol: 9 and 196 are 'virsh start', 10 is 'virsh create', 54 is 'virsh restore'.
+    [GeneratedRegex(@"^\S+ \S+ (?<thread>[0-9]+): .* RPC_CLIENT_MSG_(?<way>TX_QUEUE|RX): .* prog=536903814 vers=1 proc=(9|10|54|196) .* serial=(?<serial>[0-9]+)$")]
     private static partial Regex StartCall();
 }

@@ -20,9 +20,16 @@ internal static class LibvirtStarts
     /// <summary>The calls for a guest that libvirt has not answered yet.</summary>
     public static List<ProcessStat> Open(GuestRecord record, string runDirectory) => InheritedStart.Left(record, runDirectory, ofAnyStart: true).FindAll(IsCall);
 
-    /// <summary>Whether a daemon of libvirt lives that may have got a call so long ago.</summary>
-    public static bool HasDaemonOlderThan(TimeSpan age) => ProcessStat.ReadAll().Any(
-        process => process is { IsDead: false, Name: "libvirtd" or "virtqemud" or "virtlxcd" or "virtxend" or "virtchd" } && process.Uptime() + Tick >= age && !MachineMark.IsOfAnother(process.Id));
+    /// <summary>How long the daemons of libvirt have lived that this process can see.</summary>
+    public static List<TimeSpan> DaemonAges() =>
+    [
+        .. from process in ProcessStat.ReadAll()
+           where process is { IsDead: false, Name: "libvirtd" or "virtqemud" or "virtlxcd" or "virtxend" or "virtchd" } && !MachineMark.IsOfAnother(process.Id)
+           select process.Uptime(),
+    ];
+
+    /// <summary>Whether libvirt was restarted since a call. Where no daemon is seen, the one that got the call may live out of sight.</summary>
+    public static bool IsRestarted(List<TimeSpan> daemonAges, TimeSpan sinceCall) => daemonAges.Count > 0 && daemonAges.TrueForAll(age => age + Tick < sinceCall);
 
     /// <summary>Waits for the answers; false if one has not come in time.</summary>
     public static Task<bool> AwaitAsync(GuestRecord record, string runDirectory, TimeSpan patience, TimeProvider time) =>

@@ -66,8 +66,8 @@ internal sealed class Turn : IDisposable
     /// <summary>The token of the start whose guest was seen to run before that start had succeeded.</summary>
     public Token? CameUp { get; set; }
 
-    /// <summary>When the <see cref="LibvirtCallLog"/> of its start was first missed: no call in it is younger.</summary>
-    public DateTimeOffset? CallLogLostAt { get; set; }
+    /// <summary>When this daemon first saw that its start has no answer in the <see cref="LibvirtCallLog"/>, as a monotonic timestamp.</summary>
+    public long? UnansweredSince { get; set; }
 
     public void BreakStart() => _start?.Cancel();
 
