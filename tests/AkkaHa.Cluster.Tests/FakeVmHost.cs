@@ -19,6 +19,8 @@ internal partial class FakeVmHost : IVmHost
 
     public bool KillFails { get; set; }
 
+    public bool KillHangs { get; set; }
+
     /// <summary>How many looks at what runs fail before one works.</summary>
     public int ListFailures { get; set; }
 
@@ -68,6 +70,8 @@ internal partial class FakeVmHost : IVmHost
     public Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default)
     {
         Calls.Enqueue($"kill {id}");
+        if (KillHangs)
+            return new TaskCompletionSource<StopOutcome>().Task;
         if (KillFails)
             return Task.FromResult(new StopOutcome(StopVerdict.Failed, "it does not die"));
         _guests.TryRemove(id, out _);

@@ -26,7 +26,7 @@ public sealed partial class LrmActor
         switch (survivor.Next)
         {
             case SurvivorStep.Kill:
-                Then(_node.VmHost.KillAsync(survivor.Guest.Id!.Value, _stopped.Token), outcome => Settle(survivor with { IsGone = outcome.IsGone }, migration), Fail);
+                Kill(survivor, migration);
                 break;
             case SurvivorStep.AskStage:
                 Then(migration!.MigrationAsync(survivor.Guest.Id!.Value, _stopped.Token), outcome => Settle(survivor with { Stage = outcome.Stage }, migration), Fail);
@@ -45,6 +45,23 @@ public sealed partial class LrmActor
             default:
                 throw new InvariantViolation($"the LRM does not know the step {survivor.Next}");
         }
+    }
+
+    // The answer or the end of the patience, whichever comes first. The kill goes on, and a later look finds its result.
+    private void Kill(Survivor survivor, ILiveMigration? migration)
+    {
+        var isOpen = true;
+        void GoOn(bool isGone)
+        {
+            if (!isOpen)
+                return;
+            isOpen = false;
+            Timers.Cancel(survivor);
+            Settle(survivor with { IsGone = isGone }, migration);
+        }
+
+        Timers.StartSingleTimer(survivor, new Step(() => GoOn(isGone: false)), Survivor.KillPatience);
+        Then(_node.VmHost.KillAsync(survivor.Guest.Id!.Value, _stopped.Token), outcome => GoOn(outcome.IsGone), Fail);
     }
 
     private void Fail(string why) => throw new InvalidOperationException(

@@ -23,6 +23,9 @@ public enum SurvivorStep
 /// <param name="Stage">Where its migration away from here stands; null while that is not known.</param>
 public sealed record Survivor(RunningGuest Guest, MigrationStage? Stage = null)
 {
+    /// <summary>How long the first report waits for a kill. A node that reports nothing is fenced with all its guests, and a guest's command may hang for longer than that takes.</summary>
+    public static readonly TimeSpan KillPatience = TimeSpan.FromSeconds(8);
+
     /// <summary>Whether its migration was given up; <see cref="Stage"/> tells what came of that.</summary>
     public bool IsCancelled { get; init; }
 

@@ -248,6 +248,17 @@ public sealed class LrmActorTests : ActorTests
     }
 
     [Fact]
+    public void One_whose_kill_hangs_does_not_keep_the_node_silent_and_is_reported_as_a_copy_that_waits()
+    {
+        _host.Put(_vm, RunState.Prelaunch);
+        _host.KillHangs = true;
+
+        Lrm();
+
+        Assert.Equal(GuestState.Incoming, AwaitReport(_ => true).Of(_vm.Id)!.State);
+    }
+
+    [Fact]
     public void Nothing_is_reported_while_a_start_of_an_earlier_incarnation_is_under_way()
     {
         _host.StartGate = new TaskCompletionSource();
