@@ -4,7 +4,7 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions.Drills;
 
-/// <summary>Emptying a node for a drill may take minutes. What would have refused the drill at its beginning ends it before the fault.</summary>
+/// <summary>Emptying a node for a drill may take minutes. A guest that stays there and is not at stake ends the drill before the fault.</summary>
 public class DrillBystanderTests
 {
     [Theory]
