@@ -201,6 +201,14 @@ internal sealed class Machine
         StartDaemon();
     }
 
+    /// <summary>Another machine takes its name and address, as one that was replaced and is switched on again.</summary>
+    public void SwapFor(string identity)
+    {
+        CutPower("another machine takes its place");
+        Identity = identity;
+        PowerOn();
+    }
+
     public void PowerOff(string why)
     {
         StaysOff = true;

@@ -80,10 +80,18 @@ public class CleanLeaveTests
     public void A_clone_is_an_incident_once_and_is_not_admitted()
     {
         var clone = Report() with { Identity = "machine-9", Session = new Session(new Boot(_pve1, new BootId("b2")), 1), AsOf = 99 };
-        Assert.Null(Do(Assert.IsType<RecordIncident>(Assert.Single(Decide(clone)))));
+        Assert.Collection(Decide(clone), command => Assert.Null(Do(Assert.IsType<LoseNode>(command))), command => Assert.Null(Do(Assert.IsType<RecordIncident>(command))));
         Assert.Contains("has the identity machine-9", Assert.Single(_state.Incidents).Text, StringComparison.Ordinal);
         Assert.Empty(Decide(clone));
-        Assert.Equal(_session, Node.Session);
+        Assert.Equal((_session.Boot, NodeCondition.Lost), (Node.Admitted, Node.Condition));
+    }
+
+    [Fact]
+    public void A_boot_whose_machine_id_was_changed_is_an_incident_and_is_not_lost()
+    {
+        var renamed = Report() with { Identity = "machine-9", Session = _session with { StartedAtNanos = 11 }, AsOf = 99 };
+
+        Assert.IsType<RecordIncident>(Assert.Single(Decide(renamed)));
     }
 
     [Fact]

@@ -22,6 +22,9 @@ public static class Admissions
             state.Nodes.TryGetValue(name, out var node);
             if (node?.IsMachine(report.Identity) == false)
             {
+                // It has the node's place among the members, so nobody would miss the machine that runs the guests.
+                if (node is { IsOnline: true, Admitted: { } admitted } && admitted != report.Session.Boot)
+                    yield return new LoseNode(admitted, $"another machine has joined as {name}") { At = seen.Clock, HoldsStrangers = true };
                 yield return new RecordIncident(name.Value, $"a machine that calls itself {name} has the identity {report.Identity}, but {name} is known as "
                     + $"{node.Identity}: it is a clone, or the node was installed anew. It is not admitted and runs no guest. "
                     + $"If it is to take the place of the old machine, say so: akkaha node replace {name}");
