@@ -117,9 +117,7 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
                 _node.DiskOwnership?.Forget(forget.Holder);
                 break;
             case GuestEffect.Start start:
-                _starting?.Dispose();
-                _starting = CancellationTokenSource.CreateLinkedTokenSource(_stopped);
-                Await(_node.VmHost.StartAsync(Definition(start.Definition), start.Token, _starting.Token));
+                Await(_node.VmHost.StartAsync(Definition(start.Definition), start.Token, UntilCalledBack()));
                 break;
             case GuestEffect.ShutDown shutDown:
                 Await(_node.VmHost.StopAsync(_id, shutDown.Within ?? _node.Times.StopTimeout, _stopped));
@@ -137,7 +135,7 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
                 Await(Host!.PrepareIncomingAsync(Definition(prepare.Definition), prepare.Token, ListenAddress(), _stopped));
                 break;
             case GuestEffect.Continue arrived:
-                Await(Host!.ContinueIncomingAsync(Definition(arrived.Definition), arrived.Token, _stopped));
+                Await(Host!.ContinueIncomingAsync(Definition(arrived.Definition), arrived.Token, UntilCalledBack()));
                 break;
             case GuestEffect.Send send:
                 var self = Self;
@@ -158,6 +156,13 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
             default:
                 throw new InvariantViolation($"the resource's actor cannot carry out {effect}");
         }
+    }
+
+    private CancellationToken UntilCalledBack()
+    {
+        _starting?.Dispose();
+        _starting = CancellationTokenSource.CreateLinkedTokenSource(_stopped);
+        return _starting.Token;
     }
 
     private void Await<T>(Task<T> work, Func<T, object?>? read = null) =>

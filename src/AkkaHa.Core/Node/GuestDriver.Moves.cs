@@ -114,8 +114,9 @@ public sealed partial record GuestDriver
             (g, guest) => guest switch
             {
                 null => g.Done(null, GuestState.Failed, $"the copy of {Id} that waited on {Node} is gone"),
+                _ when g.IsCalledBack => g.Stay(),
                 { State: RunState.Arrived or RunState.Paused or RunState.Running } =>
-                    g.Ask<StartOutcome>(new GuestEffect.Continue(order.Definition, order.Token), (g, outcome) => g.Started(outcome), (g, why) => g.CleanUp(why)),
+                    g.Ask<StartOutcome>(new GuestEffect.Continue(order.Definition, order.Token), (g, outcome) => g.Started(outcome), (g, why) => g.StartBrokeOff(why)),
                 { State: RunState.Incoming or RunState.Unknown } when looks > 0 => g.Again(g => g.LetArrivedRun(order, looks - 1)),
                 _ => g.CleanUp($"{Id} did not arrive whole on {Node}."),
             },

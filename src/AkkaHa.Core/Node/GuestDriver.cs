@@ -6,7 +6,7 @@ namespace AkkaHa.Core.Node;
 
 /// <summary>
 /// What becomes of one guest on this node. One order is carried out at a time; a newer one waits for the end of the one under way and replaces any other that
-/// waits. Only the copying of a migration is broken off for it, and a start for a stop.
+/// waits. Only the copying of a migration is broken off for it, and a start or an arrival for a stop.
 /// </summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Node">This node.</param>
@@ -47,6 +47,9 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     private TimeSpan Now { get; init; }
 
     private bool IsBusy => Next is not null;
+
+    // A stop breaks off only the work that is under way. What would let the guest run after that must not begin.
+    private bool IsCalledBack => Waiting is Order.Stop;
 
     // The token of the newest order that was to confirm a guest which had ended.
     private Token? EndedBefore { get; init; }
@@ -129,15 +132,17 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
 
     /// <param name="order">The order.</param>
     /// <param name="since">Since when its hypervisor does not answer. After a power cut daemons are up before it, and nothing is wrong with a guest that waits for that.</param>
-    private GuestStep Spawn(Order.Start order, TimeSpan? since = null) => Ask<StartOutcome>(
+    private GuestStep Spawn(Order.Start order, TimeSpan? since = null) => IsCalledBack ? Stay() : Ask<StartOutcome>(
         new GuestEffect.Start(order.Definition, order.Token),
         (g, outcome) =>
             outcome.HeldBy is { } holder ? g.AskAbout(holder, order, outcome)
             : outcome.Verdict == StartVerdict.Unreachable && g.Now - (since ?? g.Now) < HypervisorPatience
                 ? g.Tell(GuestState.Starting, outcome.Detail).Then(g => g.Again(g => g.SpawnAgain(order, outcome, since ?? g.Now), HypervisorPause))
             : g.Started(outcome),
-        // The stop ends what is left, and shuts down in order a guest that ran here before.
-        (g, why) => g.Waiting is Order.Stop ? g.Stay() : g.CleanUp(why));
+        (g, why) => g.StartBrokeOff(why));
+
+    // The stop ends what is left, and shuts down in order a guest that ran here before.
+    private GuestStep StartBrokeOff(string why) => IsCalledBack ? Stay() : CleanUp(why);
 
     // Nobody calls the start back in a disarmed cluster, and that is when people start guests by hand.
     private GuestStep SpawnAgain(Order.Start order, StartOutcome last, TimeSpan since) => IsDisarmed ? Started(last) : Spawn(order, since);

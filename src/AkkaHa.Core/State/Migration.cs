@@ -24,7 +24,7 @@ public enum MigrationPhase
     /// <summary>The source holds it no more: the destination may run it.</summary>
     Arriving,
 
-    /// <summary>It is given up: the destination is to end its copy, the source goes on with its own.</summary>
+    /// <summary>It is given up: the destination is to end its copy, the source goes on with its own if it still has one.</summary>
     Aborting,
 }
 

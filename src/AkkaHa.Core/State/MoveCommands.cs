@@ -34,7 +34,7 @@ public sealed record HandOver(ResourceId Id) : LogCommand;
 /// <param name="Id">The resource.</param>
 /// <param name="SourceAnswer">
 /// The token with which the source answered that it runs the guest on. Before the hand-over is committed nobody else can run it, and no answer
-/// is needed.
+/// is needed. Nor is one after the source has let go of it.
 /// </param>
 /// <param name="Reason">Why, as a sentence.</param>
 public sealed record AbortMigration(ResourceId Id, Token SourceAnswer, string Reason) : LogCommand;

@@ -54,10 +54,9 @@ internal static class MoveTransitions
             return new Applied(state, $"{command.Id}: it is not being migrated.");
         return migration.Phase switch
         {
-            MigrationPhase.Preparing => state.With(Abort(resource, migration, entry, command.Reason)),
+            MigrationPhase.Preparing or MigrationPhase.Arriving => state.With(Abort(resource, migration, entry, command.Reason)),
             MigrationPhase.HandingOver when command.SourceAnswer >= resource.Token => state.With(Abort(resource, migration, entry, command.Reason)),
             MigrationPhase.HandingOver => new Applied(state, $"{command.Id}: {migration.Source.Node} has not answered whether it still has the guest."),
-            MigrationPhase.Arriving => new Applied(state, $"{command.Id}: {migration.Source.Node} has handed it over already."),
             MigrationPhase.Aborting => new Applied(state, $"{command.Id}: its migration is being given up already."),
             _ => throw new InvariantViolation($"{command.Id}: its migration is in the unknown phase {migration.Phase}"),
         };

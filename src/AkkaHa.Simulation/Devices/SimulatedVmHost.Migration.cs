@@ -11,6 +11,9 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, ILiveMigration
 {
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(50);
 
+    // A guest that has arrived waits so long for a storage that hangs, and then goes on without its owner records.
+    private static readonly TimeSpan StoragePatience = TimeSpan.FromSeconds(20);
+
     /// <summary>The guests that have left in this daemon's time and were not back since; a later one knows nothing of them.</summary>
     private readonly HashSet<ResourceId> _departed = [];
 
@@ -47,17 +50,21 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, ILiveMigration
 
     public Task<StartOutcome> ContinueIncomingAsync(VmDefinition definition, Token token, CancellationToken cancellationToken = default)
     {
-        var id = definition.Id;
         World.Oracles.StartBegins(machine, definition, token);
-        if (!IsGateOpen)
-            return Task.FromResult(new StartOutcome(StartVerdict.GateClosed, $"{id} is not continued: the gate is closed."));
-        if (!machine.Guests.TryGetValue(id, out var guest))
-            return Task.FromResult(new StartOutcome(StartVerdict.Failed, $"{id} is not here."));
-        if (guest.State is RunState.Arrived or RunState.Paused)
-            machine.Continue(guest);
-        return Task.FromResult(guest.State == RunState.Running
-            ? new StartOutcome(StartVerdict.Started, $"{id} runs.", Seen(guest))
-            : new StartOutcome(StartVerdict.Failed, $"{id} has not arrived.", Seen(guest)));
+        if (!IsGateOpen || machine.Storage != StorageState.Hanging)
+            return Task.FromResult(LetArrivedRun(definition.Id));
+        var arrival = process.Run(async () =>
+        {
+            for (var waited = TimeSpan.Zero; waited < StoragePatience && machine.Storage == StorageState.Hanging && IsGateOpen; waited += Poll)
+            {
+                await process.Delay(Poll);
+                cancellationToken.ThrowIfCancellationRequested();
+            }
+
+            return LetArrivedRun(definition.Id);
+        });
+        _starting.Add(arrival);
+        return arrival;
     }
 
     public Task<MigrationOutcome> CopyToSwitchOverAsync(
@@ -110,6 +117,19 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, ILiveMigration
     }
 
     public Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default) => Task.FromResult(StageOf(id));
+
+    private StartOutcome LetArrivedRun(ResourceId id)
+    {
+        if (!IsGateOpen)
+            return new StartOutcome(StartVerdict.GateClosed, $"{id} is not continued: the gate is closed.");
+        if (!machine.Guests.TryGetValue(id, out var guest))
+            return new StartOutcome(StartVerdict.Failed, $"{id} is not here.");
+        if (guest.State is RunState.Arrived or RunState.Paused)
+            machine.Continue(guest);
+        return guest.State == RunState.Running
+            ? new StartOutcome(StartVerdict.Started, $"{id} runs.", Seen(guest))
+            : new StartOutcome(StartVerdict.Failed, $"{id} has not arrived.", Seen(guest));
+    }
 
     private async Task Copy(Guest guest, TimeSpan length, bool fails)
     {

@@ -53,14 +53,8 @@ public static class Orders
 
     private static IEnumerable<Order> Asked(ClusterState committed, Observations seen, ResourceRecord resource)
     {
-        if (resource.Migration is { } migration && resource.Actual == ActualState.Migrating)
-        {
-            var known = committed.Nodes.TryGetValue(migration.Target.Node, out var node) && node.Session == migration.Target
-                ? seen.ReportOf(node)?.Of(resource.Id)
-                : null;
-            return MigrationOrders.Of(resource, known);
-        }
-
+        if (resource is { Migration: not null, Actual: ActualState.Migrating })
+            return MigrationOrders.Of(committed, resource, seen);
         if (resource.Owner is not { } session)
             return [];
         return resource.Actual switch

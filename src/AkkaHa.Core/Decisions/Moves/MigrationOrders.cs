@@ -7,9 +7,7 @@ namespace AkkaHa.Core.Decisions.Moves;
 internal static class MigrationOrders
 {
     /// <summary>The orders of its phase, answered ones included.</summary>
-    /// <param name="resource">The resource.</param>
-    /// <param name="known">What the destination reports of it; null if nothing.</param>
-    public static IEnumerable<Order> Of(ResourceRecord resource, GuestReport? known)
+    public static IEnumerable<Order> Of(ClusterState state, ResourceRecord resource, Observations seen)
     {
         if (resource.Migration is not { } migration)
             throw new InvariantViolation($"{resource.Id} is migrating without a migration");
@@ -18,6 +16,7 @@ internal static class MigrationOrders
         {
             case MigrationPhase.Preparing:
                 yield return new Order.Receive(migration.Target, resource.Running, token);
+                var known = state.Nodes.TryGetValue(migration.Target.Node, out var node) && node.Session == migration.Target ? seen.ReportOf(node)?.Of(id) : null;
                 if (known is { State: GuestState.Incoming, Address: { } address } && known.Token >= token)
                     yield return new Order.Send(migration.Source, id, token, address) { ReceivedAs = resource.IsStartInDoubt ? resource.Running : null };
                 break;
@@ -27,7 +26,7 @@ internal static class MigrationOrders
                 break;
             case MigrationPhase.Arriving:
                 // A third copy is possible only if a node reported one, or has not answered yet: that is settled first.
-                if (resource.MayStartOn(migration.Target.Boot))
+                if (resource.MayStartOn(migration.Target.Boot) && MigrationSteps.CopyElsewhere(state, resource, seen) is null)
                     yield return new Order.Continue(migration.Target, resource.Running, token);
                 break;
             case MigrationPhase.Aborting:

@@ -44,6 +44,14 @@ internal sealed class MigrationSteps
         };
     }
 
+    /// <summary>A node that runs a copy which is no part of the migration. The source's is one once it has handed the guest over.</summary>
+    public static NodeName? CopyElsewhere(ClusterState state, ResourceRecord resource, Observations seen) => (
+        from node in state.Nodes.Values
+        let migration = resource.Migration!
+        where node.IsOnline && node.Name != migration.Target.Node && (node.Name != migration.Source.Node || migration.Phase == MigrationPhase.Arriving)
+            && seen.ReportOf(node)?.Of(resource.Id) is { State: GuestState.Running } copy && (!copy.IsStill || Standstills.GoesOn(copy.Standstill))
+        select (NodeName?)node.Name).FirstOrDefault();
+
     private LogCommand? Preparing()
     {
         if (Gone(_target) is { } refused)
@@ -62,7 +70,7 @@ internal sealed class MigrationSteps
         if (_source.Answer is { State: GuestState.Running or GuestState.StopFailed } stays)
             return Abort(stays.Reason ?? $"{_source.Session.Node} does not send it", stays.Token);
         // The destination would let it run beside that copy, also where it is paused now. The auditor looks at it once the migration is over.
-        if (ThirdCopy() is { } third)
+        if (CopyElsewhere(_state, _resource, _seen) is { } third)
             return Abort($"it also runs on {third}");
         if (_target.Answer is { State: GuestState.Running } && CopyOnTarget() is { } incident)
             return incident;
@@ -85,24 +93,25 @@ internal sealed class MigrationSteps
         GuestState.StopFailed => new ParkResource(_resource.Id,
             $"{_resource.Id} arrived on {_target.Session.Node} and neither runs nor ends there: {_target.Answer.Reason ?? "no reason given"}. "
             + "End it there by hand, then clear the error."),
+        // A destination may wait long for its storage, and a person who sees the guest stand still starts it elsewhere. What has arrived is older than the disks then.
+        _ when CopyElsewhere(_state, _resource, _seen) is { } other => (LogCommand?)StartedMeanwhile(other) ?? Abort($"it was started on {other} meanwhile"),
         _ => null,
     };
-
-    private NodeName? ThirdCopy() => (
-        from node in _state.Nodes.Values
-        where node.IsOnline && node.Name != _source.Session.Node && node.Name != _target.Session.Node
-            && _seen.ReportOf(node)?.Of(_resource.Id) is { State: GuestState.Running } copy && (!copy.IsStill || Standstills.GoesOn(copy.Standstill))
-        select (NodeName?)node.Name).FirstOrDefault();
 
     private string? StorageLostOnTarget() => _resource.Running.Storages.FirstOrDefault(storage => Reaches(_source, storage) == true && Reaches(_target, storage) == false);
 
     private bool? Reaches(Side side, string storage) =>
         _state.Nodes.TryGetValue(side.Session.Node, out var node) && _seen.ReportOf(node) is { } report && report.Storages.TryGetValue(storage, out var sight) ? sight.IsUp : null;
 
-    // Giving the migration up ends that copy, so the auditor would never see it. Null once it is told.
-    private RecordIncident? CopyOnTarget()
+    private RecordIncident? CopyOnTarget() => SplitBrain($"ran there already. That copy is stopped, and may have written its disks: stop {_resource.Id}, and check them.");
+
+    private RecordIncident? StartedMeanwhile(NodeName other) =>
+        SplitBrain($"was started on {other} meanwhile. That copy goes on, and the one that was moved is stopped. Both may have written its disks: stop {_resource.Id}, and check them.");
+
+    // Giving the migration up ends one copy, so the auditor would never see two. Null once it is told.
+    private RecordIncident? SplitBrain(string what)
     {
-        var text = $"split-brain: {_resource.Id} was to move from {_source.Session.Node} to {_target.Session.Node} (by entry {_resource.Token.Index}), and ran there already. That copy is stopped, and may have written its disks: stop {_resource.Id}, and check them.";
+        var text = $"split-brain: {_resource.Id} was to move from {_source.Session.Node} to {_target.Session.Node} (by entry {_resource.Token.Index}), and {what}";
         return _state.Incidents.Any(told => told.Text == text) ? null : new RecordIncident(_resource.Id.ToString(), text);
     }
 
