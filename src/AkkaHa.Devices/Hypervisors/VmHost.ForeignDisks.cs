@@ -17,8 +17,13 @@ public sealed partial class VmHost
     /// <param name="letRun">Lets it run. A command starts its QEMU only then.</param>
     private async Task<StartOutcome> WithOwnDisksAsync(VmDefinition definition, StartOutcome spawned, Func<Task<StartOutcome>> letRun)
     {
-        if (spawned.Guest is { ProcessId: > 0 and var waiting } && definition.ExtraArguments.Count > 0 && OwnerOfForeignDisk(definition, [waiting]) is { } named)
-            return await FailAsync(spawned, $"its extra arguments give it a disk of {named}. Take that disk out of them.").ConfigureAwait(false);
+        if (spawned.Guest is { ProcessId: > 0 and var waiting } && definition.ExtraArguments.Count > 0)
+        {
+            await LearnAliasesAsync().ConfigureAwait(false);
+            if (OwnerOfForeignDisk(definition, [waiting]) is { } named)
+                return await FailAsync(spawned, $"its extra arguments give it a disk of {named}. Take that disk out of them.").ConfigureAwait(false);
+        }
+
         var began = time.GetTimestamp();
         var started = await letRun().ConfigureAwait(false);
         return started is { Verdict: StartVerdict.Started, Guest.ProcessId: 0 } && OwnerOfForeignDisk(definition, await ProcessesOfCommandAsync(definition.Id, began).ConfigureAwait(false)) is { } owner
@@ -35,6 +40,7 @@ public sealed partial class VmHost
     /// <summary>The QEMUs that a command may have started for a guest. One that has only the disks of another guest looks like a new copy of that one.</summary>
     private async Task<List<int>> ProcessesOfCommandAsync(ResourceId id, long began)
     {
+        await LearnAliasesAsync().ConfigureAwait(false);
         var copies = Strays.Look().ToLookup(copy => copy.Guest.Id, copy => copy.Process);
         if (copies.Contains(id) || copies.Count == 0)
             return [.. copies[id]];

@@ -129,13 +129,14 @@ public sealed partial class VmHost
     private bool IsKnown(VmDefinition definition) =>
         _traits.Exists(known => known.Id == definition.Id && known.Uuid == definition.Uuid && GuestTraits.Of(definition).Disks.All(known.Disks.Contains));
 
-    /// <summary>Looks at the disks of all guests, if they have changed or somebody has started a QEMU that nothing is known of.</summary>
+    /// <summary>Looks at the disks of all guests, if they have changed or a QEMU may have one open by an unknown path.</summary>
     private async Task LearnAliasesAsync()
     {
+        var isNeeded = Strays.TakeNeedOfAliases();
         List<GuestTraits> traits;
         lock (_knowing)
         {
-            if (!Strays.TakeNewStranger() && ReferenceEquals(_aliased, _traits))
+            if (!isNeeded && ReferenceEquals(_aliased, _traits))
                 return;
             traits = _aliased = _traits;
         }

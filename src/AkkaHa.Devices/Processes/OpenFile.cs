@@ -8,6 +8,8 @@ namespace AkkaHa.Devices.Processes;
 /// <param name="Access">For what it is open.</param>
 internal sealed record OpenFile(string Path, string Link, FileAccess Access)
 {
+    private const string Deleted = " (deleted)";
+
     // What QEMU reads and writes beside its disks: memory, terminals and devices of the host.
     private static readonly string[] _noDisks = ["/memfd:", "/dev/kvm", "/dev/null", "/dev/net/", "/dev/vhost", "/dev/vfio", "/dev/tap", "/dev/ptmx", "/dev/pts/", "/dev/tty", "/dev/hugepages", "/dev/dri/"];
 
@@ -17,6 +19,15 @@ internal sealed record OpenFile(string Path, string Link, FileAccess Access)
     public bool MayBeWrittenDisk => Access == FileAccess.ReadWrite && MayBeDisk(Path);
 
     public static bool MayBeDisk(string path) => !_noDisks.Any(start => path.StartsWith(start, StringComparison.Ordinal));
+
+    /// <summary>
+    /// Whether a file that the kernel calls so may have been opened by that path. The kernel tells only the part below a mount that was unmounted lazily. And it marks a name
+    /// as deleted that another node has taken away for a moment.
+    /// </summary>
+    public static bool MayBeOpenedAs(string told, string path) => path.EndsWith(WithoutMark(told), StringComparison.Ordinal);
+
+    /// <summary>A path without the kernel's mark for a name that is gone.</summary>
+    public static string WithoutMark(string told) => told.EndsWith(Deleted, StringComparison.Ordinal) ? told[..^Deleted.Length] : told;
 
     /// <summary>All files of a process; none if it is gone or does not let itself be read.</summary>
     public static IEnumerable<OpenFile> Of(int pid) => Of(pid, _ => true);

@@ -57,10 +57,13 @@ internal sealed class DiskAliases(TimeProvider time)
     /// <summary>The paths that QEMU processes write, by the keys of what is behind them.</summary>
     private static ILookup<string, (int Process, string Path)> OpenFiles() =>
         (from process in ProcessStat.ReadAll()
-         where !process.IsDead && process.Arguments() is { } arguments && TraitBook.IsQemu(process.Id, arguments) && !MachineMark.IsOfAnother(process.Id)
+         let arguments = process.IsDead ? null : process.Arguments()
+         where arguments is not null && TraitBook.IsQemu(process.Id, arguments) && !MachineMark.IsOfAnother(process.Id)
          from file in OpenFile.Of(process.Id)
          where file.IsWritten
-         from identity in DiskSight.Look(file.Link, isImage: false)
+         // A share that was mounted anew gives its files other numbers than the open ones have.
+         from path in TraitBook.FormerPaths(file.Path, arguments).Select(former => TraitBook.AsOpenedBy(process.Id, former)).Prepend(file.Link)
+         from identity in DiskSight.Look(path, isImage: false)
          where !identity.IsBelow
          select (identity.Key, File: (process.Id, file.Path))).ToLookup(open => open.Key, open => open.File);
 

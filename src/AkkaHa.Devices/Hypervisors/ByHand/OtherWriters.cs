@@ -17,14 +17,20 @@ internal static class OtherWriters
     public static IEnumerable<(RunningGuest Guest, Func<GuestTraits, bool> Writes)> Of(IEnumerable<GuestTraits> guests)
     {
         var disks = guests.SelectMany(guest => guest.Paths()).Where(OpenFile.MayBeDisk).ToHashSet(StringComparer.Ordinal);
+        var names = disks.ToLookup(Path.GetFileName);
         return
             from process in ProcessStat.ReadAll()
             where !process.IsDead && process.Id != Environment.ProcessId
-            let written = OpenFile.Of(process.Id, disks.Contains).Where(file => file.IsWritten).Select(file => file.Path).ToHashSet(StringComparer.Ordinal)
+            let written = OpenFile.Of(process.Id, told => Named(told).Any()).Where(file => file.IsWritten)
+                .SelectMany(file => Named(file.Path).Where(disk => disk == OpenFile.WithoutMark(file.Path) || Names(process, disk))).ToHashSet(StringComparer.Ordinal)
             where written.Count > 0 && !MachineMark.IsOfAnother(process.Id) && !_storageServers.Contains(ProcessStat.ProgramOf(process.Id))
             where process.Arguments() is { } arguments && !TraitBook.IsQemu(process.Id, arguments)
             select (new RunningGuest(NameOf(process), Guid.Empty, process.Id, RunState.Running), new Func<GuestTraits, bool>(guest => written.Overlaps(guest.Paths())));
+
+        IEnumerable<string> Named(string told) => names[Path.GetFileName(OpenFile.WithoutMark(told))].Where(disk => OpenFile.MayBeOpenedAs(told, disk));
     }
+
+    private static bool Names(ProcessStat process, string disk) => process.Arguments()?.Any(argument => argument.Contains(disk, StringComparison.Ordinal)) == true;
 
     // A process chooses its name itself, and this one is shown in terminals.
     private static string NameOf(ProcessStat process) => FormattableString.Invariant($"the process {process.Id} ({string.Concat(process.Name.Where(letter => !char.IsControl(letter)))})");

@@ -17,9 +17,6 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
 {
     private static readonly TimeSpan Death = TimeSpan.FromSeconds(5);
 
-    // QEMU forks while it starts, and one that finds its disk locked ends by itself.
-    private static readonly TimeSpan Settled = TimeSpan.FromSeconds(3);
-
     private static readonly TimeSpan OpensDisksWithin = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<(int Process, ResourceId Id), Stray> _strays = new();
@@ -59,15 +56,22 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
         }
     }
 
-    /// <summary>Whether a new QEMU process was seen since the last call that is no guest's copy as far as the book tells.</summary>
-    public bool TakeNewStranger()
+    /// <summary>
+    /// Whether a QEMU may have a guest's disk open by a path that the book lacks. That is one that is new since the last call and no guest's copy, or one that writes a
+    /// file which its guest is not known to have, while it is young or has a twin.
+    /// </summary>
+    public bool TakeNeedOfAliases()
     {
         lock (_looking)
         {
+            var copies = Look().ToLookup(copy => copy.Guest, copy => copy.Process);
             (var hasMet, _hasMetStranger) = (_hasMetStranger, false);
-            return hasMet;
+            return hasMet || copies.Any(guest => guest.Any(pid => (guest.Count() > 1 || ProcessStat.Read(pid)?.Uptime() < OpensDisksWithin) && WritesUnknownDisk(pid, guest.Key)));
         }
     }
+
+    private static bool WritesUnknownDisk(int pid, GuestTraits guest) =>
+        TraitBook.WrittenDisks(pid, ProcessStat.Read(pid)?.Arguments() ?? []).Any(disk => !guest.Paths().Any(known => known == disk || known == TraitBook.AsOpenedBy(pid, disk)));
 
     /// <summary>All processes that may be copies, those of the driver among them: looked for before the driver is asked, so that it knows what it has just started.</summary>
     /// <param name="isAfresh">Whether those are looked at again that were no copy before: a disk can be attached at any time.</param>
@@ -135,7 +139,7 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
         return
         [
             .. known.Select(guest => ByItsProcess(guest, copies)).Concat(strays.DistinctBy(guest => guest.Id))
-                .Select(guest => guest.Id is { } id && byGuest[id].Count() > 1 ? guest with { SecondCopy = SecondCopy(guest, isDrivers: !strays.Contains(guest), byGuest[id]) } : guest),
+                .Select(guest => guest.Id is { } id && byGuest[id].Count() > 1 ? guest with { SecondCopy = SecondCopies.Find(guest, isDrivers: !strays.Contains(guest), byGuest[id]) } : guest),
         ];
     }
 
@@ -207,46 +211,6 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
                 process?.Kill();
         }
     }
-
-    /// <summary>A process that writes the guest's disks beside the guest itself, which is the one that its driver knows, or else the oldest.</summary>
-    private static int? SecondCopy(RunningGuest guest, bool isDrivers, IEnumerable<(int Process, GuestTraits Guest)> copies)
-    {
-        var sharing = Sharing([.. copies.Select(copy => copy.Process)]);
-        var writers = (
-            from copy in copies
-            let process = ProcessStat.Read(copy.Process)
-            where process is { IsDead: false } && process.Uptime() >= Settled
-            let arguments = process.Arguments()
-            where arguments is not null && !ProcessStat.IsNameAlone(arguments) && (sharing.Contains(process.Id) || TraitBook.Writes(process.Id, arguments)(copy.Guest))
-            orderby isDrivers && process.Id == guest.ProcessId descending, process.StartTicks
-            select (process.Id, process.ParentId, process.StartTicks, MayWait: MayWaitForGuest(arguments), IsSent: TraitBook.After(arguments, "-incoming") is not null)).ToList();
-        // Beside a guest that stands still, only one that has booted since is a second copy: any other may be the other end of its migration. HA's own come from other nodes.
-        var others = guest.State is RunState.Running or RunState.Unknown ? writers.Skip(1)
-            : writers.Where(writer => !writer.IsSent && writer.ParentId != guest.ProcessId && writer.Id != guest.ProcessId
-                && (guest.IsWaiting || writer.StartTicks > ProcessStat.Read(guest.ProcessId)?.StartTicks));
-        // A guest can be migrated within its host, and QEMU has helpers that bear its command line.
-        return others.Where(writer => !writer.MayWait && !writers.Exists(parent => parent.Id == writer.ParentId)).Select(writer => (int?)writer.Id).FirstOrDefault();
-    }
-
-    /// <summary>The processes that write one file, which a command line of theirs names. After a snapshot or a pivot it is none of the disks that the guest was started with.</summary>
-    private static HashSet<int> Sharing(IReadOnlyList<int> processes)
-    {
-        var arguments = processes.SelectMany(pid => ProcessStat.Read(pid)?.Arguments() ?? []).ToList();
-        return
-        [
-            .. from pid in processes
-               from file in OpenFile.Of(pid)
-               where file.MayBeWrittenDisk && arguments.Exists(argument => argument.Contains(Path.GetFileName(file.Path), StringComparison.Ordinal))
-               group pid by file.Path into writers
-               where writers.Distinct().Count() > 1
-               from pid in writers
-               select pid,
-        ];
-    }
-
-    // One that waits for a migration opens the files of -drive for writing only when it goes on. Those of -blockdev it may open so at once, and of the network nothing is seen.
-    private static bool MayWaitForGuest(string[] arguments) =>
-        TraitBook.After(arguments, "-incoming") is not null && (TraitBook.After(arguments, "-blockdev") is not null || DiskUse.WrittenBy(arguments).Any(disk => disk.Path is null));
 
     /// <summary>By what a living copy of a resource was recognized; null where there is none.</summary>
     public GuestTraits? Of(ResourceId id) => _strays.Values.FirstOrDefault(stray => stray.Id == id && !stray.Process.HasExited)?.Copied;

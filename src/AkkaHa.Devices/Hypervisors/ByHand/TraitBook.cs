@@ -120,11 +120,22 @@ internal sealed class TraitBook
         file.MayBeWrittenDisk && !Path.GetFileName(file.Path).StartsWith(MemoryInFolder, StringComparison.Ordinal) && After(arguments, "-mem-path") != file.Path
         && !arguments.Any(argument => $"{argument},".Contains($"mem-path={file.Path},", StringComparison.Ordinal) || argument.Contains($"\"mem-path\":\"{file.Path}\"", StringComparison.Ordinal));
 
+    /// <summary>Tells of each guest whether a QEMU process has a disk of it open, for whatever.</summary>
+    public static Func<GuestTraits, bool> HasOpen(int pid, string[] arguments) => Writes(pid, arguments, [.. OpenFile.Of(pid).Select(file => file.Path)]);
+
+    /// <summary>The disks that a QEMU may write.</summary>
+    public static IEnumerable<string> WrittenDisks(int pid, string[] arguments) => OpenFile.Of(pid).Where(file => IsWrittenDisk(file, arguments)).Select(file => file.Path);
+
+    /// <summary>The paths by which a QEMU may have opened a file, where the kernel tells them no more.</summary>
+    public static IEnumerable<string> FormerPaths(string told, string[] arguments) =>
+        DiskUse.WrittenBy(arguments).Select(disk => disk.Path).OfType<string>().Where(path => OpenFile.MayBeOpenedAs(told, path)).Append(OpenFile.WithoutMark(told)).Where(path => path != told);
+
     /// <summary>An alias that holds for one process alone.</summary>
     public static string AsOpenedBy(int pid, string path) => FormattableString.Invariant($"/proc/{pid}/root{path}");
 
-    private static Func<GuestTraits, bool> Writes(int pid, string[] arguments, HashSet<string> written)
+    private static Func<GuestTraits, bool> Writes(int pid, string[] arguments, HashSet<string> told)
     {
+        HashSet<string> written = [.. told, .. told.Where(OpenFile.MayBeDisk).SelectMany(file => FormerPaths(file, arguments))];
         HashSet<string> aliases = [.. written, .. written.Select(path => AsOpenedBy(pid, path))];
         // What QEMU reaches over the network is no file of its process, and libvirt spells it otherwise than people do.
         var remote = DiskUse.WrittenBy(arguments).Where(disk => disk.Path is null).ToList();
