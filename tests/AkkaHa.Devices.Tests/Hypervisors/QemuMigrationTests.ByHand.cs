@@ -9,14 +9,17 @@ namespace AkkaHa.Devices.Tests.Hypervisors;
 /// <content>Migrations that somebody orders in QEMU's monitor.</content>
 public sealed partial class QemuMigrationTests
 {
-    [Fact]
-    public async Task A_guest_that_somebody_migrates_and_whose_source_is_quit_at_once_is_told_as_migrated()
+    [Theory]
+    [InlineData("true")]
+    [InlineData("false")]
+    public async Task A_guest_that_somebody_migrates_and_whose_source_is_quit_at_once_is_told_as_migrated(string hasEvents)
     {
         var source = Node("pve1");
         await StartAsync(source);
         var exit = new TaskCompletionSource<GuestExit>(TaskCreationOptions.RunContinuationsAsynchronously);
         using var watch = source.Watch(told => exit.TrySetResult(told));
         using var monitor = await ByHandAsync("pve1");
+        await TellAsync(monitor, "migrate-set-capabilities", $$"""{"capabilities":[{"capability":"events","state":{{hasEvents}} }]}""");
 
         await TellAsync(monitor, "migrate", $$"""{"uri":"{{await PrepareAsync(Node("pve2"), Definition, "tcp:127.0.0.1:0")}}"}""");
         await Real.EventuallyAsync(() => TellAsync(monitor, "query-status", "{}"), info => info?["status"]?.GetValue<string>() == "postmigrate", "the end of the migration");

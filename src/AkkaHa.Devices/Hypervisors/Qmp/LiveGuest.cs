@@ -11,6 +11,8 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     // Gone in a few milliseconds after the guest's end; a pidfd tells of that.
     private static readonly TimeSpan ConnectPause = TimeSpan.FromMilliseconds(10);
 
+    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(5);
+
     private readonly SemaphoreSlim _connecting = new(1);
     private readonly Lock _stopping = new();
     private QmpClient? _qmp;
@@ -20,6 +22,8 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     private volatile bool _wasSent;
     private volatile bool _isSending;
     private volatile bool _isHandedOver;
+    private volatile bool _isMigrationHeard;
+    private volatile bool _isStopUnexplained;
     private volatile int _stopsAndResumes;
 
     public GuestFiles Files => files;
@@ -58,6 +62,8 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
         : StopAsked ? GuestExitReason.Stopped
         : _guestPanicked ? GuestExitReason.Panicked
         : _guestShutDown ? GuestExitReason.GuestShutdown
+        // It ended before it could say why it had stopped, and a migration is one of the reasons.
+        : _isStopUnexplained ? GuestExitReason.MigratedAway
         : GuestExitReason.Crashed;
 
     /// <summary>Raised for each event that has no meaning here, for migration to follow.</summary>
@@ -108,6 +114,8 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
             var isInMigration = (state, Standstill) is (RunState.Paused, Standstill.Unsaid);
             if (!HasLeft && (isInMigration || Standstill == Standstill.MovedAway))
                 NoteMigration((await ExecuteAsync("query-migrate", null, timeout, cancellationToken).ConfigureAwait(false))?["status"]?.GetValue<string>());
+            lock (_stopping)
+                _isStopUnexplained &= told != _stopsAndResumes;
             Standstill = isInMigration && HasLeft ? Standstill.Leaving : Standstill;
             return state switch
             {
@@ -182,11 +190,22 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
         if (happening.Name is "STOP" or "RESUME")
         {
             lock (_stopping)
+            {
                 (_wasStopped, _wasSent, _stopsAndResumes) = (happening.Name == "STOP", false, _stopsAndResumes + 1);
+                _isStopUnexplained = _wasStopped && !_isMigrationHeard;
+            }
         }
 
         if (happening.Name == "MIGRATION")
-            NoteMigration(happening.Data["status"]?.GetValue<string>());
+        {
+            var status = happening.Data["status"]?.GetValue<string>();
+            _isMigrationHeard = status is not ("completed" or "failed" or "cancelled");
+            NoteMigration(status);
+        }
+
+        // Whoever migrates the guest by hand may have switched these events off, and ends the source before the next look.
+        if (happening.Name == "STOP" && _isStopUnexplained)
+            _ = Task.Run(() => StateAsync(StopPatience, CancellationToken.None));
         Happened?.Invoke(happening);
     }
 
