@@ -27,7 +27,7 @@ namespace AkkaHa.Cluster.Crm;
 /// </summary>
 public sealed partial class CrmActor : ReceiveActor, IWithTimers
 {
-    private sealed record DisksSeen(Submit Submit, DiskSights Disks);
+    private sealed record DisksSeen(Submit Submit, IReadOnlyCollection<DiskUse> LookedAt, DiskSights Disks);
 
     private readonly NodeContext _node;
     private readonly IActorRef _replica;
@@ -85,6 +85,7 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
         Receive<BoundProgress>(m => _boundProgress[m.Node] = m.Text);
         Receive<FenceProgress>(m => _fenceProgress[m.Node] = m.Text);
         Receive<Submit>(submit => LookAtDisks(submit with { Command = DiskPlaces.Complete(submit.Command, [.. _node.Storages.Select(probe => probe.Storage)]) }));
+        Receive<DisksSeen>(m => LookAtDisks(m.Submit), m => HasAuthority && Submissions.MissesDisks(_leadership!.Projected, m.Submit.Command, m.LookedAt));
         Receive<DisksSeen>(m => OnSubmit(m.Submit, m.Disks));
         // One that leads no more keeps silent: what it knows may be older than the start that is asked about.
         Receive<DiskHolderQuestion>(m =>
@@ -181,7 +182,7 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
             ? sight.LookAsync(disks)
             : Context.ActorSelection(_node.PathOn(looker, ActorNames.Lrm))
                 .Ask<DiskSights>(new DiskLookRequest([.. disks.Select(use => use.Disk).Distinct()]), _node.StorageProbing.Deadline + TimeSpan.FromSeconds(1));
-        look.PipeTo(Self, Sender, seen => new DisksSeen(submit, seen), _ => new DisksSeen(submit, DiskSights.None));
+        look.PipeTo(Self, Sender, seen => new DisksSeen(submit, disks, seen), _ => new DisksSeen(submit, disks, DiskSights.None));
     }
 
     private void OnSubmit(Submit submit, DiskSights disks)

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Net;
+using System.Net.Sockets;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
 
@@ -29,15 +31,18 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
     public async Task<DiskSights> LookAsync(IReadOnlyCollection<DiskUse> disks)
     {
         var seen = new ConcurrentDictionary<string, ImmutableArray<DiskIdentity>>(StringComparer.Ordinal);
+        var servers = Task.WhenAll(disks.Select(use => use.Identity).Where(disk => disk is { Path: null, Place: not null }).DistinctBy(disk => disk.Place)
+            .Select(async disk => seen[disk.Place!] = await AtAddressesAsync(disk).ConfigureAwait(false)));
         try
         {
             await _thread.RunAsync(
                 () =>
                 {
+                    var types = Mounts.Types();
                     foreach (var use in disks)
                     {
                         if (use.Identity.Path is { } path && !seen.ContainsKey(path))
-                            seen[path] = Look(path, use.Disk.Format != DiskFormat.Raw);
+                            seen[path] = [.. Look(path, use.Disk.Format != DiskFormat.Raw), .. OnAnyMount(path, types)];
                     }
 
                     return true;
@@ -49,7 +54,25 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
             // A storage that hangs hides its own disks, and those that were to be looked at after them.
         }
 
+        await servers.ConfigureAwait(false);
         return new DiskSights(seen.ToImmutableDictionary(StringComparer.Ordinal));
+    }
+
+    /// <summary>A disk on the network at each address of its servers: a server may have several names.</summary>
+    private async Task<ImmutableArray<DiskIdentity>> AtAddressesAsync(DiskIdentity disk)
+    {
+        var addresses = await Task.WhenAll(disk.Servers.Select(async server =>
+        {
+            try
+            {
+                return await Dns.GetHostAddressesAsync(server).WaitAsync(timeout, time).ConfigureAwait(false);
+            }
+            catch (Exception e) when (e is SocketException or ArgumentException or TimeoutException)
+            {
+                return [];
+            }
+        })).ConfigureAwait(false);
+        return [.. addresses.SelectMany(server => server).Distinct().Select(address => new DiskIdentity($"{disk.Key} at {address}", []))];
     }
 
     /// <summary>What is behind a path; nothing if it is not there. May hang with its storage.</summary>
@@ -66,6 +89,15 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
 
     /// <summary>The file of a loop device; null for any other device.</summary>
     internal static string? FileBehind(DeviceNumber device) => Lines($"/sys/dev/block/{device}/loop/backing_file").FirstOrDefault();
+
+    /// <summary>
+    /// Each mount of a share on the network may be a device of its own, while the server keeps the number of a file. A clone of the share keeps number and name too. So this
+    /// only refuses a definition, and no process is ended for it.
+    /// </summary>
+    private static IEnumerable<DiskIdentity> OnAnyMount(string path, ILookup<string, string> types) =>
+        FileNumbers.Of(path) is { Device: null } file && types[file.FileSystem.ToString()].Any(type => type.Split('.')[0] is "fuse" or "ceph" or "cifs" or "smb3")
+            ? [new DiskIdentity(FormattableString.Invariant($"shared file {file.Number} {Path.GetFileName(LibC.RealPath(path) ?? path)}"), [])]
+            : [];
 
     private static void LookAt(string path, bool isImage, bool isBelow, Dictionary<string, DiskIdentity> found, int depth)
     {

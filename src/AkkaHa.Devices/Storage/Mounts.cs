@@ -17,6 +17,10 @@ internal static partial class Mounts
             .Select(fields => Unescape(fields[4]))
             .ToHashSet(StringComparer.Ordinal);
 
+    /// <summary>The type of each mounted file system, by the numbers of its device: the third field, and the one after the dash.</summary>
+    internal static ILookup<string, string> Types() =>
+        File.ReadLines("/proc/self/mountinfo").Select(line => line.Split(' ')).ToLookup(fields => fields[2], fields => fields[Array.IndexOf(fields, "-", 6) + 1]);
+
     /// <summary>A path of a mount table, where blanks are written as <c>\040</c>.</summary>
     internal static string Unescape(string field) => Octal().Replace(field, match => ((char)Convert.ToInt32(match.Groups[1].Value, 8)).ToString());
 

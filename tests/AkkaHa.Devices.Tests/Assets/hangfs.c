@@ -83,8 +83,15 @@ static int do_fsyncdir(const char *path, int datasync, struct fuse_file_info *fi
 
 static int do_release(const char *path, struct fuse_file_info *fi) { return status(close(fi->fh)); }
 
+/* Files keep their numbers, as on a server. */
+static void *do_init(struct fuse_conn_info *connection, struct fuse_config *config)
+{
+    config->use_ino = 1;
+    return NULL;
+}
+
 static const struct fuse_operations operations = {
-    .getattr = do_getattr, .mkdir = do_mkdir, .unlink = do_unlink, .chmod = do_chmod, .truncate = do_truncate, .statfs = do_statfs,
+    .init = do_init, .getattr = do_getattr, .mkdir = do_mkdir, .unlink = do_unlink, .chmod = do_chmod, .truncate = do_truncate, .statfs = do_statfs,
     .rename = do_rename, .create = do_create, .open = do_open, .read = do_read, .write = do_write, .fsync = do_fsync,
     .fsyncdir = do_fsyncdir, .release = do_release,
 };

@@ -29,6 +29,27 @@ public sealed class DiskSightTests : IDisposable
     }
 
     [Fact]
+    public async Task A_file_is_one_disk_through_two_mounts_of_its_share()
+    {
+        Directory.CreateDirectory(_folder["share/sub"]);
+        File.Copy(_disk, _folder["share/sub/db.raw"]);
+        File.Copy(_disk, _folder["share/db.raw"]);
+        await using var whole = await FuseProgram.StartAsync(_folder, "hangfs", _folder["whole"], _folder["share"], "db.raw");
+        await using var part = await FuseProgram.StartAsync(_folder, "hangfs", _folder["part"], _folder["share/sub"], "db.raw");
+
+        Assert.True(await AreOne(_folder["whole/sub/db.raw"], _folder["part/db.raw"]));
+        Assert.False(await AreOne(_folder["whole/db.raw"], _folder["part/db.raw"]));
+    }
+
+    [Fact]
+    public async Task An_export_is_one_disk_under_all_names_of_its_server()
+    {
+        Assert.True(await AreOne("nbd://localhost/db", "nbd://127.0.0.1/db"));
+        Assert.False(await AreOne("nbd://localhost/db", "nbd://127.0.0.2/db"));
+        Assert.False(await AreOne("nbd://localhost/db", "nbd://localhost/web"));
+    }
+
+    [Fact]
     public async Task Two_files_are_two_disks_though_they_lie_on_one_device()
     {
         Assert.False(await AreOne(_disk, _folder.Write("vm-101.raw", "a disk")));

@@ -28,6 +28,10 @@ public static class Submissions
         _ => [],
     };
 
+    /// <summary>Whether another command has given a guest a disk since the look began. That one may be this command's disk under another name.</summary>
+    public static bool MissesDisks(ClusterState projected, LogCommand command, IEnumerable<DiskUse> lookedAt) =>
+        DisksToLookAt(projected, command).Select(use => use.Identity.Place).Except(lookedAt.Select(use => use.Identity.Place)).Any();
+
     /// <summary>The node that looks at those disks.</summary>
     public static NodeName WhoLooksAtDisks(ClusterState projected, LogCommand command, Observations seen, NodeName self) =>
         ((command as AddResource)?.Definition ?? (command as SetResource)?.Definition) is { } definition ? DiskRefusals.WhoLooks(projected, definition, seen, self) : self;

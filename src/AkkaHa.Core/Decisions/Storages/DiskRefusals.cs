@@ -15,7 +15,11 @@ internal static class DiskRefusals
         if (IsKnown(state, definition))
             return [];
         var held = state.Resources.Values.SelectMany(r => r.StartedAs is { } started ? DiskUse.Of(r.Definition).Concat(DiskUse.Of(started)) : DiskUse.Of(r.Definition));
-        return [.. DiskUse.Of(definition).Concat(held).Where(use => use.Identity.Path is not null)];
+        List<DiskUse> all = [.. DiskUse.Of(definition), .. held];
+        // Names of servers are looked up only where they alone tell a disk of this guest from another one.
+        var remote = all.Where(use => use.Identity is { Path: null, Servers.IsEmpty: false }).ToLookup(use => use.Identity.Key);
+        var alike = DiskUse.Of(definition).Select(use => remote[use.Identity.Key]).Where(uses => uses.DistinctBy(use => use.Identity.Place).Count() > 1);
+        return [.. all.Where(use => use.Identity.Path is not null), .. alike.SelectMany(uses => uses)];
     }
 
     /// <summary>The node that reaches most of the definition's storages, and so can see behind the names of its disks. The CRM's own node wins a tie.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
@@ -21,6 +22,19 @@ public sealed class DiskRefusalTests
         Assert.Contains("belongs to vm:1", Refusal(2, new DiskDefinition("rbd", "/x/../1")), StringComparison.Ordinal);
         Assert.Null(Refusal(2, new DiskDefinition("rbd", "pool/1")));
         Assert.Null(_cluster.Refusal(new SetResource(Cluster.Definition(1))));
+    }
+
+    [Fact]
+    public void Names_of_servers_are_looked_up_where_they_alone_tell_two_disks_apart()
+    {
+        _cluster.Add(1, On(1, "nbd://nas/db")).Run();
+        var sameExport = On(2, "nbd://store/db");
+        var looked = DiskRefusals.ToLookAt(_cluster.State, sameExport);
+        DiskSights Seen(Func<DiskUse, string> address) => new(looked.ToImmutableDictionary(use => use.Identity.Place!, use => ImmutableArray.Create(new DiskIdentity(address(use), []))));
+
+        Assert.Contains("which is nbd://nas/db, belongs to vm:1", DiskRefusals.Of(_cluster.State, sameExport, Seen(_ => "one address")), StringComparison.Ordinal);
+        Assert.Null(DiskRefusals.Of(_cluster.State, sameExport, Seen(use => use.Disk.Path)));
+        Assert.Empty(DiskRefusals.ToLookAt(_cluster.State, On(2, "nbd://store/web")));
     }
 
     [Fact]
