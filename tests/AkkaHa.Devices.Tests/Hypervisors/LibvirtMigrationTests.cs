@@ -115,6 +115,27 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_later_daemon_does_not_wait_for_a_destination_whose_libvirt_hangs()
+    {
+        await RunsAsync(LargeMib);
+        var sending = _source.CopyToSwitchOverAsync(Id, await AwaitedAsync(5), Slow, _ => { });
+        await ComesAsync();
+        await using var later = await AtAsync("pve1", answersWithin: TimeSpan.FromSeconds(2));
+        await Real.FreezeAsync(_daemons.ProcessOf("pve2"));
+        try
+        {
+            Assert.Equal(MigrationStage.Unknown, (await later.CancelMigrationAsync(Id).WaitAsync(TimeSpan.FromSeconds(45))).Stage);
+        }
+        finally
+        {
+            await ThawAsync("pve2");
+        }
+
+        Assert.Equal(MigrationStage.Failed, (await sending).Stage);
+        await ProgressAsync();
+    }
+
+    [Fact]
     public async Task One_that_comes_after_it_was_refused_is_ended()
     {
         await RunsAsync();
@@ -183,7 +204,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         finally
         {
             File.Delete(Log);
-            await Real.RunAsync("kill", "-CONT", _daemons.ProcessOf("pve1").ToString(CultureInfo.InvariantCulture));
+            await ThawAsync("pve1");
         }
     }
 
@@ -388,10 +409,10 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
 
     private async Task FillLogAsync() => await Real.RunAsync("ln", "-sf", "/dev/full", Log);
 
-    private async Task<LibvirtHypervisor> AtAsync(string node)
+    private async Task<LibvirtHypervisor> AtAsync(string node, TimeSpan? answersWithin = null)
     {
         await _daemons.ReadyAsync(node);
-        var settings = new LibvirtSettings(new NodeName(node), _daemons.UriOf(node), _folder[node]) { MigrationUri = _daemons.UriOf(node), Timeouts = new() { Command = Real.Patience } };
+        var settings = new LibvirtSettings(new NodeName(node), _daemons.UriOf(node), _folder[node]) { MigrationUri = _daemons.UriOf(node), Timeouts = new() { Command = answersWithin ?? Real.Patience } };
         return new LibvirtHypervisor(settings, Real.Tools, Real.Time);
     }
 
@@ -439,7 +460,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         }
         finally
         {
-            await Real.RunAsync("kill", "-CONT", _daemons.ProcessOf("pve2").ToString(CultureInfo.InvariantCulture));
+            await ThawAsync("pve2");
         }
 
         await Real.EventuallyAsync(() => VirshAsync("domjobinfo", "vm-103"), told => told.Contains("None", StringComparison.Ordinal), "the end of the job");
@@ -447,6 +468,8 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         Task CallsAsync(string step) => Real.EventuallyAsync(
             () => File.Exists(_folder["virsh.log"]) ? File.ReadAllText(_folder["virsh.log"]) : "", log => log.Contains($" : {step} ", StringComparison.Ordinal), step);
     }
+
+    private async Task ThawAsync(string node) => await Real.RunAsync("kill", "-CONT", _daemons.ProcessOf(node).ToString(CultureInfo.InvariantCulture));
 
     private async Task<string> VirshAsync(params string[] arguments) =>
         (await Real.Tools.RunAsync(new ToolCommand("virsh", ["-c", _daemons.UriOf("pve1"), .. arguments], Real.Patience))).Output;
