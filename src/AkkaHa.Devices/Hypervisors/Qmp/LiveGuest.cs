@@ -205,7 +205,7 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
 
         // Whoever migrates the guest by hand may have switched these events off, and ends the source before the next look.
         if (happening.Name == "STOP" && _isStopUnexplained)
-            _ = Task.Run(() => StateAsync(StopPatience, CancellationToken.None));
+            _ = StateAsync(StopPatience, CancellationToken.None);
         Happened?.Invoke(happening);
     }
 
