@@ -98,7 +98,7 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
         client.Submit(through, new SetRequested(id, RequestedState.Stopped));
         world.When(() => Copy(id) is null, StopTimeout, isStopped =>
         {
-            if (isStopped && IsLeftStopped(id) && Takes(world.Machine(on), guest) && world.Machine(on).Guests.Values.FirstOrDefault(g => g.State == RunState.Running) is { } repairer)
+            if (isStopped && IsLeftStopped(id) && !IsLent(guest) && Takes(world.Machine(on), guest) && world.Machine(on).Guests.Values.FirstOrDefault(g => g.State == RunState.Running) is { } repairer)
             {
                 world.Trace.Add("operator", $"the disks of {id} are attached by hand to {repairer.Id} on {on}");
                 repairer.Attached.AddRange(guest.Definition.Disks);
@@ -123,7 +123,7 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
         client.Submit(through, new SetRequested(id, RequestedState.Stopped));
         world.When(() => Copy(id) is null, StopTimeout, isStopped =>
         {
-            if (isStopped && IsLeftStopped(id) && Takes(host, guest))
+            if (isStopped && IsLeftStopped(id) && !IsLent(guest) && Takes(host, guest))
             {
                 world.Trace.Add("operator", $"a rescue system on {on} writes the disks of {id}");
                 var disks = guest.Definition.Disks.Select(disk => disk.Path).ToList();
@@ -167,10 +167,12 @@ internal sealed class HandMoves(SimulatedWorld world, OperatorClient client, Fau
     // Somebody else may have had HA start it meanwhile: then it is left alone.
     private bool IsLeftStopped(ResourceId id) => world.Oracles.Log.Requested.GetValueOrDefault(id) == RequestedState.Stopped;
 
+    // Who has lent its disks to another guest knows that. HA has no part in a second writer that the same person makes.
+    private bool IsLent(Guest stopped) => world.Machines.Values.Any(m => m.Rescues(stopped.Definition) || m.Guests.Values.Any(other => other.Disks.Intersect(stopped.Disks).Any()));
+
     private void StartByHand(Machine host, Guest stopped)
     {
-        // Who has lent its disks to another guest knows that.
-        if (world.Machines.Values.Any(m => m.Rescues(stopped.Definition) || m.Guests.Values.Any(other => other.Disks.Intersect(stopped.Disks).Any())))
+        if (IsLent(stopped))
             return;
         world.Trace.Add("operator", $"{stopped.Id} is started by hand on {host.Name}");
         var guest = host.Spawn(stopped.Definition, Token.None);
