@@ -166,7 +166,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
         {
             if (await NotOwnedAsync(definition, token, arrives: true, admission.Abort).ConfigureAwait(false) is { } refused)
                 return await EndCopyAsync(definition, refused).ConfigureAwait(false);
-            // A storage that hangs may have outlasted the call back.
+            // A stop may have been ordered while the storage hung.
             cancellationToken.ThrowIfCancellationRequested();
             NoteWriters([GuestTraits.Of(definition)]);
             return Begin(admission, _ => hypervisor.ContinueAsync(id, cancellationToken)) is { } running

@@ -120,7 +120,7 @@ internal sealed class TraitBook
         file.MayBeWrittenDisk && !Path.GetFileName(file.Path).StartsWith(MemoryInFolder, StringComparison.Ordinal) && After(arguments, "-mem-path") != file.Path
         && !arguments.Any(argument => $"{argument},".Contains($"mem-path={file.Path},", StringComparison.Ordinal) || argument.Contains($"\"mem-path\":\"{file.Path}\"", StringComparison.Ordinal));
 
-    /// <summary>Tells of each guest whether a QEMU process has a disk of it open, for whatever.</summary>
+    /// <summary>Tells of each guest whether a QEMU process has a disk of it open, for reading or writing.</summary>
     public static Func<GuestTraits, bool> HasOpen(int pid, string[] arguments) => Writes(pid, arguments, [.. OpenFile.Of(pid).Select(file => file.Path)]);
 
     /// <summary>The disks that a QEMU may write.</summary>
