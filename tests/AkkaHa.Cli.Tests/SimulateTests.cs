@@ -48,18 +48,26 @@ public sealed class SimulateTests : IDisposable
     public async Task Ctrl_C_in_the_middle_of_a_run_still_gives_the_summary()
     {
         using var simulation = Akkaha.Start(_scratch.Folder, "simulate", "--seed", "4", "--hours", "1000", "--trace");
-        var error = simulation.StandardError.ReadToEndAsync();
-        while (await simulation.StandardOutput.ReadLineAsync() is { } line && !line.Contains("FAULT", StringComparison.Ordinal))
-            Assert.DoesNotContain("violations", line, StringComparison.Ordinal);
+        try
+        {
+            var error = simulation.StandardError.ReadToEndAsync();
+            while (await simulation.StandardOutput.ReadLineAsync() is { } line && !line.Contains("FAULT", StringComparison.Ordinal))
+                Assert.DoesNotContain("violations", line, StringComparison.Ordinal);
 
-        Process.Start("kill", ["-INT", $"{simulation.Id}"])!.WaitForExit();
-        var rest = await simulation.StandardOutput.ReadToEndAsync(new CancellationTokenSource(TimeSpan.FromMinutes(2)).Token);
-        await simulation.WaitForExitAsync();
+            Process.Start("kill", ["-INT", $"{simulation.Id}"])!.WaitForExit();
+            var rest = await simulation.StandardOutput.ReadToEndAsync(new CancellationTokenSource(TimeSpan.FromMinutes(2)).Token);
+            await simulation.WaitForExitAsync();
 
-        Assert.Matches("seeds +0", rest);
-        Assert.Matches("violations +0", rest);
-        Assert.Equal("interrupted", (await error).Trim());
-        Assert.Equal(1, simulation.ExitCode);
+            Assert.Matches("seeds +0", rest);
+            Assert.Matches("violations +0", rest);
+            Assert.Equal("interrupted", (await error).Trim());
+            Assert.Equal(1, simulation.ExitCode);
+        }
+        finally
+        {
+            // A run that missed the signal would take a core from all later tests.
+            simulation.Kill(entireProcessTree: true);
+        }
     }
 
     [Fact]
