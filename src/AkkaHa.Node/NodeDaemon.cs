@@ -75,7 +75,8 @@ public sealed class NodeDaemon
         var bootFolder = BootFolder.Enter(_settings.DataDirectory, boot.Id);
         await using var hypervisor = _devices.Hypervisor(_settings);
         var probes = _devices.StorageProbes(_settings);
-        var fences = _devices.FenceLevels(_settings);
+        var owners = new PowerOwners();
+        var fences = IdentifiedDevice.InLevels(_devices.FenceLevels(_settings), owners, _time);
         var place = new GuestPlace(_settings.DataDirectory);
         if (!_settings.Self.IsArbiter)
             place.Enter(boot.Id, _settings.Hypervisor.Type, _settings.Hypervisor.RunDirectory, boot.Node);
@@ -115,7 +116,6 @@ public sealed class NodeDaemon
         var migrationHost = _settings.Network.MigrationHost(_settings.Self);
         await using var sentry = _devices.Sentry(_settings, vmHost);
         var systemUuid = HostFacts.ReadSystemUuid(_settings.SystemUuidFile);
-        var owners = new PowerOwners();
         var concerns = new Concerns(_settings.Tls is null ? () => [] : new CertificateCheck(_settings, _time).All)
         {
             OfGuests = () => (hypervisor as CommandHypervisor)?.Doubts(_settings.Node) ?? [],

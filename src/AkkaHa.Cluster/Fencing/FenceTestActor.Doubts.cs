@@ -61,6 +61,9 @@ public sealed partial class FenceTestActor
         var away = _node.Nodes.Keys.Where(n => n != _node.Self && !view.Reachable.Contains(n)).ToList();
         if (TestedDevices.AfterLoss(_away.Keys, away) is { } soon)
             Timers.StartSingleTimer("again", TestAll.Instance, soon);
+        // Another machine may have come back under the name, and the BMC of the old one must prove nothing of it.
+        foreach (var back in _away.Keys.Except(away).Where(_known.Contains))
+            Ask(back);
         _away = away.ToImmutableSortedDictionary(n => n, n => _away.GetValueOrDefault(n, Now));
     }
 

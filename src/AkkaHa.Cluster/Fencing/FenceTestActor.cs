@@ -102,8 +102,8 @@ public sealed partial class FenceTestActor : ReceiveActor, IWithTimers
         _known = _known.Add(report.TestedBy);
         if (report.SystemUuid is not { } uuid)
             return;
-        _node.PowerOwners.Know(report.TestedBy, uuid);
-        if (isNew)
+        var isReplaced = _node.PowerOwners.Know(report.TestedBy, uuid);
+        if (isNew || isReplaced)
             Timers.StartSingleTimer("new node", TestAll.Instance, TestedDevices.AfterNewNode);
     }
 

@@ -8,7 +8,7 @@ namespace AkkaHa.Devices.Fencing;
 public sealed record AwayReadings(ImmutableSortedDictionary<NodeName, ImmutableSortedDictionary<string, PowerState>> Nodes);
 
 /// <summary>
-/// Whose power each fence device switches, as far as devices and nodes have told. The daily tests write it down; whoever is about to switch a node looks
+/// Whose power each fence device switches, as far as devices and nodes have told. The daily tests and each <see cref="IdentifiedDevice"/> write it down; whoever is about to switch a node looks
 /// here first, since a device with crossed cables or a wrong address would switch off another node, and take that for the proof.
 /// </summary>
 public sealed class PowerOwners
@@ -22,10 +22,15 @@ public sealed class PowerOwners
     private ImmutableDictionary<(NodeName Node, string Device), AwayReadings> _apart = ImmutableDictionary<(NodeName, string), AwayReadings>.Empty;
 
     /// <summary>A node has told what its firmware calls it.</summary>
-    public void Know(NodeName node, SystemUuid uuid)
+    /// <returns>Whether it was another machine before.</returns>
+    public bool Know(NodeName node, SystemUuid uuid)
     {
         lock (_lock)
+        {
+            var isReplaced = _nodes.GetValueOrDefault(node)?.IsSameMachine(uuid) == false;
             _nodes = _nodes.SetItem(node, uuid);
+            return isReplaced;
+        }
     }
 
     /// <summary>Takes a node's UUID from the log. A node that is down cannot tell it to a new daemon.</summary>
@@ -114,16 +119,25 @@ public sealed class PowerOwners
     /// <param name="device">The device.</param>
     public string? Refusal(NodeName self, NodeName node, IFenceDevice device)
     {
+        if (Mismatch(node, device) is { } mismatch)
+            return mismatch;
+        lock (_lock)
+        {
+            return Agreement.CrossedWith(_told, self, node) is { } crossed
+                ? $"the file of {self} reaches {node} where other nodes reach {crossed}: addresses under akkaha.fencing are exchanged in one of the files. {self} does not switch {node} before they agree: akkaha fence test {node}"
+                : null;
+        }
+    }
+
+    /// <summary>Why a device is not that of a node, by the UUID that it told last; null where nothing says so.</summary>
+    public string? Mismatch(NodeName node, IFenceDevice device)
+    {
         lock (_lock)
         {
             if (_foreign.TryGetValue((node, device.Name), out var other))
                 return Foreign(node, device, other);
             // Some makers give BMCs UUIDs of their own. A mismatch counts only where another BMC matches a node, or the settings name the UUID.
-            if (_strange.TryGetValue((node, device.Name), out var strange) && (_doUuidsAgree || device.ExpectedUuid is not null))
-                return $"{strange} It is not used for {node} until then.";
-            return Agreement.CrossedWith(_told, self, node) is { } crossed
-                ? $"the file of {self} reaches {node} where other nodes reach {crossed}: addresses under akkaha.fencing are exchanged in one of the files. {self} does not switch {node} before they agree: akkaha fence test {node}"
-                : null;
+            return _strange.TryGetValue((node, device.Name), out var strange) && (_doUuidsAgree || device.ExpectedUuid is not null) ? $"{strange} It is not used for {node} until then." : null;
         }
     }
 

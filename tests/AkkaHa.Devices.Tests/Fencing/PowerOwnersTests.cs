@@ -58,6 +58,18 @@ public sealed class PowerOwnersTests
         Assert.Contains("switches pve2, not pve3", _owners.Refusal(Real.Pve1, new NodeName("pve3"), Bmc("bmc3")), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_BMC_of_a_machine_that_was_replaced_is_not_used_for_the_new_one()
+    {
+        _owners.Note(_pve2, Bmc("bmc2"), Uuid(2));
+        Assert.False(_owners.Know(_pve2, Uuid(2)));
+
+        Assert.True(_owners.Know(_pve2, Uuid(5)));
+        _owners.Note(_pve2, Bmc("bmc2"), Uuid(2));
+
+        Assert.NotNull(_owners.Mismatch(_pve2, Bmc("bmc2")));
+    }
+
     private static SystemUuid Uuid(int last) => SystemUuid.Parse(FormattableString.Invariant($"4c4c4544-0042-3510-8053-b4c04f46513{last}"))!;
 
     private static IpmiDevice Bmc(string name, SystemUuid? uuid = null) => new(new IpmiSettings(name, "127.0.0.1", "admin", "password") { Uuid = uuid }, Real.Tools, Real.Time);

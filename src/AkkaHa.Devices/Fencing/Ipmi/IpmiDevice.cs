@@ -7,6 +7,9 @@ namespace AkkaHa.Devices.Fencing.Ipmi;
 /// <summary>Switches a node through its BMC over IPMI. Proves off: the chassis' power state is read back.</summary>
 public sealed class IpmiDevice : IFenceDevice
 {
+    // What ipmitool prints for a BMC that lacks a command, as some lack 'mc guid'. Asking again would only delay a fence.
+    private const string UnknownCommand = "IPMI command failed: Invalid command";
+
     private readonly IpmiSettings _settings;
     private readonly IToolRunner _tools;
     private readonly PowerSwitch _switch;
@@ -102,7 +105,7 @@ public sealed class IpmiDevice : IFenceDevice
     }
 
     private Task<(ToolResult? Result, string Problem)> AskAsync(NodeName node, string question, string[] order, CancellationToken cancellationToken) =>
-        _questions.AskAsync(() => RunAsync(node, question, order, cancellationToken), answer => answer.Result is not null, cancellationToken);
+        _questions.AskAsync(() => RunAsync(node, question, order, cancellationToken), answer => answer.Result is not null || answer.Problem.Contains(UnknownCommand, StringComparison.Ordinal), cancellationToken);
 
     private async Task<(ToolResult? Result, string Problem)> RunAsync(NodeName node, string action, string[] order, CancellationToken cancellationToken)
     {

@@ -1,0 +1,110 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Devices.Fencing;
+
+/// <summary>
+/// A fence device that is asked whose power it switches before it switches, and before its "off" counts. Another machine may have got its address since the last test.
+/// </summary>
+/// <param name="device">The device.</param>
+/// <param name="owners">Takes what the device tells, and says whether that is the node.</param>
+/// <param name="time">The clock.</param>
+public sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, TimeProvider time) : IFenceDevice
+{
+    // A fence reads, switches and reads again within a moment: one answer serves them all.
+    private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(3);
+
+    // A silent device must not hold up the next level for long. A slow one is asked again before its "off" counts.
+    private static readonly TimeSpan OrderPatience = TimeSpan.FromSeconds(1);
+
+    private readonly ConcurrentDictionary<NodeName, long> _toldAt = new();
+
+    /// <inheritdoc />
+    public string Name => device.Name;
+
+    /// <inheritdoc />
+    public string Kind => device.Kind;
+
+    /// <inheritdoc />
+    public string Means => device.Means;
+
+    /// <inheritdoc />
+    public bool ReadsMachine => device.ReadsMachine;
+
+    /// <inheritdoc />
+    public bool MayBeOutlet => device.MayBeOutlet;
+
+    /// <inheritdoc />
+    public bool ProvesOff => device.ProvesOff;
+
+    /// <inheritdoc />
+    public SystemUuid? ExpectedUuid => device.ExpectedUuid;
+
+    /// <summary>The same levels of identified devices. A device that serves several nodes stays one.</summary>
+    public static ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> InLevels(
+        ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> levels, PowerOwners owners, TimeProvider time)
+    {
+        var identified = levels.Values.SelectMany(node => node).SelectMany(level => level).Distinct().ToDictionary(d => d, IFenceDevice (d) => new IdentifiedDevice(d, owners, time));
+        return levels.ToImmutableSortedDictionary(node => node.Key, node => node.Value.ConvertAll(level => level.ConvertAll(d => identified[d])));
+    }
+
+    /// <inheritdoc />
+    public Task<IReadOnlyList<string>> CheckAsync(IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default) => device.CheckAsync(nodes, cancellationToken);
+
+    /// <inheritdoc />
+    public Task<SystemUuid?> IdentifyAsync(NodeName node, CancellationToken cancellationToken = default) => device.IdentifyAsync(node, cancellationToken);
+
+    /// <inheritdoc />
+    public Task WithdrawAsync(NodeName node) => device.WithdrawAsync(node);
+
+    /// <inheritdoc />
+    public async Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default)
+    {
+        var reading = await device.StatusAsync(node, cancellationToken).ConfigureAwait(false);
+        return reading.State == PowerState.Off && await MismatchAsync(node, cancellationToken).ConfigureAwait(false) is { } mismatch ? PowerReading.Unknown(mismatch) : reading;
+    }
+
+    /// <inheritdoc />
+    public Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default) => SwitchAsync(node, PowerState.Off, device.OffAsync, cancellationToken);
+
+    /// <inheritdoc />
+    public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) => SwitchAsync(node, PowerState.On, device.OnAsync, cancellationToken);
+
+    private async Task<FenceOutcome> SwitchAsync(NodeName node, PowerState wanted, Func<NodeName, CancellationToken, Task<FenceOutcome>> order, CancellationToken cancellationToken)
+    {
+        var started = time.GetTimestamp();
+        if (await QuickMismatchAsync(node, cancellationToken).ConfigureAwait(false) is { } before)
+            return Failure(before);
+        var outcome = await order(node, cancellationToken).ConfigureAwait(false);
+        return outcome.IsVerified && await MismatchAsync(node, cancellationToken).ConfigureAwait(false) is { } after ? Failure(after) : outcome;
+
+        FenceOutcome Failure(string mismatch) => new(wanted, FenceVerdict.Failed, IsProof: false, mismatch, time.GetElapsedTime(started));
+    }
+
+    private async Task<string?> QuickMismatchAsync(NodeName node, CancellationToken cancellationToken)
+    {
+        using var patience = new CancellationTokenSource(OrderPatience, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        try
+        {
+            return await MismatchAsync(node, either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return owners.Mismatch(node, this);
+        }
+    }
+
+    private async Task<string?> MismatchAsync(NodeName node, CancellationToken cancellationToken)
+    {
+        var isFresh = _toldAt.TryGetValue(node, out var at) && time.GetElapsedTime(at) < Fresh;
+        if (!isFresh && await device.IdentifyAsync(node, cancellationToken).ConfigureAwait(false) is { } told)
+        {
+            owners.Note(node, this, told);
+            _toldAt[node] = time.GetTimestamp();
+        }
+
+        return owners.Mismatch(node, this);
+    }
+}
