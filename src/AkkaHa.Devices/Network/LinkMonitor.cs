@@ -60,7 +60,8 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
     {
         var monitor = new LinkMonitor(settings, tools, time, nonce, tell);
         var problem = await monitor._routes.ClearAsync(settings.Self.First, cancellationToken).ConfigureAwait(false)
-            ?? await monitor._routes.PinAsync(settings.Self.First, cancellationToken).ConfigureAwait(false);
+            ?? await monitor._routes.UnpinAsync(settings.Peers.Values, cancellationToken).ConfigureAwait(false)
+            ?? await monitor._routes.PinAsync(settings.Self, cancellationToken).ConfigureAwait(false);
         if (problem is not null)
             throw new InvalidOperationException($"The second link cannot be used: {problem}. It needs 'ip' of iproute2 and the right to change routes (root, or CAP_NET_ADMIN and CAP_NET_RAW); leave the nodes' second-address out to do without it.");
         monitor._running = monitor.RunAsync();
@@ -114,6 +115,7 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
                 if (opened is not { } last || Now - last >= RepairInterval)
                 {
                     Open();
+                    await ForgetLostRoutesAsync().ConfigureAwait(false);
                     opened = Now;
                 }
 
@@ -146,6 +148,23 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
             probe.EnsureOpen();
         var problem = string.Join("; ", _probes.Select(p => p.Problem).OfType<string>());
         Tell(problem);
+    }
+
+    /// <summary>The kernel drops a route when its interface goes down for a moment. What is sent takes the first link then, and the next look leads it over the second again.</summary>
+    private async Task ForgetLostRoutesAsync()
+    {
+        List<NodeName> led;
+        lock (_state)
+            led = [.. _health.Where(peer => peer.Value.Choice == LinkChoice.Second).Select(peer => peer.Key)];
+        if (led.Count == 0)
+            return;
+        var present = await _routes.LedAsync(_settings.Self.First, _stop.Token).ConfigureAwait(false);
+        foreach (var peer in led.Where(peer => !present.Contains(_settings.Peers[peer].First)))
+        {
+            _tell($"The route to {peer} over the second link is gone.");
+            lock (_state)
+                _health[peer] = _health[peer] with { Choice = LinkChoice.First };
+        }
     }
 
     private async Task LookAsync(NodeName peer)

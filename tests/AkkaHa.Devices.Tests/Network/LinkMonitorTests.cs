@@ -87,6 +87,49 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
         Assert.Equal("", await RoutesAsync(1));
     }
 
+    [NamespacesFact]
+    public async Task A_route_over_the_second_link_that_somebody_has_removed_is_put_back()
+    {
+        await StartAsync();
+        await _network.ApplyAsync([new LinkFault(LabLink.Cluster, [1, 2], [1, 2])]);
+        await ReadsAsync(1, "What is sent to peer goes over the second link now.");
+        await TicksGoOnAsync();
+        Assert.DoesNotContain("is gone", Log(1), StringComparison.Ordinal);
+
+        await IpAsync(1, "route", "flush", "proto", "176");
+
+        await Real.EventuallyAsync(() => RoutesAsync(1), routes => routes.Length > 0, "the route");
+        await TicksGoOnAsync();
+        await ReadsAsync(1, "The route to peer over the second link is gone.");
+    }
+
+    [NamespacesFact]
+    public async Task A_daemon_with_the_file_of_another_node_does_not_take_its_address()
+    {
+        await _network.CreateAsync();
+        await _network.PlugAsync(1);
+
+        Start(2, 1, host: 1);
+        await ReadsAsync(2, "started");
+
+        Assert.DoesNotContain($"{_network.Address(LabLink.Cluster, 2)}/", await IpAsync(1, "addr", "show"), StringComparison.Ordinal);
+    }
+
+    [NamespacesFact]
+    public async Task The_address_of_another_node_that_an_earlier_daemon_has_pinned_is_given_back()
+    {
+        await _network.CreateAsync();
+        await _network.PlugAsync(1);
+        await _network.PlugAsync(2);
+        await IpAsync(1, "addr", "add", $"{_network.Address(LabLink.Cluster, 2)}/32", "dev", "lo", "scope", "host");
+
+        Start(1, 2);
+        Start(2, 1);
+
+        await TicksGoOnAsync();
+        Assert.DoesNotContain($"{_network.Address(LabLink.Cluster, 2)}/", await IpAsync(1, "addr", "show"), StringComparison.Ordinal);
+    }
+
     private async Task StartAsync()
     {
         await _network.CreateAsync();
@@ -97,11 +140,11 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
         await TicksGoOnAsync();
     }
 
-    private void Start(int self, int peer)
+    private void Start(int self, int peer, int? host = null)
     {
         string[] command =
         [
-            .. _network.At(self), .. Program.Command("link-monitor"),
+            .. _network.At(host ?? self), .. Program.Command("link-monitor"),
             _network.Address(LabLink.Cluster, self), _network.Address(LabLink.Second, self),
             _network.Address(LabLink.Cluster, peer), _network.Address(LabLink.Second, peer),
         ];
@@ -127,6 +170,8 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
         }
     }
 
-    private async Task<string> RoutesAsync(int node) =>
-        (await Real.RunAsync(_network.At(node)[0], [.. _network.At(node).Skip(1), "ip", "route", "show", "proto", "176"])).Output.Trim();
+    private Task<string> RoutesAsync(int node) => IpAsync(node, "route", "show", "proto", "176");
+
+    private async Task<string> IpAsync(int node, params string[] arguments) =>
+        (await Real.RunAsync(_network.At(node)[0], [.. _network.At(node).Skip(1), "ip", .. arguments])).Output.Trim();
 }
