@@ -25,6 +25,20 @@ public sealed class AdmissionTests
     }
 
     [Fact]
+    public void A_boot_that_was_armed_and_disarmed_by_entries_that_a_restored_log_lacks_is_armed_again()
+    {
+        var (cluster, pve2) = (new Cluster(3), Cluster.Node(2));
+        cluster.Give(new SetArmed(false, "restored"));
+        var seen = cluster.Seen();
+        seen = seen with { Reports = seen.Reports.SetItem(pve2, seen.Reports[pve2] with { ArmedAt = 1032, LeaseFreeSince = 1036 }) };
+        Assert.Contains("guests on pve2 live without leases", Assert.Single(Disarming.Problems(cluster.State, seen)), StringComparison.Ordinal);
+
+        cluster.Give(new SetArmed(true, "all is corrected"));
+
+        Assert.Contains(new LeaseRule(seen.Reports[pve2].Session, IsArmed: true, 1036), Disarming.ToBeTold(cluster.State, seen));
+    }
+
+    [Fact]
     public void A_node_whose_disks_start_in_another_machine_is_admitted_once_the_one_before_is_proven_off()
     {
         var (cluster, pve2) = (new Cluster(3).Add(1, on: 2).Run(), Cluster.Node(2));

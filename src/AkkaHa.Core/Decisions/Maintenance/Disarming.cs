@@ -33,7 +33,7 @@ public static class Disarming
             if (!committed.IsArmed && report.LeaseFreeSince != since)
                 rules.Add(new LeaseRule(report.Session, IsArmed: false, since));
             // A log that was restored may be shorter than the one that disarmed it.
-            else if (committed.IsArmed && report.ArmedAt <= since)
+            else if (committed.IsArmed && !HasArmed(node, report))
                 rules.Add(new LeaseRule(report.Session, IsArmed: true, Math.Max(committed.AppliedIndex, report.LeaseFreeSince ?? 0)));
         }
 
@@ -52,7 +52,7 @@ public static class Disarming
         var online = state.Nodes.Values.Where(n => n.IsOnline).ToList();
         if (!state.IsArmed)
         {
-            var free = online.Where(n => seen?.ReportOf(n)?.LeaseFreeSince == state.DisarmedSince).ToList();
+            var free = online.Where(n => seen?.ReportOf(n)?.LeaseFreeSince >= state.DisarmedSince).ToList();
             var unheard = online.Except(free).Where(n => seen?.ReportOf(n) is null).ToList();
             var bound = online.Except(free).Except(unheard).ToList();
             yield return $"{Disarmed}: HA does nothing, and guests on {Names(free)} live without leases"
