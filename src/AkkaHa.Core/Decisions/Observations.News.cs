@@ -13,6 +13,10 @@ public sealed partial record Observations
     // When each node reported last, also of one that is no member any more.
     private ImmutableSortedDictionary<NodeName, TimeSpan> LastReportAt { get; init; } = ImmutableSortedDictionary<NodeName, TimeSpan>.Empty;
 
+    // How long each node has been a member without any report, over the times that it has joined and gone since its last one. Else a node that
+    // joins again and again would never be silent for long enough, as behind a link that drops large packets.
+    private ImmutableSortedDictionary<NodeName, TimeSpan> SilentBefore { get; init; } = ImmutableSortedDictionary<NodeName, TimeSpan>.Empty;
+
     // When the CRM's own node looked last.
     private TimeSpan LookedAt { get; init; }
 
@@ -42,12 +46,16 @@ public sealed partial record Observations
             Reports = Reports.RemoveRange(Reports.Keys.Where(n => !members.Contains(n))),
             // Who has just come back has its time to answer, too.
             SoughtSince = members.IsSubsetOf(Members) ? SoughtSince : SoughtSince.ToImmutableSortedDictionary(s => s.Key, _ => now),
-            HeardAt = members.ToImmutableSortedDictionary(n => n, n => HeardAt.GetValueOrDefault(n, now)),
+            HeardAt = members.ToImmutableSortedDictionary(n => n, n => HeardAt.GetValueOrDefault(n, now - SilentBefore.GetValueOrDefault(n))),
+            SilentBefore = SilentBefore.SetItems(
+                from heard in HeardAt
+                where !members.Contains(heard.Key) && !Reports.ContainsKey(heard.Key)
+                select KeyValuePair.Create(heard.Key, now - (heard.Value > LeadingSince ? heard.Value : LeadingSince))),
             ReachedSince = members.Except(unreachable).ToImmutableSortedDictionary(n => n, n => ReachedSince.GetValueOrDefault(n, now)),
         };
 
     /// <summary>This CRM begins to lead: nobody can have answered it before.</summary>
-    public Observations AsLeader(TimeSpan now) => this with { LeadingSince = now, ReachedSince = From(ReachedSince, now) };
+    public Observations AsLeader(TimeSpan now) => this with { LeadingSince = now, SilentBefore = SilentBefore.Clear(), ReachedSince = From(ReachedSince, now) };
 
     /// <summary>This CRM leads no more. What its devices have proven or switched may be about an earlier denial by the time another one leads.</summary>
     public Observations Deposed() => this with { Proofs = [], Switched = [] };
@@ -62,7 +70,13 @@ public sealed partial record Observations
         var known = Reports.GetValueOrDefault(name);
         if (known is not null && (known.Session == report.Session ? Newest[name] >= report.Sequence : known.Session.IsNewerThan(report.Session)))
             return this;
-        var next = this with { Newest = Newest.SetItem(name, report.Sequence), HeardAt = HeardAt.SetItem(name, now), LastReportAt = LastReportAt.SetItem(name, now) };
+        var next = this with
+        {
+            Newest = Newest.SetItem(name, report.Sequence),
+            HeardAt = HeardAt.SetItem(name, now),
+            LastReportAt = LastReportAt.SetItem(name, now),
+            SilentBefore = SilentBefore.Remove(name),
+        };
         // One that says nothing new leaves what is seen as it was, so that it costs no decision.
         return known?.SaysTheSameAs(report) == true && !isAwaited ? next : next with { Reports = Reports.SetItem(name, report), VanishedWriters = VanishedWriters.With(report, now) };
     }

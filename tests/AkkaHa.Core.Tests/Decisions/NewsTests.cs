@@ -90,6 +90,27 @@ public sealed class NewsTests
     }
 
     [Fact]
+    public void A_node_that_joins_again_and_again_without_a_report_is_silent_after_as_long_as_one_that_stays()
+    {
+        var seen = _start;
+        for (var joined = 1; joined < 40; joined += 10)
+            seen = seen.WithMembers([_pve1], [], _start.Absences, Second(joined + 7)).WithMembers([_pve1, _pve2], [], _start.Absences, Second(joined + 10));
+
+        Assert.False((seen with { Now = Second(42) }).IsSilent(_pve2, Second(30)));
+        Assert.True((seen with { Now = Second(43) }).IsSilent(_pve2, Second(30)));
+    }
+
+    [Fact]
+    public void A_node_that_has_reported_has_its_whole_time_when_it_joins_again()
+    {
+        var seen = _start.WithMembers([_pve1], [], _start.Absences, Second(25)).WithMembers([_pve1, _pve2], [], _start.Absences, Second(26))
+            .WithReport(Report(_pve2, session: 1, sequence: 1), Second(27), isAwaited: false)
+            .WithMembers([_pve1], [], _start.Absences, Second(50)).WithMembers([_pve1, _pve2], [], _start.Absences, Second(100));
+
+        Assert.False((seen with { Now = Second(129) }).IsSilent(_pve2, Second(30)));
+    }
+
+    [Fact]
     public void What_a_node_said_goes_with_its_membership()
     {
         var seen = _start.WithReport(Report(_pve1, session: 1, sequence: 1), Second(2), isAwaited: false);
