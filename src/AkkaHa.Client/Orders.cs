@@ -127,4 +127,7 @@ public sealed record ExpectedVotes
 
     /// <summary>Whether to go on though a fence device reads one of them as on, or a host answers at its address: only if you have seen that they are off.</summary>
     public bool Force { get; set; }
+
+    /// <summary>Whether the cluster begins disarmed: the voters that are left may not know that a guest was removed or stopped.</summary>
+    public bool Disarm { get; set; }
 }

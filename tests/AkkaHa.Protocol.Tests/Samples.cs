@@ -414,7 +414,7 @@ internal static class Samples
         new PromiseRequest(_pve1, 77, 3, new ConfigurationVersion(2, 11)),
         InitCluster.Instance,
         new ChangeVoter(VoterChange.Replace, _pve2),
-        new ForceExpected(1, [_pve2], true) { IsForced = true },
+        new ForceExpected(1, [_pve2], true) { IsForced = true, Disarms = true },
         QuorumRequest.Instance,
         new QuorumStatus
         {

@@ -77,7 +77,7 @@ internal static class ClusterEndpoints
         quorum.MapPost("/init", Task<Committed> (HttpContext http) => gateway.Order(http, InitCluster.Instance))
             .WithName("initCluster").WithSummary("Bring the cluster into being though not every configured voter is there; only for one that never was.");
         quorum.MapPost("/expected", (HttpContext http, ExpectedVotes expected) => gateway.Order(
-            http, new ForceExpected(expected.Votes, [.. expected.Dead.Select(n => new NodeName(n))], expected.IKnowTheyAreOff) { IsForced = expected.Force }, _forceTimeout))
+            http, new ForceExpected(expected.Votes, [.. expected.Dead.Select(n => new NodeName(n))], expected.IKnowTheyAreOff) { IsForced = expected.Force, Disarms = expected.Disarm }, _forceTimeout))
             .WithName("forceExpectedVotes").WithSummary("DANGEROUS: go on with fewer votes where no majority is left. A voter that was left out and runs after all could run guests twice.");
         quorum.MapPut("/voters/{name}", (HttpContext http, string name) => gateway.Order(http, new ChangeVoter(VoterChange.Add, new NodeName(name))))
             .WithName("addVoter").WithSummary("Give a node a vote.");

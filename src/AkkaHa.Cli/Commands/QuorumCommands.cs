@@ -36,9 +36,13 @@ internal static class QuorumCommands
         var dead = new Option<string?>("--dead") { Description = "The voters that are left out, separated by commas. Without it the command says which are silent, and changes nothing." };
         var word = new Option<bool>("--i-know-it-is-off") { Description = "You have seen that all of them are off and stay off; without it a fence device must prove it." };
         var force = new Option<bool>("--force") { Description = "With --i-know-it-is-off: go on though a fence device reads one of them as on, or a host answers at its address. Only if you have seen that they are off." };
+        var disarm = new Option<bool>("--disarm")
+        {
+            Description = "The cluster begins disarmed. HA starts and stops nothing until you have given again the commands that the voters here have missed, and typed 'akkaha arm'.",
+        };
         return OperatorCommand.Asking(
             "expected", "DANGEROUS: go on with fewer votes where no majority is left. Begins a new generation; a voter that was left out and runs after all could run VMs twice.",
-            [votes], [dead, word, force], parsed =>
+            [votes], [dead, word, force, disarm], parsed =>
             {
                 var count = parsed.GetValue(votes);
                 var leftOut = parsed.GetValue(dead)?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(Words.Node).ToImmutableSortedSet();
@@ -49,7 +53,8 @@ internal static class QuorumCommands
                     // Before it acts: nobody else can tell them.
                     foreach (var warning in VoteProblems.Unaware(leftOut))
                         await Console.Error.WriteLineAsync($"If this is accepted, {warning}. 'akkaha status' says so until they have heard of it.").ConfigureAwait(false);
-                    await OperatorCommand.Tell(client.Change(endpoint, new ForceExpected(count, leftOut, parsed.GetValue(word)) { IsForced = parsed.GetValue(force) }, ForceTimeout)).ConfigureAwait(false);
+                    var order = new ForceExpected(count, leftOut, parsed.GetValue(word)) { IsForced = parsed.GetValue(force), Disarms = parsed.GetValue(disarm) };
+                    await OperatorCommand.Tell(client.Change(endpoint, order, ForceTimeout)).ConfigureAwait(false);
                     return ExitCodes.Ok;
                 };
             });
@@ -63,7 +68,9 @@ internal static class QuorumCommands
             return $"Nothing was changed: {status.WaitsFor}. 'akkaha status' says what to type next.";
         return silent.Count == 0
             ? "Every voter is heard, so none is to be left out: nothing was changed. 'akkaha voter remove NODE' takes a vote away in good order."
-            : $"Which voters are off, and stay off? Nothing was changed. {string.Join(" and ", silent)} {(silent.Count == 1 ? "is" : "are")} silent. Look that the power is off there, then type: "
+            : $"Which voters are off, and stay off? Nothing was changed. {string.Join(" and ", silent)} {(silent.Count == 1 ? "is" : "are")} silent. "
+                + "If the voters here were away while the others ran, they lack the commands of that time, and start guests that were removed or stopped: add --disarm then. "
+                + "Look that the power is off there, then type: "
                 + FormattableString.Invariant($"akkaha quorum expected {status.Voters.Count(v => v.IsHeard)} --dead {string.Join(',', silent)}");
     }
 

@@ -156,7 +156,7 @@ public sealed class GenerationActor : ReceiveActor, IWithTimers
     private void Lead()
     {
         var configuration = _replica!.Configuration!;
-        var forced = ForcedGeneration.Of(configuration, _command.Dead, Context.System.Scheduler.Now) with { Disarms = _replica.Disarms };
+        var forced = ForcedGeneration.Of(configuration, _command.Dead, Context.System.Scheduler.Now) with { Disarms = _replica.Disarms || _command.Disarms };
         var epoch = new Epoch(NewGeneration.FirstEpoch(_replica.PromisedEpoch, forced.Generation), _node.Self, _node.NewEpochUid());
         _log.Warning("{0}: an operator begins generation {1} with the votes of {2}; left out: {3}{4}",
             _node.Self, forced.Generation, string.Join(", ", forced.Voters), string.Join(", ", _command.Dead), _command.OperatorKnowsOff ? " (off by the operator's word)" : "");

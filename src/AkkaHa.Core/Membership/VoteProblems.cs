@@ -92,6 +92,6 @@ public static class VoteProblems
 
         return here.IsEmpty
             ? $"the votes are those of {string.Join(", ", silent)}, from where nothing is heard: bring that back, or the network to it. It may be quorate there, and guests run"
-            : FormattableString.Invariant($"bring {string.Join(" or ", silent)} back; only if they are off and stay off: akkaha quorum expected {here.Count} --dead {string.Join(',', silent)}");
+            : FormattableString.Invariant($"bring {string.Join(" or ", silent)} back; only if they are off and stay off (add --disarm if they ran without this node): akkaha quorum expected {here.Count} --dead {string.Join(',', silent)}");
     }
 }

@@ -123,6 +123,6 @@ public static class ClusterStateMachine
     private static ClusterState Doubt(ClusterState state, LogEntry entry, ImmutableSortedSet<NodeName> off, bool voidsOrders, bool disarms)
     {
         var doubted = MayRunTransitions.Doubt(voidsOrders ? StaleOrders.Void(state, entry, off) : state, entry.Index, off);
-        return disarms ? MaintenanceTransitions.Apply(doubted, entry, new SetArmed(false, "the state log was restored")).State : doubted;
+        return disarms ? MaintenanceTransitions.Apply(doubted, entry, new SetArmed(false, "--disarm was given, since the state log may lack later commands")).State : doubted;
     }
 }

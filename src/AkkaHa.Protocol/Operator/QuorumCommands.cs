@@ -43,6 +43,9 @@ public sealed record ForceExpected(int Votes, ImmutableSortedSet<NodeName> Dead,
 {
     /// <summary>Whether that holds though a fence device reads one of them as on.</summary>
     public bool IsForced { get; init; }
+
+    /// <summary>Whether the new generation begins disarmed, so that an operator can correct what the log lacks before a guest starts.</summary>
+    public bool Disarms { get; init; }
 }
 
 /// <summary>Asks how votes, replicas and the resolver stand.</summary>

@@ -15,7 +15,7 @@ internal static class QuorumCodecs
             w => new ChangeVoter(ModelMapping.Enum<VoterChange>(w.Change), ModelMapping.Node(w.Node))),
         Codec.Of<ForceExpected, ForceExpectedPb>("op.expected", ToWire, ForceExpectedPb.Parser, w => new ForceExpected(
             w.Votes, [.. w.Dead.Select(ModelMapping.Node)], w.OperatorKnowsOff)
-        { IsForced = w.Force }),
+        { IsForced = w.Force, Disarms = w.Disarms }),
         Codec.Of<QuorumRequest, QuorumRequestPb>("op.quorum?", _ => new QuorumRequestPb(), QuorumRequestPb.Parser, _ => QuorumRequest.Instance),
         Codec.Of<QuorumStatus, QuorumStatusPb>("op.quorum", ToWire, QuorumStatusPb.Parser, FromWire),
         Codec.Of<VotersRequest, VotersRequestPb>("crm.voters?", _ => new VotersRequestPb(), VotersRequestPb.Parser, _ => VotersRequest.Instance),
@@ -33,7 +33,7 @@ internal static class QuorumCodecs
 
     private static ForceExpectedPb ToWire(ForceExpected m)
     {
-        var wire = new ForceExpectedPb { Votes = m.Votes, OperatorKnowsOff = m.OperatorKnowsOff, Force = m.IsForced };
+        var wire = new ForceExpectedPb { Votes = m.Votes, OperatorKnowsOff = m.OperatorKnowsOff, Force = m.IsForced, Disarms = m.Disarms };
         wire.Dead.AddRange(m.Dead.Select(n => n.Value));
         return wire;
     }

@@ -55,7 +55,8 @@ public class VoteProblemsTests
     public void Without_a_majority_the_others_are_to_come_back_and_only_who_has_a_vote_may_go_on_without_them()
     {
         Assert.Equal(
-            "bring pve2 or pve3 back; only if they are off and stay off: akkaha quorum expected 1 --dead pve2,pve3", VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: false, _three, Nodes("pve1"), [], _three));
+            "bring pve2 or pve3 back; only if they are off and stay off (add --disarm if they ran without this node): akkaha quorum expected 1 --dead pve2,pve3",
+            VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: false, _three, Nodes("pve1"), [], _three));
         Assert.StartsWith("bring pve3 back: pve2 then votes again by itself; only if pve3 stays off for good", VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: false, _three, Nodes("pve1"), Nodes("pve2"), _three), StringComparison.Ordinal);
         Assert.Equal("all that have a vote are here: wait until they have formed a cluster", VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: false, _three, _three, [], _three));
         Assert.StartsWith("the votes are those of pve1, from where nothing is heard", VoteProblems.WayOut(new NodeName("pve2"), isRolledBack: false, Nodes("pve1"), [], [], _three), StringComparison.Ordinal);

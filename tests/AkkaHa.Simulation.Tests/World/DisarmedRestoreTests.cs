@@ -7,7 +7,7 @@ using AkkaHa.Simulation.Tests.Processes;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>A guest is removed and moved to a host that is no node. Then the cluster goes back to a backup that wants it started.</summary>
+/// <summary>A guest is removed and moved to a host that is no node. Then the cluster goes on with a log that wants it started: a backup, or that of a node that was off.</summary>
 public sealed class DisarmedRestoreTests
 {
     private OneGuestCluster Cluster => field ??= new OneGuestCluster(hasBmcs: true);
@@ -37,6 +37,30 @@ public sealed class DisarmedRestoreTests
         Cluster.Client.Submit(Cluster.Home.Name, new SetArmed(true, "it has been shut down there"));
 
         Await(() => Cluster.Runs);
+    }
+
+    [SimulatedTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_node_that_missed_the_removal_and_goes_on_alone_starts_the_guest_unless_it_is_told_to_disarm(bool disarms)
+    {
+        var (world, client, home, stale) = (Cluster.World, Cluster.Client, Cluster.Home, Cluster.Other);
+        var known = world.Oracles.State.AppliedIndex;
+        world.Machine(stale).Unplug();
+        world.RunFor(TimeSpan.FromSeconds(30));
+        client.Submit(home.Name, new RemoveResource(OneGuestCluster.Vm));
+        Await(IsRemoved);
+        home.EndGuest(Cluster.Guest, GuestExitReason.MigratedAway, "somebody has migrated it");
+        home.PowerOff("it fails");
+        world.Machine(Cluster.Third).PowerOff("it fails");
+        world.Oracles.Rewind(known);
+        world.Machine(stale).PlugIn();
+        world.RunFor(TimeSpan.FromSeconds(60));
+
+        client.Force(stale, new ForceExpected(1, [home.Name, Cluster.Third], OperatorKnowsOff: true) { Disarms = disarms });
+
+        Await(() => world.Oracles.State.Configuration?.Generation > 1);
+        Assert.Equal(!disarms, world.RunUntil(() => Cluster.Runs, TimeSpan.FromSeconds(120)));
     }
 
     private void RestoreDisarmed(bool hasOnlyVote)
