@@ -111,7 +111,9 @@ public sealed partial class FenceTestActor
         (_readings, var wrong) = _readings.Hear(readings, alive);
         foreach (var (use, _) in m.Checked.Uses.Zip(readings).Where(r => r.Second.IsConfirmed(alive)))
             _node.PowerOwners.NoteOn(use.Node, use.Device, longAway);
-        foreach (var finding in wrong.Concat(DeviceDoubts.Ended(_doubted, readings, alive, m.Checked.IsNodeNamed)))
+        // A device that names another machine is not mended, whatever it reads.
+        ImmutableList<DeviceReading> own = [.. m.Checked.Uses.Zip(readings).Where(r => _node.PowerOwners.Mismatch(r.First.Node, r.First.Device) is null).Select(r => r.Second)];
+        foreach (var finding in wrong.Concat(DeviceDoubts.Ended(_doubted, own, alive, m.Checked.IsNodeNamed)))
             Submit(finding);
     }
 

@@ -181,6 +181,23 @@ public sealed class FenceTestActorTests : ActorTests
         Assert.True(Assert.IsType<JudgeDevice>(gateway.ExpectMsg<Submit>().Command).IsBelieved);
     }
 
+    [Fact]
+    public async Task It_is_not_believed_again_while_it_names_another_machine()
+    {
+        var gateway = Gateway();
+        var (own, others) = (SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465132")!, SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465133")!);
+        var (context, events) = (TestNode.Context() with { SystemUuid = own }, _events.Ref);
+        var node = context with { FenceLevels = context.FenceLevels.Add(TestNode.Pve1, [[new FakeFenceDevice("bmc", _calls) { ReadAgain = PowerState.On, Uuid = others }]]) };
+        var actor = Sys.ActorOf(Props.Create(() => new FenceTestActor(node, events)));
+        actor.Tell(new FenceTestReport(TestNode.Pve2, []) { SystemUuid = others });
+        actor.Tell(new ReplicaStatus(default, null, null, ClusterState.Empty.With(new NodeRecord(TestNode.Pve1, "machine-1", NodeCondition.Online) { DoubtedDevices = ["bmc"] })));
+
+        Assert.False(Assert.Single((await actor.Ask<FenceTestReport>(new FenceTestRequest(TestNode.Pve1, null), Patience)).Results).Works);
+
+        Sys.ActorSelection($"/user/{ActorNames.Gateway}").Tell("nothing came before");
+        gateway.ExpectMsg("nothing came before");
+    }
+
     private sealed class Relay : ReceiveActor
     {
         public Relay(IActorRef to) => ReceiveAny(to.Forward);
