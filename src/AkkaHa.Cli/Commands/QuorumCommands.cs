@@ -49,7 +49,7 @@ internal static class QuorumCommands
                 return async (client, endpoint, _) =>
                 {
                     if (leftOut is null)
-                        throw new FormatException(WhoIsDead(await client.Quorum(endpoint, StatusCommand.Timeout).ConfigureAwait(false)));
+                        throw new FormatException(WhoIsDead(await client.Quorum(endpoint, StatusCommand.Timeout).ConfigureAwait(false), parsed.GetValue(disarm)));
                     // Before it acts: nobody else can tell them.
                     foreach (var warning in VoteProblems.Unaware(leftOut))
                         await Console.Error.WriteLineAsync($"If this is accepted, {warning}. 'akkaha status' says so until they have heard of it.").ConfigureAwait(false);
@@ -61,7 +61,7 @@ internal static class QuorumCommands
     }
 
     /// <summary>Proxmox's <c>pvecm expected</c> names nobody. Here it must be said who is left out, since a voter that runs on could run guests twice.</summary>
-    private static string WhoIsDead(QuorumStatus status)
+    private static string WhoIsDead(QuorumStatus status, bool disarms)
     {
         var silent = status.Voters.Where(v => !v.IsHeard).Select(v => v.Node.Value).ToList();
         if (silent.Count == 0 && !status.IsQuorate)
@@ -69,9 +69,9 @@ internal static class QuorumCommands
         return silent.Count == 0
             ? "Every voter is heard, so none is to be left out: nothing was changed. 'akkaha voter remove NODE' takes a vote away in good order."
             : $"Which voters are off, and stay off? Nothing was changed. {string.Join(" and ", silent)} {(silent.Count == 1 ? "is" : "are")} silent. "
-                + "If the voters here were away while the others ran, they lack the commands of that time, and start guests that were removed or stopped: add --disarm then. "
+                + (disarms ? "" : "If the voters here were away while the others ran, they lack the commands of that time, and start guests that were removed or stopped: add --disarm then. ")
                 + "Look that the power is off there, then type: "
-                + FormattableString.Invariant($"akkaha quorum expected {status.Voters.Count(v => v.IsHeard)} --dead {string.Join(',', silent)}");
+                + FormattableString.Invariant($"akkaha quorum expected {status.Voters.Count(v => v.IsHeard)} --dead {string.Join(',', silent)}{(disarms ? " --disarm" : "")}");
     }
 
     private static Command Change(string name, string description, VoterChange change)

@@ -266,6 +266,8 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
 
         var until = leadership.Leader.AuthorityUntil(_node.Times.AuthorityTtl)!.Value;
         var power = PowerRequests.Open(leadership.Committed);
+        // The replica of this node may be behind.
+        _node.PowerOwners.Follow(leadership.Committed);
         _fencing.Tell(new PursueFences(Orders.OpenFences(leadership.Committed), leadership.Leader.Epoch, until)
         {
             Power = power,

@@ -48,8 +48,6 @@ public sealed partial class FenceTestActor
         {
             _doubted = DeviceDoubts.Of(m.Committed);
             _mayBeOn = DeviceReadings.MayBeOn(m.Committed);
-            foreach (var node in m.Committed.Nodes.Values.Where(node => node.SystemUuid is not null))
-                _node.PowerOwners.Recall(node.Name, node.SystemUuid!);
         });
         // Several nodes find the same, and the log takes it once.
         Receive<CommandAccepted>(_ => { });
@@ -61,9 +59,6 @@ public sealed partial class FenceTestActor
         var away = _node.Nodes.Keys.Where(n => n != _node.Self && !view.Reachable.Contains(n)).ToList();
         if (TestedDevices.AfterLoss(_away.Keys, away) is { } soon)
             Timers.StartSingleTimer("again", TestAll.Instance, soon);
-        // Another machine may have come back under the name, and the BMC of the old one must prove nothing of it.
-        foreach (var back in _away.Keys.Except(away).Where(_known.Contains))
-            Ask(back);
         _away = away.ToImmutableSortedDictionary(n => n, n => _away.GetValueOrDefault(n, Now));
     }
 

@@ -102,8 +102,8 @@ public sealed partial class FenceTestActor : ReceiveActor, IWithTimers
         _known = _known.Add(report.TestedBy);
         if (report.SystemUuid is not { } uuid)
             return;
-        var isReplaced = _node.PowerOwners.Know(report.TestedBy, uuid);
-        if (isNew || isReplaced)
+        _node.PowerOwners.Know(report.TestedBy, uuid);
+        if (isNew)
             Timers.StartSingleTimer("new node", TestAll.Instance, TestedDevices.AfterNewNode);
     }
 

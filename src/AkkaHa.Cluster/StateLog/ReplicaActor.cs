@@ -172,6 +172,7 @@ public sealed class ReplicaActor : ReceivePersistentActor
     private void TellRoll()
     {
         _state = _state.Follow(_replica.Log, _replica.CommitIndex);
+        _node.PowerOwners.Follow(_state.Committed);
         _roll = LeaseRoll.Of(_replica, _state, _roll);
         _grants.Tell(new RollChanged(_roll));
     }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 
 namespace AkkaHa.Devices.Fencing;
 
@@ -15,29 +16,28 @@ public sealed class PowerOwners
 {
     private readonly Lock _lock = new();
     private ImmutableSortedDictionary<NodeName, Agreement> _told = ImmutableSortedDictionary<NodeName, Agreement>.Empty;
-    private ImmutableSortedDictionary<NodeName, SystemUuid> _nodes = ImmutableSortedDictionary<NodeName, SystemUuid>.Empty;
-    private ImmutableDictionary<(NodeName Node, string Device), NodeName> _foreign = ImmutableDictionary<(NodeName, string), NodeName>.Empty;
-    private ImmutableDictionary<(NodeName Node, string Device), string> _strange = ImmutableDictionary<(NodeName, string), string>.Empty;
+    private ImmutableSortedDictionary<NodeName, SystemUuid> _introduced = ImmutableSortedDictionary<NodeName, SystemUuid>.Empty;
+    private ImmutableSortedDictionary<NodeName, NodeRecord> _logged = ImmutableSortedDictionary<NodeName, NodeRecord>.Empty;
+    private ImmutableDictionary<(NodeName Node, string Device), SystemUuid> _named = ImmutableDictionary<(NodeName, string), SystemUuid>.Empty;
     private bool _doUuidsAgree;
     private ImmutableDictionary<(NodeName Node, string Device), AwayReadings> _apart = ImmutableDictionary<(NodeName, string), AwayReadings>.Empty;
 
-    /// <summary>A node has told what its firmware calls it.</summary>
-    /// <returns>Whether it was another machine before.</returns>
-    public bool Know(NodeName node, SystemUuid uuid)
+    // The log comes first: a proof is for the boot that was admitted, and another machine may answer under its name. A node that is being replaced has no machine.
+    private ImmutableSortedDictionary<NodeName, SystemUuid> Machines => _logged.Values.Where(node => node.SystemUuid is not null).Aggregate(
+        _introduced, (machines, node) => node.Identity.Length == 0 ? machines.Remove(node.Name) : machines.SetItem(node.Name, node.SystemUuid!));
+
+    /// <summary>A node has told what its firmware calls it. That counts where the log has no UUID of the node.</summary>
+    public void Know(NodeName node, SystemUuid uuid)
     {
         lock (_lock)
-        {
-            var isReplaced = _nodes.GetValueOrDefault(node)?.IsSameMachine(uuid) == false;
-            _nodes = _nodes.SetItem(node, uuid);
-            return isReplaced;
-        }
+            _introduced = _introduced.SetItem(node, uuid);
     }
 
-    /// <summary>Takes a node's UUID from the log. A node that is down cannot tell it to a new daemon.</summary>
-    public void Recall(NodeName node, SystemUuid uuid)
+    /// <summary>Takes from the log which machine each node was admitted on.</summary>
+    public void Follow(ClusterState committed)
     {
         lock (_lock)
-            _nodes = _nodes.ContainsKey(node) ? _nodes : _nodes.Add(node, uuid);
+            _logged = committed.Nodes;
     }
 
     /// <summary>A node has told how it reaches the devices of all others.</summary>
@@ -55,24 +55,9 @@ public sealed class PowerOwners
         {
             if (told is null)
                 return null;
-            _foreign = _foreign.Remove((node, device.Name));
-            _strange = _strange.Remove((node, device.Name));
-            _doUuidsAgree |= _nodes.Values.Any(told.IsSameMachine);
-            var expected = Expected(node, device);
-            if ((expected ?? _nodes.GetValueOrDefault(node))?.IsSameMachine(told) == true)
-                return null;
-            if (_nodes.Where(n => n.Key != node && n.Value.IsSameMachine(told)).Select(n => n.Key).ToList() is [var other])
-            {
-                _foreign = _foreign.Add((node, device.Name), other);
-                return Foreign(node, device, other);
-            }
-
-            if (expected is null)
-                return null;
-            var strange = $"{device.Kind} device '{device.Name}' calls its machine {told}, and {node} calls itself {expected}: it may switch another machine. Look which one it is; if it is {node}, "
-                + $"say so with akkaha.fencing.devices.{device.Name}.uuid = {told}.";
-            _strange = _strange.Add((node, device.Name), strange);
-            return strange;
+            _named = _named.SetItem((node, device.Name), told);
+            _doUuidsAgree |= Machines.Values.Any(told.IsSameMachine);
+            return Foreign(node, device, told) ?? Strange(node, device, told);
         }
     }
 
@@ -134,10 +119,11 @@ public sealed class PowerOwners
     {
         lock (_lock)
         {
-            if (_foreign.TryGetValue((node, device.Name), out var other))
-                return Foreign(node, device, other);
+            if (!_named.TryGetValue((node, device.Name), out var told))
+                return null;
             // Some makers give BMCs UUIDs of their own. A mismatch counts only where another BMC matches a node, or the settings name the UUID.
-            return _strange.TryGetValue((node, device.Name), out var strange) && (_doUuidsAgree || device.ExpectedUuid is not null) ? $"{strange} It is not used for {node} until then." : null;
+            var counts = _doUuidsAgree || device.ExpectedUuid is not null || _named.Values.Any(named => Machines.Values.Any(named.IsSameMachine));
+            return Foreign(node, device, told) ?? (counts && Strange(node, device, told) is { } strange ? $"{strange} It is not used for {node} until then." : null);
         }
     }
 
@@ -153,8 +139,16 @@ public sealed class PowerOwners
 
     // Two machines with one UUID have none.
     private SystemUuid? Expected(NodeName node, IFenceDevice device) =>
-        device.ExpectedUuid ?? (_nodes.TryGetValue(node, out var own) && !_nodes.Any(n => n.Key != node && n.Value.IsSameMachine(own)) ? own : null);
+        device.ExpectedUuid ?? (Machines.TryGetValue(node, out var own) && !Machines.Any(n => n.Key != node && n.Value.IsSameMachine(own)) ? own : null);
 
-    private static string Foreign(NodeName node, IFenceDevice device, NodeName other) =>
-        $"{device.Kind} device '{device.Name}' switches {other}, not {node}, by the UUIDs that it and {other} tell: their cables or addresses are crossed. It is not used for {node} before that is mended.";
+    private string? Foreign(NodeName node, IFenceDevice device, SystemUuid told) =>
+        (device.ExpectedUuid ?? Machines.GetValueOrDefault(node))?.IsSameMachine(told) != true && Machines.Where(n => n.Key != node && n.Value.IsSameMachine(told)).Select(n => n.Key).ToList() is [var other]
+            ? $"{device.Kind} device '{device.Name}' switches {other}, not {node}, by the UUIDs that it and {other} tell: their cables or addresses are crossed. It is not used for {node} before that is mended."
+            : null;
+
+    private string? Strange(NodeName node, IFenceDevice device, SystemUuid told) =>
+        Expected(node, device) is { } expected && !expected.IsSameMachine(told)
+            ? $"{device.Kind} device '{device.Name}' calls its machine {told}, and {node} calls itself {expected}: it may switch another machine. Look which one it is; if it is {node}, "
+                + $"say so with akkaha.fencing.devices.{device.Name}.uuid = {told}."
+            : null;
 }

@@ -106,7 +106,7 @@ public sealed class FenceTestActorTests : ActorTests
         var (logged, told) = (SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465133")!, SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465139")!);
         var (context, events) = (TestNode.Context(null, [new FakeFenceDevice("bmc", _calls) { Uuid = told }]), _events.Ref);
         var actor = Sys.ActorOf(Props.Create(() => new FenceTestActor(context, events)));
-        actor.Tell(new ReplicaStatus(default, null, null, ClusterState.Empty.With(new NodeRecord(TestNode.Pve2, "machine-2", NodeCondition.Lost) { SystemUuid = logged })));
+        context.PowerOwners.Follow(ClusterState.Empty.With(new NodeRecord(TestNode.Pve2, "machine-2", NodeCondition.Lost) { SystemUuid = logged }));
 
         var result = Assert.Single((await actor.Ask<FenceTestReport>(new FenceTestRequest(null, null), Patience)).Results);
 

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Ipmi;
 
@@ -62,13 +63,38 @@ public sealed class PowerOwnersTests
     public void The_BMC_of_a_machine_that_was_replaced_is_not_used_for_the_new_one()
     {
         _owners.Note(_pve2, Bmc("bmc2"), Uuid(2));
-        Assert.False(_owners.Know(_pve2, Uuid(2)));
+        _owners.Follow(AdmittedOn(Uuid(2)));
+        Assert.Null(_owners.Mismatch(_pve2, Bmc("bmc2")));
 
-        Assert.True(_owners.Know(_pve2, Uuid(5)));
-        _owners.Note(_pve2, Bmc("bmc2"), Uuid(2));
+        _owners.Follow(AdmittedOn(Uuid(5)));
 
         Assert.NotNull(_owners.Mismatch(_pve2, Bmc("bmc2")));
     }
+
+    [Fact]
+    public void The_BMC_of_a_machine_that_only_answers_under_the_name_of_a_node_is_not_used_for_it()
+    {
+        _owners.Note(Real.Pve1, Bmc("bmc1"), Uuid(1));
+        _owners.Follow(AdmittedOn(Uuid(2)));
+
+        _owners.Know(_pve2, Uuid(5));
+        _owners.Note(_pve2, Bmc("bmc2"), Uuid(5));
+
+        Assert.NotNull(_owners.Mismatch(_pve2, Bmc("bmc2")));
+        Assert.False(_owners.AreConfirmed(_pve2, [Bmc("bmc2")], [Uuid(5)]));
+    }
+
+    [Fact]
+    public void The_BMC_of_a_new_machine_is_used_once_its_node_may_be_replaced()
+    {
+        _owners.Note(Real.Pve1, Bmc("bmc1"), Uuid(1));
+        _owners.Follow(AdmittedOn(Uuid(2), identity: ""));
+
+        Assert.Null(_owners.Note(_pve2, Bmc("bmc2"), Uuid(5)));
+    }
+
+    private static ClusterState AdmittedOn(SystemUuid machine, string identity = "machine-2") =>
+        ClusterState.Empty.With(new NodeRecord(_pve2, identity, NodeCondition.Offline) { SystemUuid = machine });
 
     private static SystemUuid Uuid(int last) => SystemUuid.Parse(FormattableString.Invariant($"4c4c4544-0042-3510-8053-b4c04f46513{last}"))!;
 
