@@ -152,6 +152,8 @@ public sealed partial class FenceTestActor : ReceiveActor, IWithTimers
     {
         var read = Reading(use, reading);
         ImmutableList<string> wrong = [.. problems];
+        if (told is null && read.IsOn)
+            _node.PowerOwners.Forget(use.Node, use.Device);
         if (_node.PowerOwners.Note(use.Node, use.Device, told) is { } foreign)
             wrong = wrong.Add(foreign);
         if (read.Objection(use.Device.Kind, alive, _doubted, isNodeNamed) is { } objection)

@@ -57,8 +57,8 @@ public sealed partial record Observations
     /// <summary>This CRM begins to lead: nobody can have answered it before.</summary>
     public Observations AsLeader(TimeSpan now) => this with { LeadingSince = now, SilentBefore = SilentBefore.Clear(), ReachedSince = From(ReachedSince, now) };
 
-    /// <summary>This CRM leads no more. What its devices have proven or switched may be about an earlier denial by the time another one leads.</summary>
-    public Observations Deposed() => this with { Proofs = [], Switched = [] };
+    /// <summary>This CRM leads no more. What its devices have read, proven or switched may be out of date by the time it leads again.</summary>
+    public Observations Deposed() => this with { Proofs = [], Switched = [], WithoutPower = [] };
 
     /// <summary>A node reports. What it has said after that, and what a later session of it has said, holds: then nothing changes.</summary>
     /// <param name="report">The report.</param>

@@ -91,9 +91,9 @@ public sealed partial record Observations
     public DateTimeOffset? MissedSince(NodeName node) =>
         (LastReportAt.TryGetValue(node, out var last) ? last : Absences.GetValueOrDefault(node)?.MissedSince) is { } since ? Clock - (Now - since) : null;
 
-    /// <summary>Takes note of the time if an operator's commands have armed the cluster.</summary>
+    /// <summary>Takes note of the time if an operator's commands have armed the cluster. A node that read off during the work may be on again, so its devices are read anew.</summary>
     public Observations WithArming(ClusterState? before, ClusterState? after, TimeSpan now) =>
-        before is { IsArmed: false } && after is { IsArmed: true } ? this with { ArmedAt = now } : this;
+        before is { IsArmed: false } && after is { IsArmed: true } ? this with { ArmedAt = now, WithoutPower = [] } : this;
 
     /// <summary>Whether a member's LRM has given no sign for so long, though this CRM would have heard one.</summary>
     public bool IsSilent(NodeName node, TimeSpan limit) => HeardAt.TryGetValue(node, out var at) && Now - at >= limit && Now - LeadingSince >= limit;

@@ -61,6 +61,13 @@ public sealed class PowerOwners
         }
     }
 
+    /// <summary>A device answers and names no machine: the one that named a machine is not at that address any more.</summary>
+    public void Forget(NodeName node, IFenceDevice device)
+    {
+        lock (_lock)
+            _named = _named.Remove((node, device.Name));
+    }
+
     /// <summary>A device has read a node that answers as on while others had been away for long: what it looks at is none of those.</summary>
     /// <param name="node">The node that answers.</param>
     /// <param name="device">The device.</param>

@@ -129,6 +129,20 @@ public sealed class FenceTestActorTests : ActorTests
     }
 
     [Fact]
+    public async Task A_device_that_tells_no_uuid_is_used_again_though_another_one_at_its_address_has_named_a_wrong_machine()
+    {
+        var (own, device) = (SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465132")!, new FakeFenceDevice("bmc", _calls) { ReadAgain = PowerState.On });
+        var (context, events) = (TestNode.Context(null, [device]) with { SystemUuid = own }, _events.Ref);
+        context.PowerOwners.Know(TestNode.Pve1, own);
+        context.PowerOwners.Note(TestNode.Pve2, device, own);
+        Assert.NotNull(context.PowerOwners.Mismatch(TestNode.Pve2, device));
+
+        await Sys.ActorOf(Props.Create(() => new FenceTestActor(context, events))).Ask<FenceTestReport>(new FenceTestRequest(null, null), Patience);
+
+        Assert.Null(context.PowerOwners.Mismatch(TestNode.Pve2, device));
+    }
+
+    [Fact]
     public async Task A_device_that_reads_an_answering_node_as_off_does_not_work()
     {
         var context = TestNode.Context();

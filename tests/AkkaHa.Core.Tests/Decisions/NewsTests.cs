@@ -111,6 +111,16 @@ public sealed class NewsTests
     }
 
     [Fact]
+    public void That_a_node_read_off_is_forgotten_when_the_cluster_is_armed_and_when_this_CRM_is_deposed()
+    {
+        var seen = _start.WithMembers([_pve1], [], _start.Absences, Second(2)).WithoutPowerOf(_pve2, Second(3), answers: false);
+
+        Assert.Equal([_pve2], seen.WithArming(ClusterState.Empty, ClusterState.Empty, Second(600)).WithoutPower);
+        Assert.Empty(seen.WithArming(ClusterState.Empty with { DisarmedSince = 1 }, ClusterState.Empty, Second(600)).WithoutPower);
+        Assert.Empty(seen.Deposed().WithoutPower);
+    }
+
+    [Fact]
     public void What_a_node_said_goes_with_its_membership()
     {
         var seen = _start.WithReport(Report(_pve1, session: 1, sequence: 1), Second(2), isAwaited: false);
