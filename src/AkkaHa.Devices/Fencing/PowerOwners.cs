@@ -141,20 +141,21 @@ public sealed class PowerOwners
     private bool Confirms(NodeName node, IFenceDevice device, SystemUuid? told)
     {
         lock (_lock)
-            return told is not null && Expected(node, device)?.IsSameMachine(told) == true;
+            return told is not null && Expected(node, device, Machines.Keys)?.IsSameMachine(told) == true;
     }
 
     // Two machines with one UUID have none.
-    private SystemUuid? Expected(NodeName node, IFenceDevice device) =>
-        device.ExpectedUuid ?? (Machines.TryGetValue(node, out var own) && !Machines.Any(n => n.Key != node && n.Value.IsSameMachine(own)) ? own : null);
+    private SystemUuid? Expected(NodeName node, IFenceDevice device, IEnumerable<NodeName> among) =>
+        device.ExpectedUuid ?? (Machines is var machines && machines.TryGetValue(node, out var own) && !among.Any(other => other != node && machines[other].IsSameMachine(own)) ? own : null);
 
     private string? Foreign(NodeName node, IFenceDevice device, SystemUuid told) =>
         (device.ExpectedUuid ?? Machines.GetValueOrDefault(node))?.IsSameMachine(told) != true && Machines.Where(n => n.Key != node && n.Value.IsSameMachine(told)).Select(n => n.Key).ToList() is [var other]
             ? $"{device.Kind} device '{device.Name}' switches {other}, not {node}, by the UUIDs that it and {other} tell: their cables or addresses are crossed. It is not used for {node} before that is mended."
             : null;
 
+    // An offline node with the same UUID may be one whose machine this node has got.
     private string? Strange(NodeName node, IFenceDevice device, SystemUuid told) =>
-        Expected(node, device) is { } expected && !expected.IsSameMachine(told)
+        Expected(node, device, Machines.Keys.Where(other => _logged.GetValueOrDefault(other)?.Condition != NodeCondition.Offline)) is { } expected && !expected.IsSameMachine(told)
             ? $"{device.Kind} device '{device.Name}' calls its machine {told}, and {node} calls itself {expected}: it may switch another machine. Look which one it is; if it is {node}, "
                 + $"say so with akkaha.fencing.devices.{device.Name}.uuid = {told}."
             : null;

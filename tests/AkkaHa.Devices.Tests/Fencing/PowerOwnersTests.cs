@@ -93,6 +93,20 @@ public sealed class PowerOwnersTests
         Assert.Null(_owners.Note(_pve2, Bmc("bmc2"), Uuid(5)));
     }
 
+    [Theory]
+    [InlineData(NodeCondition.Offline, false)]
+    [InlineData(NodeCondition.Online, true)]
+    public void A_uuid_that_a_node_shares_only_with_a_retired_one_is_held_against_its_BMC(NodeCondition other, bool isUsed)
+    {
+        _owners.Note(Real.Pve1, Bmc("bmc1"), Uuid(1));
+        _owners.Follow(AdmittedOn(Uuid(4)).With(new NodeRecord(new NodeName("pve4"), "machine-4", other) { SystemUuid = Uuid(4) }));
+
+        _owners.Note(_pve2, Bmc("bmc2"), Uuid(2));
+
+        Assert.Equal(isUsed, _owners.Mismatch(_pve2, Bmc("bmc2")) is null);
+        Assert.False(_owners.AreConfirmed(_pve2, [Bmc("bmc2")], [Uuid(4)]));
+    }
+
     private static ClusterState AdmittedOn(SystemUuid machine, string identity = "machine-2") =>
         ClusterState.Empty.With(new NodeRecord(_pve2, identity, NodeCondition.Offline) { SystemUuid = machine });
 
