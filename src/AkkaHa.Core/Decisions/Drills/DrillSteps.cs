@@ -41,6 +41,9 @@ public static class DrillSteps
             return [Interrupt(drill, news, interruption)];
         if (drill is { Phase: DrillPhase.Preparing, Interrupted: null } && Invitation(state, drill, seen, settings) is { } invitation)
             return [invitation];
+        // A drill that is stopped early heals while its node is still online. The fault goes on, and the node is fenced after that.
+        if (drill is { Phase: DrillPhase.Healing, TakesNodeDown: true } && state.IsArmed && state.Nodes[drill.Node] is { Condition: NodeCondition.Offline, Power: null })
+            return [new SwitchPower(drill.Node, On: true, "the drill is over")];
         if (Next(state, drill, seen) is { } next)
         {
             // Guests took minutes to move away; a voter may have gone since the drill was begun.

@@ -150,6 +150,9 @@ internal sealed class DrillTranscript
             case MoveResource move:
                 _lines.Add($"{move.Id} moves to {move.Target}: {move.Why}");
                 break;
+            case SwitchPower { On: true } power:
+                _lines.Add($"{power.Node} is to be switched on: {power.Why}");
+                break;
             case BeginDrill begin:
                 _lines.Add($"a drill begins by schedule: {DrillWords.Name(begin.Kind)} of {begin.Node}");
                 break;
