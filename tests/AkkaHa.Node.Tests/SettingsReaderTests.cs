@@ -66,6 +66,9 @@ public sealed class SettingsReaderTests : IDisposable
     [InlineData("type = agent, agent = fence_apc, parameters { ip = \"10.0.1.9\" }, plugs { pve2 = 4, pve3 = 5 }", null)]
     [InlineData("type = agent, agent = fence_apc, parameters { ip = \"10.0.1.9\" }, plugs { pve2 = 4, pve3 = 04 }", "10.0.1.9 plug 4")]
     [InlineData("type = agent, agent = fence_ipmilan, parameters { ip = \"10.0.1.9\" }", "have one address")]
+    [InlineData("type = agent, agent = fence_ipmilan, parameters { ip = \"10.0.1.9\" }, plugs { pve2 = 4, pve3 = 5 }", "have one address")]
+    [InlineData("type = agent, agent = fence_ipmilan, parameters { port_as_ip = 1 }, plugs { pve2 = \"10.0.1.2\", pve3 = \"10.0.1.3\" }", null)]
+    [InlineData("type = agent, agent = fence_ipmilan, parameters { port_as_ip = 1 }, plugs { pve2 = \"10.0.1.1\", pve3 = \"10.0.1.3\" }", "have one address")]
     public void Outlets_and_forwarded_ports_share_an_address_rightly(string device, string? problem)
     {
         var file = $$"""

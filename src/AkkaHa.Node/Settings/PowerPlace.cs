@@ -26,6 +26,7 @@ internal sealed record PowerPlace(NodeName Node, string Device, string Host, int
     private static readonly string[] _hostKeys = ["ip", "ipaddr", "hostname"];
     private static readonly string[] _portKeys = ["ipport", "udpport"];
     private static readonly string[] _plugKeys = ["plug", "port"];
+    private static readonly string[] _plugAsHostKeys = ["port_as_ip", "port-as-ip"];
 
     /// <summary>The place of every use of a device that has one.</summary>
     public static ImmutableList<PowerPlace> Of(
@@ -85,11 +86,19 @@ internal sealed record PowerPlace(NodeName Node, string Device, string Host, int
     {
         FenceDeviceSettings.Ipmi { Settings: var ipmi } => At(node, device.Name, ipmi.Host, ipmi.Port, ""),
         FenceDeviceSettings.Ssh { Settings: var ssh } => ssh.Hosts.TryGetValue(node, out var host) ? At(node, device.Name, host, ssh.Port, "") : null,
-        FenceDeviceSettings.Agent { Settings: var agent } => At(node, device.Name, Of(agent, _hostKeys) ?? $"({agent.Agent} {string.Join(' ', agent.Parameters)})",
-            int.TryParse(Of(agent, _portKeys), CultureInfo.InvariantCulture, out var port) ? port : null,
-            agent.Plugs.TryGetValue(node, out var plug) ? plug : Of(agent, _plugKeys) ?? ""),
+        FenceDeviceSettings.Agent { Settings: var agent } => Of(node, agent),
         _ => null,
     };
+
+    // The agents' library takes the plug for the address where port_as_ip is set. Without that, the agent of a BMC ignores a plug.
+    private static PowerPlace Of(NodeName node, AgentSettings agent)
+    {
+        var plug = agent.Plugs.TryGetValue(node, out var own) ? own : Of(agent, _plugKeys) ?? "";
+        int? port = int.TryParse(Of(agent, _portKeys), CultureInfo.InvariantCulture, out var number) ? number : null;
+        return plug.Length > 0 && Of(agent, _plugAsHostKeys)?.ToLowerInvariant() is "1" or "yes" or "on" or "true"
+            ? At(node, agent.Name, plug, port, "")
+            : At(node, agent.Name, Of(agent, _hostKeys) ?? $"({agent.Agent} {string.Join(' ', agent.Parameters)})", port, agent.IsOfBmc ? "" : plug);
+    }
 
     private static PowerPlace At(NodeName node, string device, string text, int? port, string plug)
     {

@@ -13,10 +13,6 @@ public sealed class AgentDevice : IFenceDevice
 {
     private const int StatusOff = 2;
 
-    // By their sources these ask the machine's own controller for its power: over IPMI, Redfish or RIBCL.
-    private static readonly HashSet<string> _bmcAgents =
-        ["fence_ipmilan", "fence_ipmilanplus", "fence_idrac", "fence_imm", "fence_ilo", "fence_ilo2", "fence_ilo3", "fence_ilo4", "fence_ilo5", "fence_redfish"];
-
     private readonly AgentSettings _settings;
     private readonly IToolRunner _tools;
     private readonly PowerSwitch _switch;
@@ -42,7 +38,7 @@ public sealed class AgentDevice : IFenceDevice
     public string Means => $"agent {Path.GetFileName(_settings.Agent)}";
 
     /// <inheritdoc />
-    public bool MayBeOutlet => !_bmcAgents.Contains(Path.GetFileNameWithoutExtension(_settings.Agent));
+    public bool MayBeOutlet => !_settings.IsOfBmc;
 
     /// <inheritdoc />
     public bool ProvesOff => _settings.ProvesOff ?? !(PowerlessAgents.Contains(_settings.Agent, _settings.Parameters) || _metadata?.IsForFabric == true);

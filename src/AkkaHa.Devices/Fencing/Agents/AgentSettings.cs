@@ -8,6 +8,13 @@ namespace AkkaHa.Devices.Fencing.Agents;
 /// <param name="Parameters">Its parameters as its metadata names them; without secrets.</param>
 public sealed record AgentSettings(string Name, string Agent, IReadOnlyDictionary<string, string> Parameters)
 {
+    // By their sources these ask the machine's own controller for its power: over IPMI, Redfish or RIBCL.
+    private static readonly HashSet<string> _bmcAgents =
+        ["fence_ipmilan", "fence_ipmilanplus", "fence_idrac", "fence_imm", "fence_ilo", "fence_ilo2", "fence_ilo3", "fence_ilo4", "fence_ilo5", "fence_redfish"];
+
+    /// <summary>Whether the agent asks the controller of one machine. Such an agent has no outlets.</summary>
+    public bool IsOfBmc => _bmcAgents.Contains(Path.GetFileNameWithoutExtension(Agent));
+
     /// <summary>Parameters whose values stand in files of mode 0600: parameter name → path.</summary>
     public IReadOnlyDictionary<string, string> SecretFiles { get; init; } = new Dictionary<string, string>();
 
