@@ -1,0 +1,67 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.World;
+
+namespace AkkaHa.Simulation.Tests.World;
+
+/// <summary>A guest goes down while it is being moved. After a minute somebody starts it by hand on a host whose daemon is stopped and that is cut off.</summary>
+public sealed class InterruptedMoveTests
+{
+    [SimulatedTheory]
+    [InlineData(MoveKind.Migrate)]
+    [InlineData(MoveKind.Relocate)]
+    public void After_a_power_cut_of_both_its_nodes_it_waits_for_that_host(MoveKind kind)
+    {
+        var (cluster, host) = Moving(kind, nodes: 3);
+        var (source, target) = (cluster.Home, cluster.World.Machine(cluster.Other));
+        source.CutMains();
+        target.CutMains();
+
+        StartByHandLater(cluster, host);
+        source.RestoreMains();
+        target.RestoreMains();
+
+        AssertRunsOnlyOn(cluster, host);
+    }
+
+    [SimulatedFact]
+    public void Where_its_source_is_proven_off_late_it_waits_for_that_host()
+    {
+        var (cluster, host) = Moving(MoveKind.Migrate, nodes: 5);
+        cluster.Home.CutMains();
+
+        StartByHandLater(cluster, host);
+        cluster.Home.RestoreMains();
+
+        AssertRunsOnlyOn(cluster, host);
+    }
+
+    private static (OneGuestCluster Cluster, Machine Host) Moving(MoveKind kind, int nodes)
+    {
+        var cluster = new OneGuestCluster(hasBmcs: false, shape: settings => settings with { Nodes = [.. Enumerable.Range(1, nodes).Select(n => new NodeName($"n{n}"))] });
+        var (world, host) = (cluster.World, cluster.World.Machine(cluster.Third));
+        host.HoldDaemon();
+        Assert.True(world.RunUntil(() => world.Oracles.State.Nodes[host.Name].HostMayBeOn, TimeSpan.FromSeconds(60)));
+        cluster.CutOff(host.Name);
+        world.RunFor(TimeSpan.FromSeconds(20));
+        cluster.Client.Submit(cluster.Other, new MoveResource(OneGuestCluster.Vm, cluster.Other, kind, "an operator wants it"));
+        Assert.True(world.RunUntil(() => kind == MoveKind.Migrate ? cluster.Guest.Stage == MigrationStage.Copying : cluster.Resource.Actual == ActualState.Relocating, TimeSpan.FromSeconds(10)));
+        return (cluster, host);
+    }
+
+    private static void StartByHandLater(OneGuestCluster cluster, Machine host)
+    {
+        cluster.World.RunFor(TimeSpan.FromSeconds(60));
+        host.Continue(host.Spawn(cluster.Guest.Definition, Token.None));
+    }
+
+    private static void AssertRunsOnlyOn(OneGuestCluster cluster, Machine host)
+    {
+        cluster.World.RunFor(TimeSpan.FromSeconds(120));
+
+        Assert.Null(cluster.World.Oracles.Violation);
+        Assert.Equal([host.Name], cluster.World.RunningOn(OneGuestCluster.Vm));
+        Assert.True(cluster.Resource.Unheard.Any(boot => boot.Node == host.Name), cluster.Resource.ToString());
+    }
+}
