@@ -256,21 +256,10 @@ internal static class MayRunTransitions
 
     // A source that did not answer may have run on by itself, and written, after its guest had arrived: what arrived is older than its disk then.
     private static ResourceRecord LeaveDead(ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot) =>
-        Leave(state, entry, EndedUnnoticed(state, resource, boot) ? resource.LongUnseen() : IsUnanswered(resource, boot) ? resource with { AwaitedHosts = resource.AwaitedHosts.Add(boot) } : resource, boot, isWhole: false);
+        Leave(state, entry, UnseenEnds.IsOfDeadBoot(state, resource, boot) ? resource.LongUnseen() : IsUnanswered(resource, boot) ? resource with { AwaitedHosts = resource.AwaitedHosts.Add(boot) } : resource, boot, isWhole: false);
 
     // An operator has asked for it, and that node may never have heard of it. Then neither its lease nor its watchdog has ended a copy there.
     private static bool IsUnanswered(ResourceRecord resource, Boot boot) => resource.IsNewlyWanted && resource.Unheard.Contains(boot);
-
-    // Its boot was never taken for lost, as when all nodes were without power: nobody knows when it went.
-    // A boot that leaves cleanly has just ended what it was moving.
-    private static bool EndedUnnoticed(ClusterState state, ResourceRecord resource, Boot boot) =>
-        (resource.Actual == ActualState.Started && resource.Owner?.Boot == boot)
-        || (IsHeldInMove(resource, boot) && resource.UnseenSince is null && !(state.Nodes[boot.Node].Proof is { Kind: ProofKind.CleanLeave } proof && proof.Boot == boot));
-
-    // Whether a guest that is being moved or stopped is down without that boot. Until the hand-over it runs on without the destination of its migration.
-    private static bool IsHeldInMove(ResourceRecord resource, Boot boot) => resource.Migration is { } migration
-        ? migration.Source.Boot == boot ? migration.Phase != MigrationPhase.Arriving : migration.Target.Boot == boot && migration.Phase is MigrationPhase.HandingOver or MigrationPhase.Arriving
-        : resource.Actual is ActualState.Relocating or ActualState.Stopping && resource.Owner?.Boot == boot;
 
     /// <summary>A boot is lost: what it may run waits for a proof.</summary>
     /// <param name="state">The state before.</param>
@@ -289,7 +278,7 @@ internal static class MayRunTransitions
             if (resource.Owner is { } owner && owner.Boot != boot && resource.Unheard.Contains(boot))
                 continue;
             state = state.With(resource.Migration is not null
-                ? MoveTransitions.Lost(state, entry, IsHeldInMove(resource, boot) ? resource with { UnseenSince = resource.UnseenSince ?? since } : resource, boot.Node)
+                ? MoveTransitions.Lost(state, entry, UnseenEnds.IsMovedThrough(resource, boot) ? resource with { UnseenSince = resource.UnseenSince ?? since } : resource, boot.Node)
                 : resource.Gone(since) with { Actual = ActualState.Fence, WaitsSince = null });
         }
 
@@ -327,7 +316,7 @@ internal static class MayRunTransitions
                 else if (report.FindsCopies && !isOld && IsLastUnheard(state, resource, session.Boot))
                     state = state.With(Ended(state, entry, resource, session.Boot, lost));
                 else if (resource.MayRun.Contains(session.Boot) && !isOld)
-                    state = Keep(state, Leave(state, entry, resource, session.Boot, guest?.State == GuestState.Departed));
+                    state = Keep(state, Leave(state, entry, UnseenEnds.IsInReport(resource, report) ? resource.LongUnseen() : resource, session.Boot, guest?.State == GuestState.Departed));
                 continue;
             }
 

@@ -37,6 +37,21 @@ public sealed class InterruptedMoveTests
         AssertRunsOnlyOn(cluster, host);
     }
 
+    [SimulatedTheory]
+    [InlineData(MoveKind.Migrate)]
+    [InlineData(MoveKind.Relocate)]
+    public void Where_only_the_daemons_were_away_it_waits_for_that_host(MoveKind kind)
+    {
+        var (cluster, host) = Moving(kind, nodes: 3);
+        cluster.Home.CrashDaemon(restartAfter: TimeSpan.FromSeconds(70));
+        cluster.World.Machine(cluster.Other).CrashDaemon(restartAfter: TimeSpan.FromSeconds(70));
+        cluster.Home.EndGuest(cluster.Guest, GuestExitReason.Crashed, "it crashed");
+
+        StartByHandLater(cluster, host);
+
+        AssertRunsOnlyOn(cluster, host);
+    }
+
     private static (OneGuestCluster Cluster, Machine Host) Moving(MoveKind kind, int nodes)
     {
         var cluster = new OneGuestCluster(hasBmcs: false, shape: settings => settings with { Nodes = [.. Enumerable.Range(1, nodes).Select(n => new NodeName($"n{n}"))] });
