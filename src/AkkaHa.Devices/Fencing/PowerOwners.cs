@@ -128,11 +128,15 @@ public sealed class PowerOwners
         {
             if (!_named.TryGetValue((node, device.Name), out var told))
                 return null;
-            // Some makers give BMCs UUIDs of their own. A mismatch counts only where another BMC matches a node, or the settings name the UUID.
-            var counts = _doUuidsAgree || device.ExpectedUuid is not null || _named.Values.Any(named => Machines.Values.Any(named.IsSameMachine));
-            return Foreign(node, device, told) ?? (counts && Strange(node, device, told) is { } strange ? $"{strange} It is not used for {node} until then." : null);
+            if (Foreign(node, device, told) is { } foreign)
+                return foreign;
+            return IsUuidComparable(device) && Strange(node, device, told) is { } strange ? $"{strange} It is not used for {node} until then." : null;
         }
     }
+
+    // Some makers give BMCs UUIDs of their own. A mismatch counts only where another BMC matches a node, or the settings name the UUID.
+    private bool IsUuidComparable(IFenceDevice device) =>
+        _doUuidsAgree || device.ExpectedUuid is not null || _named.Values.Any(named => Machines.Values.Any(named.IsSameMachine));
 
     /// <summary>Whether all devices of a level have just told that they switch this very node.</summary>
     public bool AreConfirmed(NodeName node, IReadOnlyCollection<IFenceDevice> level, IReadOnlyCollection<SystemUuid?> told) =>

@@ -179,7 +179,7 @@ internal sealed class Daemon
         if (settings.HasBmcs && settings.Fenceable?.Contains(target.Name) != false)
             levels = levels.Add([new SimulatedPowerDevice(_machine, target.Bmc)]);
         if (settings.HasPdus)
-            levels = levels.Add([.. target.Outlets.Select(outlet => new SimulatedPowerDevice(_machine, outlet))]);
+            levels = levels.Insert(settings.ArePdusFirst ? 0 : levels.Count, [.. target.Outlets.Select(outlet => new SimulatedPowerDevice(_machine, outlet))]);
         return settings.HasSbd ? levels.Add([new SimulatedSbdDevice(_machine, target)]) : levels;
     }
 }

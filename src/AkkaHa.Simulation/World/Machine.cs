@@ -63,8 +63,8 @@ internal sealed class Machine
     /// <summary>It has two power supplies, each on an outlet of another PDU: off is only what has neither.</summary>
     public ImmutableArray<PowerControl> Outlets { get; }
 
-    /// <summary>The machine that <see cref="Outlets"/> really feed; null where that is this one.</summary>
-    public Machine? OutletsFeed { get; set; }
+    /// <summary>For each of its two outlets the machine that it feeds, where cords are exchanged.</summary>
+    public Machine?[] OutletsFeed { get; } = new Machine?[2];
 
     /// <summary>How long it runs on when both of its outlets read off.</summary>
     public TimeSpan RunDown { get; set; }
@@ -429,8 +429,8 @@ internal sealed class Machine
     }
 
     private PowerControl Outlet(int number) => new(
-        this, World.Loop, FormattableString.Invariant($"pdu{number + 1}-{Name}"), () => (OutletsFeed ?? this)._outletsOff.Contains(number) ? PowerState.Off : PowerState.On,
-        wanted => (OutletsFeed ?? this).Feed(number, wanted));
+        this, World.Loop, FormattableString.Invariant($"pdu{number + 1}-{Name}"), () => (OutletsFeed[number] ?? this)._outletsOff.Contains(number) ? PowerState.Off : PowerState.On,
+        wanted => (OutletsFeed[number] ?? this).Feed(number, wanted));
 
     private void Feed(int supply, PowerState wanted)
     {

@@ -22,6 +22,9 @@ internal sealed record WorldSettings
     /// <summary>Whether each machine hangs on two PDUs that can switch it off, as the last level.</summary>
     public bool HasPdus { get; init; }
 
+    /// <summary>Whether the PDUs are the first level instead.</summary>
+    public bool ArePdusFirst { get; init; }
+
     /// <summary>Whether machines have mailboxes on SBD disks, through which they can be told to end themselves, as the last level.</summary>
     public bool HasSbd { get; init; }
 

@@ -155,12 +155,16 @@ public sealed class AgentDeviceTests
         Assert.False(new AgentDevice(new AgentSettings("d", agent, new Dictionary<string, string>()), Real.Tools, Real.Time).ProvesOff);
 
     [Theory]
-    [InlineData("fence_apc_snmp", true)]
-    [InlineData("fence_of_my_own", true)]
-    [InlineData("/usr/sbin/fence_ipmilan", false)]
-    [InlineData("fence_redfish", false)]
-    public void Every_agent_but_those_of_BMCs_may_switch_an_outlet(string agent, bool mayBeOutlet) =>
-        Assert.Equal(mayBeOutlet, new AgentDevice(new AgentSettings("d", agent, new Dictionary<string, string>()), Real.Tools, Real.Time).MayBeOutlet);
+    [InlineData("fence_apc_snmp", false)]
+    [InlineData("fence_of_my_own", false)]
+    [InlineData("/usr/sbin/fence_ipmilan", true)]
+    [InlineData("fence_redfish", true)]
+    public void Only_the_agents_of_BMCs_read_the_machine_itself_and_all_others_may_switch_an_outlet(string agent, bool isOfBmc)
+    {
+        IFenceDevice device = new AgentDevice(new AgentSettings("d", agent, new Dictionary<string, string>()), Real.Tools, Real.Time);
+
+        Assert.Equal((isOfBmc, !isOfBmc), (device.ReadsMachine, device.MayBeOutlet));
+    }
 
     [Theory]
     [InlineData("missing_as_off")]

@@ -7,17 +7,22 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>Outlets are the only fence devices, and every machine runs on for a moment after they read off. The daemon of n5 hangs, and its host is cut off.</summary>
+/// <summary>Outlets are the first fence devices, and every machine runs on for a moment after they read off. The daemon of n5 hangs, and its host is cut off.</summary>
 public sealed class RunDownTests
 {
     private static readonly NodeName[] _nodes = [new("n1"), new("n2"), new("n3"), new("n4"), new("n5")];
 
     [SimulatedTheory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_guest_starts_elsewhere_only_when_its_machine_has_run_down(bool areCordsExchanged)
+    [InlineData(0)]
+    [InlineData(2)]
+    public void A_guest_starts_elsewhere_only_when_its_machine_has_run_down(int exchangedCords) => AssertRecovers(exchangedCords, hasBmcs: false);
+
+    [SimulatedFact]
+    public void Outlets_prove_nothing_of_a_machine_that_runs_on_its_other_supply_and_whose_BMC_says_so() => AssertRecovers(exchangedCords: 1, hasBmcs: true);
+
+    private static void AssertRecovers(int exchangedCords, bool hasBmcs)
     {
-        var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes], HasBmcs = false, HasPdus = true });
+        var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes], HasBmcs = hasBmcs, HasPdus = true, ArePdusFirst = true });
         var (client, faults) = (new OperatorClient(world), new FaultInjector(world));
         var (other, lost) = (world.Machine(_nodes[3]), world.Machine(_nodes[4]));
         other.RunDown = lost.RunDown = TimeSpan.FromSeconds(2.9);
@@ -27,8 +32,8 @@ public sealed class RunDownTests
             client.Submit(_nodes[0], new AddResource(OperatorClient.Definition(ResourceId.Vm(number), 512), RequestedState.Started));
         Assert.True(world.RunUntil(() => world.Machines.Values.All(m => m.Guests.Count == 1), TimeSpan.FromSeconds(30)));
         var guest = lost.Guests.Keys.Single();
-        if (areCordsExchanged)
-            (other.OutletsFeed, lost.OutletsFeed) = (lost, other);
+        for (var pdu = 0; pdu < exchangedCords; pdu++)
+            (other.OutletsFeed[pdu], lost.OutletsFeed[pdu]) = (lost, other);
 
         faults.Schedule(new Fault(FaultKind.Freeze, 5, 200, [lost.Name.Value]));
         faults.Schedule(new Fault(FaultKind.Partition, 5, 200, [lost.Name.Value]));

@@ -164,17 +164,17 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
     ];
 
     /// <summary>
-    /// What another member reads with a level that may prove the node off: the controllers of levels that could not switch it off. It lends only what lies on levels that prove.
+    /// What another member reads with a level that may prove the node off: the controllers of the levels that may read it on. It lends only what lies on levels that prove.
     /// </summary>
-    /// <param name="stillOn">The devices of the levels that read on, by name.</param>
+    /// <param name="against">The devices of those levels, by name.</param>
     /// <param name="levels">All levels; for each device its name, whether it can prove a node off, and whether it reads the power of the machine itself.</param>
-    public static ImmutableList<string> ReadAgainst(IEnumerable<string> stillOn, IEnumerable<IEnumerable<(string Name, bool ProvesOff, bool ReadsMachine)>> levels) =>
+    public static ImmutableList<string> ReadAgainst(IEnumerable<string> against, IEnumerable<IEnumerable<(string Name, bool ProvesOff, bool ReadsMachine)>> levels) =>
     [
         .. (from level in levels
             where level.All(device => device.ProvesOff)
             from device in level
             where device.ReadsMachine
-            select device.Name).Intersect(stillOn),
+            select device.Name).Intersect(against),
     ];
 
     /// <summary>How long another member may take to answer an order: as long as a slow device where it uses one. One that only has to ask for a permit is given up sooner.</summary>
@@ -345,7 +345,14 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
 
     /// <summary>Reads a level that was switched off, and the devices of all that may be silent, in one round.</summary>
     private (FencePursuit Next, ImmutableList<FenceStep> Steps) Read(int level, FenceSight sight) =>
-        (this with { IsBusy = true }, [new FenceStep.Read(level, Silent.Union(sight.Fence.Lost).Union(sight.Fence.Offline)) { Against = StillOn.Remove(level) }]);
+        (this with { IsBusy = true }, [new FenceStep.Read(level, Silent.Union(sight.Fence.Lost).Union(sight.Fence.Offline)) { Against = StillOn.Union(UntriedControllers(level, sight)).Remove(level) }]);
+
+    /// <summary>
+    /// The later levels whose devices read the machine itself, once outlets have read off. With the cords of two nodes exchanged on one PDU, all outlets of a node read off and
+    /// both machines run on.
+    /// </summary>
+    private IEnumerable<int> UntriedControllers(int level, FenceSight sight) => Enumerable.Range(0, Levels.Count).Where(
+        later => OutletsRead.AreOff(level) && later > level && sight.Refusals[later] is null && !Levels[later].TrueForAll(Outlets.Contains));
 
     /// <summary>The nodes that were lost or offline before and may be what a level reads: not those without which its devices have read the node as on.</summary>
     private static ImmutableSortedSet<NodeName> Absent(int level, FenceSight sight) => sight.Fence.Lost.Union(sight.Fence.Offline.Except(sight.Apart[level]));

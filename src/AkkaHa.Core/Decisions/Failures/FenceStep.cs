@@ -17,7 +17,7 @@ public abstract record FenceStep
     /// <summary>Read a level and, in the same round, the devices of other nodes.</summary>
     public sealed record Read(int Level, ImmutableSortedSet<NodeName> Others) : FenceStep
     {
-        /// <summary>Other levels of the node that are read as well: their devices could not switch it off. If they still read on, the node is not off.</summary>
+        /// <summary>Other levels of the node that are read as well: their devices could not switch it off, or were not tried. If its controller reads on, the node is not off.</summary>
         public ImmutableSortedSet<int> Against { get; init; } = [];
     }
 

@@ -38,7 +38,7 @@ public sealed class AgentDevice : IFenceDevice
     public string Means => $"agent {Path.GetFileName(_settings.Agent)}";
 
     /// <inheritdoc />
-    public bool MayBeOutlet => !_settings.IsOfBmc;
+    public bool ReadsMachine => _settings.IsOfBmc;
 
     /// <inheritdoc />
     public bool ProvesOff => _settings.ProvesOff ?? !(PowerlessAgents.Contains(_settings.Agent, _settings.Parameters) || _metadata?.IsForFabric == true);
