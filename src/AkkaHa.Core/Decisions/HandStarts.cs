@@ -12,8 +12,9 @@ public static class HandStarts
     // HA takes seconds. A person who waits longer may start the guest by hand.
     private static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(30);
 
-    /// <summary>Whether a person had the time. Where the clock was set back since the guest went, it may have been away for long.</summary>
-    public static bool IsLate(ResourceRecord resource, DateTimeOffset now) => IsLongAgo(resource.AwaySince, now) || IsLongAgo(resource.UnseenSince, now);
+    /// <summary>Whether a person had the time. Where the log does not tell when the guest went, or the clock was set back since, it may have been away for long.</summary>
+    public static bool IsLate(ResourceRecord resource, DateTimeOffset now) =>
+        resource is { Owner: null, AwaySince: null, UnseenSince: null } || IsLongAgo(resource.AwaySince, now) || IsLongAgo(resource.UnseenSince, now);
 
     /// <summary>Whether such hosts have to be asked before the guest is started.</summary>
     public static bool MustSeek(ClusterState state, ResourceId id, DateTimeOffset now) =>

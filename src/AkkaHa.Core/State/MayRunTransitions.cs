@@ -256,7 +256,7 @@ internal static class MayRunTransitions
 
     // A source that did not answer may have run on by itself, and written, after its guest had arrived: what arrived is older than its disk then.
     private static ResourceRecord LeaveDead(ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot) =>
-        Leave(state, entry, UnseenEnds.IsOfDeadBoot(state, resource, boot) ? resource.LongUnseen() : IsUnanswered(resource, boot) ? resource with { AwaitedHosts = resource.AwaitedHosts.Add(boot) } : resource, boot, isWhole: false);
+        Leave(state, entry, UnseenEnds.WithBoot(IsUnanswered(resource, boot) ? resource with { AwaitedHosts = resource.AwaitedHosts.Add(boot) } : resource, boot, entry), boot, isWhole: false);
 
     // An operator has asked for it, and that node may never have heard of it. Then neither its lease nor its watchdog has ended a copy there.
     private static bool IsUnanswered(ResourceRecord resource, Boot boot) => resource.IsNewlyWanted && resource.Unheard.Contains(boot);
@@ -316,7 +316,7 @@ internal static class MayRunTransitions
                 else if (report.FindsCopies && !isOld && IsLastUnheard(state, resource, session.Boot))
                     state = state.With(Ended(state, entry, resource, session.Boot, lost));
                 else if (resource.MayRun.Contains(session.Boot) && !isOld)
-                    state = Keep(state, Leave(state, entry, UnseenEnds.IsInReport(resource, report) ? resource.LongUnseen() : resource, session.Boot, guest?.State == GuestState.Departed));
+                    state = Keep(state, Leave(state, entry, UnseenEnds.WithReport(resource, report), session.Boot, guest?.State == GuestState.Departed));
                 continue;
             }
 

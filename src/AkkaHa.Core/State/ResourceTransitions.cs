@@ -99,6 +99,8 @@ internal static class ResourceTransitions
         if (resource.Migration is not null)
         {
             var released = MayRunTransitions.Leave(state, entry, resource with { Reason = resource.Reason ?? command.Reason, IsMovedByHand = resource.IsMovedByHand || command.IsMovedByHand }, command.Session.Boot, command.Cause == ReleaseCause.Departed);
+            if (released is { Owner: null, UnseenSince: null })
+                released = released.Gone(command.At);
             return MayRunTransitions.Keep(state, command.MayLiveOn ? MayRunTransitions.AskAgain(state, entry, released with { StartedAs = resource.StartedAs }, command.LostLately) : released);
         }
 

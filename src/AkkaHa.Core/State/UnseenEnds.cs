@@ -1,21 +1,22 @@
+using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>Whether a guest has ended at a time that nobody knows. It counts as long down then: somebody may have started it by hand.</summary>
+/// <summary>A guest that has ended at a time that nobody knows counts as long down: somebody may have started it by hand.</summary>
 internal static class UnseenEnds
 {
-    /// <summary>Whether it ended with a boot that is proven dead and was never taken for lost, as when all nodes were without power.</summary>
-    public static bool IsOfDeadBoot(ClusterState state, ResourceRecord resource, Boot boot)
-    {
-        // A boot that leaves cleanly has just ended what it was moving.
-        var hasLeftCleanly = state.Nodes[boot.Node].Proof is { Kind: ProofKind.CleanLeave } proof && proof.Boot == boot;
-        return (resource.Actual == ActualState.Started && resource.Owner?.Boot == boot) || (IsUntimedMove(resource, boot) && !hasLeftCleanly);
-    }
+    /// <summary>
+    /// The boot is dead. It may never have been taken for lost, as when all nodes were without power. Only one that leaves cleanly tells when it has ended what it was moving.
+    /// </summary>
+    public static ResourceRecord WithBoot(ResourceRecord resource, Boot boot, LogEntry entry) =>
+        entry.Command is LeaveNode { At: { } now } && IsUntimedMove(resource, boot) ? resource.Gone(now)
+        : IsUntimed(resource, boot) ? resource.LongUnseen()
+        : resource;
 
-    /// <summary>Whether it ended in a move while the daemon was away, whose first report no longer shows it running.</summary>
-    public static bool IsInReport(ResourceRecord resource, NodeReport report) =>
-        report.FindsCopies && report.Of(resource.Id)?.State != GuestState.Departed && IsUntimedMove(resource, report.Session.Boot);
+    /// <summary>The first report of a daemon no longer shows the guest running.</summary>
+    public static ResourceRecord WithReport(ResourceRecord resource, NodeReport report) =>
+        report.FindsCopies && report.Of(resource.Id)?.State != GuestState.Departed && IsUntimed(resource, report.Session.Boot) ? resource.LongUnseen() : resource;
 
     /// <summary>Whether it is being moved or stopped, and is down without that boot.</summary>
     public static bool IsMovedThrough(ResourceRecord resource, Boot boot) => resource.Migration switch
@@ -25,6 +26,9 @@ internal static class UnseenEnds
         { Phase: MigrationPhase.Arriving } migration => migration.Target.Boot == boot,
         var migration => migration.Source.Boot == boot,
     };
+
+    private static bool IsUntimed(ResourceRecord resource, Boot boot) =>
+        (resource.Actual is ActualState.Started or ActualState.Error && resource.Owner?.Boot == boot) || IsUntimedMove(resource, boot);
 
     private static bool IsUntimedMove(ResourceRecord resource, Boot boot) => resource.UnseenSince is null && IsMovedThrough(resource, boot);
 }

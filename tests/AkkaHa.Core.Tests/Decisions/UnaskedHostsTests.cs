@@ -60,17 +60,18 @@ public sealed class UnaskedHostsTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void The_guest_of_a_dead_node_waits_for_a_host_that_has_never_joined_only_after_a_restore(bool isRestored)
+    [InlineData(true, true, true)]
+    [InlineData(false, false, true)]
+    [InlineData(false, true, false)]
+    public void The_guest_of_a_dead_node_waits_for_a_host_that_has_never_joined_only_after_a_restore_or_an_unknown_time(bool isRestored, bool isTimeKnown, bool waits)
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         if (isRestored)
             cluster.Give(new MarkRestore());
         cluster.Kill(1);
-        var state = cluster.State.With(cluster[1] with { MayRun = [], Unheard = [], Actual = ActualState.Recovery });
+        var state = cluster.State.With(cluster[1] with { MayRun = [], Unheard = [], Actual = ActualState.Recovery, AwaySince = isTimeKnown ? cluster.Clock : null });
         var seen = (cluster.Seen() with { UnaskedHosts = new UnaskedHosts { Probed = [Cluster.Node(4)] } }).WithProbed(Cluster.Node(4), state.AppliedIndex, answers: true, cluster.Seen().Now);
 
-        Assert.Equal(isRestored, seen.UnaskedHosts.WaitOf(state, state.Resources[Cluster.Vm(1)], seen) is not null);
+        Assert.Equal(waits, seen.UnaskedHosts.WaitOf(state, state.Resources[Cluster.Vm(1)], seen) is not null);
     }
 }

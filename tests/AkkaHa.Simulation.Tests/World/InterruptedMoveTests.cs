@@ -52,7 +52,33 @@ public sealed class InterruptedMoveTests
         AssertRunsOnlyOn(cluster, host);
     }
 
+    [SimulatedFact]
+    public void Where_its_stop_has_failed_and_its_node_goes_it_waits_for_that_host_after_the_error_is_cleared()
+    {
+        var (cluster, host) = WithSilentHost(nodes: 5);
+        cluster.Home.StopsHang = cluster.Home.KillsHang = true;
+        cluster.Client.Submit(cluster.Other, new MoveResource(OneGuestCluster.Vm, cluster.Other, MoveKind.Relocate, "an operator wants it"));
+        Assert.True(cluster.World.RunUntil(() => cluster.Resource.Actual == ActualState.Error, TimeSpan.FromSeconds(300)), cluster.Resource.ToString());
+        cluster.Home.CutMains();
+        cluster.Home.StopsHang = cluster.Home.KillsHang = false;
+
+        StartByHandLater(cluster, host);
+        cluster.Home.RestoreMains();
+        Assert.True(cluster.World.RunUntil(() => cluster.Resource.Owner is null, TimeSpan.FromSeconds(120)));
+        cluster.Client.Submit(cluster.Other, new ClearError(OneGuestCluster.Vm));
+
+        AssertRunsOnlyOn(cluster, host);
+    }
+
     private static (OneGuestCluster Cluster, Machine Host) Moving(MoveKind kind, int nodes)
+    {
+        var (cluster, host) = WithSilentHost(nodes);
+        cluster.Client.Submit(cluster.Other, new MoveResource(OneGuestCluster.Vm, cluster.Other, kind, "an operator wants it"));
+        Assert.True(cluster.World.RunUntil(() => kind == MoveKind.Migrate ? cluster.Guest.Stage == MigrationStage.Copying : cluster.Resource.Actual == ActualState.Relocating, TimeSpan.FromSeconds(10)));
+        return (cluster, host);
+    }
+
+    private static (OneGuestCluster Cluster, Machine Host) WithSilentHost(int nodes)
     {
         var cluster = new OneGuestCluster(hasBmcs: false, shape: settings => settings with { Nodes = [.. Enumerable.Range(1, nodes).Select(n => new NodeName($"n{n}"))] });
         var (world, host) = (cluster.World, cluster.World.Machine(cluster.Third));
@@ -60,8 +86,6 @@ public sealed class InterruptedMoveTests
         Assert.True(world.RunUntil(() => world.Oracles.State.Nodes[host.Name].HostMayBeOn, TimeSpan.FromSeconds(60)));
         cluster.CutOff(host.Name);
         world.RunFor(TimeSpan.FromSeconds(20));
-        cluster.Client.Submit(cluster.Other, new MoveResource(OneGuestCluster.Vm, cluster.Other, kind, "an operator wants it"));
-        Assert.True(world.RunUntil(() => kind == MoveKind.Migrate ? cluster.Guest.Stage == MigrationStage.Copying : cluster.Resource.Actual == ActualState.Relocating, TimeSpan.FromSeconds(10)));
         return (cluster, host);
     }
 
