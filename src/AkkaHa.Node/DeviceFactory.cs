@@ -232,7 +232,7 @@ public sealed class DeviceFactory(
         FenceDeviceSettings.Ipmi ipmi => new IpmiDevice(ipmi.Settings, tools, time),
         FenceDeviceSettings.Agent agent => new AgentDevice(agent.Settings, tools, time),
         FenceDeviceSettings.Sbd sbd => new SbdDevice(sbd.Settings with { Watchdog = node.Watchdog.Device is null ? null : node.Watchdog.Timeout }, time),
-        FenceDeviceSettings.Ssh ssh => new SshDevice(ssh.Settings, tools, time),
+        FenceDeviceSettings.Ssh ssh => new SshDevice(ssh.Settings with { HasKernelBootIds = node.BootIdFile == HostFacts.KernelBootIdFile }, tools, time),
         FenceDeviceSettings.Exec exec => new ExecDevice(exec.Settings, tools, time),
         FenceDeviceSettings.Manual manual => new ManualDevice(manual.Name),
         _ => throw new InvalidOperationException($"the fence device {settings.Name} is of a kind that is not known"),

@@ -150,7 +150,7 @@ public sealed class FenceActor : ReceiveActor, IWithTimers
                 Do(_pursuit.Identified(level, isTarget: false, Sight()));
                 break;
             case FenceStep.Switch(var level):
-                Task.WhenAll(_levels[level].Select(d => d.OffAsync(Target, _stopped.Token))).PipeTo(
+                Task.WhenAll(_levels[level].Select(d => d.FenceAsync(_order.Attempt.Boot, _stopped.Token))).PipeTo(
                     Self, Self, outcomes => new LevelSwitched(level, [.. outcomes]), cause => new LevelBroken(level, cause));
                 break;
             case FenceStep.Read(var level, var others) read:

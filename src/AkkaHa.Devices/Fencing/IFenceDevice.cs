@@ -50,6 +50,9 @@ public interface IFenceDevice
     /// <summary>Switches the node off and reads the state back until it says off or the device's deadline has passed.</summary>
     Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default);
 
+    /// <summary>Switches the node off to end one boot of it. A device that can tell spares any other boot.</summary>
+    Task<FenceOutcome> FenceAsync(Boot boot, CancellationToken cancellationToken = default) => OffAsync(boot.Node, cancellationToken);
+
     /// <summary>Takes back an order that the device keeps for the node, which has been admitted again. Most devices keep none.</summary>
     Task WithdrawAsync(NodeName node) => Task.CompletedTask;
 

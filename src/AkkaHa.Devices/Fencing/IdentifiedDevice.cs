@@ -69,6 +69,10 @@ public sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, Ti
     public Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default) => SwitchAsync(node, PowerState.Off, device.OffAsync, cancellationToken);
 
     /// <inheritdoc />
+    public Task<FenceOutcome> FenceAsync(Boot boot, CancellationToken cancellationToken = default) =>
+        SwitchAsync(boot.Node, PowerState.Off, (_, stop) => device.FenceAsync(boot, stop), cancellationToken);
+
+    /// <inheritdoc />
     public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) => SwitchAsync(node, PowerState.On, device.OnAsync, cancellationToken);
 
     private async Task<FenceOutcome> SwitchAsync(NodeName node, PowerState wanted, Func<NodeName, CancellationToken, Task<FenceOutcome>> order, CancellationToken cancellationToken)

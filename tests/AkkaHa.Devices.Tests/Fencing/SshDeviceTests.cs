@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Ssh;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Processes;
 using AkkaHa.TestSupport;
 
@@ -64,6 +65,20 @@ public sealed class SshDeviceTests : IAsyncLifetime
         Assert.True(off is { Verdict: FenceVerdict.Claimed, IsProof: false }, off.Detail);
         Assert.True(File.Exists(_folder["was-told"]));
         Assert.False(Device().ProvesOff);
+    }
+
+    [Theory]
+    [InlineData(true, true, true)]
+    [InlineData(false, true, false)]
+    [InlineData(false, false, true)]
+    public async Task A_fence_spares_a_node_that_has_started_anew(bool isSameBoot, bool hasKernelBootIds, bool isTold)
+    {
+        var boot = new Boot(Real.Pve1, isSameBoot ? HostFacts.ReadBootId(HostFacts.KernelBootIdFile) : new BootId("8f0c7f0e-52c1-4d5e-9a67-3b1f4c2d9e10"));
+
+        var off = await Device(settings => settings with { HasKernelBootIds = hasKernelBootIds }).FenceAsync(boot);
+
+        Assert.Equal(isTold, File.Exists(_folder["was-told"]));
+        Assert.Equal(isTold ? FenceVerdict.Claimed : FenceVerdict.Failed, off.Verdict);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Fencing.Ssh;
@@ -57,9 +58,30 @@ public sealed class SshDevice(SshSettings settings, IToolRunner tools, TimeProvi
     }
 
     /// <inheritdoc />
+    /// <remarks>A node that starts anew answers over SSH before its daemon has joined. That boot is the only proof that may come.</remarks>
+    public async Task<FenceOutcome> FenceAsync(Boot boot, CancellationToken cancellationToken = default)
+    {
+        var started = time.GetTimestamp();
+        return settings.HasKernelBootIds && await ReasonToSpareAsync(boot, cancellationToken).ConfigureAwait(false) is { } reason
+            ? new FenceOutcome(PowerState.Off, FenceVerdict.Failed, false, reason, time.GetElapsedTime(started))
+            : await OffAsync(boot.Node, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc />
     public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) =>
         Task.FromResult(new FenceOutcome(PowerState.On, FenceVerdict.Failed, false,
             $"{node} cannot be switched on over SSH (device '{Name}'); use its power device, or switch it on by hand.", TimeSpan.Zero));
+
+    // A user that may only switch the node off cannot read the boot id: the order is given then.
+    private async Task<string?> ReasonToSpareAsync(Boot boot, CancellationToken cancellationToken)
+    {
+        var (result, problem) = await RunAsync(boot.Node, $"cat {HostFacts.KernelBootIdFile}", cancellationToken).ConfigureAwait(false);
+        if (result is null or { TimedOut: true } or { Exit.Code: NoConnection })
+            return problem;
+        return Guid.TryParse(result.Output, out var told) && told.ToString() != boot.Id.Value
+            ? $"{boot.Node} was not switched off over SSH (device '{Name}'): another boot answers there. If {boot.Node} has started anew, its daemon gives the proof when it joins."
+            : null;
+    }
 
     private async Task<(ToolResult? Result, string Problem)> RunAsync(NodeName node, string command, CancellationToken cancellationToken)
     {

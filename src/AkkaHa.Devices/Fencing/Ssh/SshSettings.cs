@@ -22,6 +22,9 @@ public sealed record SshSettings(string Name, string KeyFile)
     /// <summary>What is run on the node. By default the kernel is told directly: services that hang cannot hold it up.</summary>
     public string OffCommand { get; init; } = "echo 1 > /proc/sys/kernel/sysrq; echo o > /proc/sysrq-trigger";
 
+    /// <summary>Whether the nodes go by the boot ids of their kernels. The machines of a lab do not.</summary>
+    public bool HasKernelBootIds { get; init; } = true;
+
     /// <summary>How long it may take.</summary>
     public FenceTiming Timing { get; init; } = new() { Deadline = TimeSpan.FromSeconds(15), CallTimeout = TimeSpan.FromSeconds(10) };
 
