@@ -83,31 +83,57 @@ public sealed partial class CommandHypervisorTests
     }
 
     [Theory]
-    [InlineData("/nowhere/other.raw", true)]
-    [InlineData("/nowhere/nobodys.raw", false)]
-    public async Task A_start_that_is_called_back_spares_the_server_that_it_has_brought_up_only_for_another_guest_that_runs_there(string disk, bool isSpared)
+    [InlineData("/nowhere/other.raw", "/nowhere/other.raw", true)]
+    [InlineData("/nowhere/d.raw2", "/nowhere/d.raw2", true)]
+    [InlineData("/nowhere/nobodys.raw", "/nowhere/other.raw", false)]
+    public async Task A_start_that_is_called_back_spares_the_server_that_it_has_brought_up_only_for_another_guest_that_runs_there(string served, string diskOfOther, bool isSpared)
     {
-        // The server runs a process for each disk, and tells its own number and theirs.
+        await PrepareServerAsync(served, diskOfOther, then: "sleep 100");
+        await _hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
+        using var callBack = new CancellationTokenSource();
+        var starting = _hypervisor.ContinueAsync(Id, callBack.Token);
+        var processes = await ServerAndGuestsAsync(served);
+
+        await callBack.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => starting);
+        Assert.Equal([isSpared, false, isSpared], processes.ConvertAll(KillIfAlive));
+    }
+
+    [Fact]
+    public async Task A_kill_that_takes_long_spares_another_guest_in_the_server_that_the_start_has_brought_up()
+    {
+        await PrepareServerAsync("/nowhere/other.raw", "/nowhere/other.raw", then: "true");
+        await StartAsync();
+        var processes = await ServerAndGuestsAsync("/nowhere/other.raw");
+        _folder.Write("slow-kill", "");
+
+        Assert.True((await _hypervisor.KillAsync(Id)).IsGone);
+
+        Assert.Equal([true, false, true], processes.ConvertAll(KillIfAlive));
+    }
+
+    private static bool KillIfAlive(int process) => ProcessStat.Read(process) is { IsDead: false } && WatchedProcess.Open(process)!.Kill();
+
+    // The next start brings up a server. That runs a process for its own disk and one for another, and tells its own number and theirs.
+    private async Task PrepareServerAsync(string served, string diskOfOther, string then)
+    {
         _folder.Write("server", """
             use IO::Socket::UNIX; $folder = shift; $socket = IO::Socket::UNIX->new(Local => "$folder/socket", Listen => 1) or die;
             open $disks, "$folder/disks"; @guests = map { chomp; fork || exec $^X, '-e', 'sleep 100', $_ } <$disks>;
             open $told, '>', "$folder/pids"; print $told "$$ @guests\n"; close $told; sleep 100;
             """);
-        _folder.Write("disks", $"/nowhere/d.raw\n{disk}\n");
-        _folder.Write("launcher", """setsid perl "$here/server" "$here" </dev/null >/dev/null 2>&1 & sleep 100""");
-        await _hypervisor.SpawnPausedAsync(new VmDefinition(ResourceId.Vm(102), Guid.NewGuid(), [new VmDisk("/nowhere/other.raw")]), Real.Token(4));
-        await _hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
-        using var callBack = new CancellationTokenSource();
-        var starting = _hypervisor.ContinueAsync(Id, callBack.Token);
+        _folder.Write("disks", $"/nowhere/d.raw\n{served}\n");
+        _folder.Write("launcher", $"""setsid perl "$here/server" "$here" </dev/null >/dev/null 2>&1 & {then}""");
+        await _hypervisor.SpawnPausedAsync(new VmDefinition(ResourceId.Vm(102), Guid.NewGuid(), [new VmDisk(diskOfOther)]), Real.Token(4));
+    }
+
+    private async Task<List<int>> ServerAndGuestsAsync(string served)
+    {
         var told = await Real.EventuallyAsync(() => File.Exists(_folder["pids"]) ? File.ReadAllText(_folder["pids"]) : "", pids => pids.EndsWith('\n'), "the server's processes");
         var processes = told.Split(' ').Select(int.Parse).ToList();
-        await Real.EventuallyAsync(() => Arguments(processes[2]), arguments => arguments.Contains(disk, StringComparison.Ordinal), "the other guest");
-
-        await callBack.CancelAsync();
-
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => starting);
-        var living = processes.ConvertAll(process => ProcessStat.Read(process) is { IsDead: false } && WatchedProcess.Open(process)!.Kill());
-        Assert.Equal([isSpared, false, isSpared], living);
+        await Real.EventuallyAsync(() => Arguments(processes[2]), arguments => arguments.Contains(served, StringComparison.Ordinal), "the other guest");
+        return processes;
     }
 
     [Fact]

@@ -24,7 +24,7 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
           stop) alive && touch "$here/was-shut-down"
             rm "$here/hanging" 2>/dev/null && { echo $$ >"$here/stop.pid.new"; mv "$here/stop.pid.new" "$here/stop.pid"; sleep 100; }
             [ -f "$here/stubborn" ] && exit 1; kill "$(cat "$pid")"; while alive; do sleep 0.02; done ;;
-          kill) [ -f "$here/stuck" ] && sleep 30; kill -9 "$(cat "$pid")" 2>/dev/null; while alive; do sleep 0.02; done; exit 0 ;;
+          kill) [ -f "$here/stuck" ] && sleep 30; rm "$here/slow-kill" 2>/dev/null && sleep 30; kill -9 "$(cat "$pid")" 2>/dev/null; while alive; do sleep 0.02; done; exit 0 ;;
           status) [ -f "$here/mute" ] && exit 1; rm "$here/wrong" 2>/dev/null && exit 3; alive || exit 3 ;;
         esac
         """;

@@ -354,9 +354,9 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
         record.HasStarted ? Task.FromResult(true) : InheritedStart.KillAllAsync(record, _settings.RunDirectory, Spared(record), _settings.KillTimeout, _time);
 
     /// <summary>What lives on when a start is killed. The process table is read when the first process is asked about.</summary>
-    private Predicate<ProcessStat> Spared(GuestRecord record)
+    private Predicate<ProcessStat> Spared(GuestRecord record, bool ofAnyStart = false)
     {
-        var needed = new Lazy<HashSet<int>>(() => SharedServers.Needed(record, _records.Known(), _settings.RunDirectory));
+        var needed = new Lazy<HashSet<int>>(() => SharedServers.Needed(record, _records.Known(), _settings.RunDirectory, ofAnyStart));
         return process => LibvirtStarts.IsCall(process) || needed.Value.Contains(process.Id);
     }
 
@@ -403,7 +403,7 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
         var killed = await EndAsync(record, GuestAction.Kill, _settings.KillPatience < _settings.KillTimeout ? _settings.KillPatience : _settings.KillTimeout).ConfigureAwait(false);
         if (killed.IsGone)
             return killed;
-        await InheritedStart.KillAllAsync(record, _settings.RunDirectory, LibvirtStarts.IsCall, _settings.KillTimeout, _time, ofAnyStart: true).ConfigureAwait(false);
+        await InheritedStart.KillAllAsync(record, _settings.RunDirectory, Spared(record, ofAnyStart: true), _settings.KillTimeout, _time, ofAnyStart: true).ConfigureAwait(false);
         return await EndAsync(record, GuestAction.Kill, _settings.KillTimeout).ConfigureAwait(false);
     }
 

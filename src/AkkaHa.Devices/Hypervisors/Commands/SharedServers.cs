@@ -9,13 +9,13 @@ namespace AkkaHa.Devices.Hypervisors.Commands;
 internal static class SharedServers
 {
     /// <summary>The processes of a start that other guests need: each server in which one runs, and its branch below that server.</summary>
-    public static HashSet<int> Needed(GuestRecord record, IEnumerable<GuestRecord> guests, string runDirectory)
+    public static HashSet<int> Needed(GuestRecord record, IEnumerable<GuestRecord> guests, string runDirectory, bool ofAnyStart)
     {
         var others = guests.Where(guest => guest.Name != record.Name).ToList();
         if (others.Count == 0)
             return [];
         var all = ProcessStat.ReadAll();
-        var left = InheritedStart.Left(record, runDirectory, ofAnyStart: false).SelectMany(root => ProcessTree.Of(root.Id, all)).DistinctBy(process => process.Id).ToDictionary(process => process.Id);
+        var left = InheritedStart.Left(record, runDirectory, ofAnyStart).SelectMany(root => ProcessTree.Of(root.Id, all)).DistinctBy(process => process.Id).ToDictionary(process => process.Id);
         IEnumerable<int> Served(ProcessStat branch) =>
             !left.TryGetValue(branch.ParentId, out var parent) ? []
             : Listeners.Listens(parent.Id) ? ProcessTree.Of(branch.Id, all).Select(process => process.Id).Append(parent.Id)
@@ -31,7 +31,14 @@ internal static class SharedServers
     }
 
     // An image that both guests read tells neither.
-    private static bool NamesDisk(string[] arguments, GuestRecord of, GuestRecord notOf) =>
-        of.Definition.Disks.Select(disk => disk.Path).Except(notOf.Definition.Disks.Select(disk => disk.Path))
-            .Any(path => Array.Exists(arguments, argument => argument.Contains(path, StringComparison.Ordinal)));
+    private static bool NamesDisk(string[] arguments, GuestRecord of, GuestRecord notOf)
+    {
+        var others = notOf.Definition.Disks.Select(disk => disk.Path).ToList();
+        return of.Definition.Disks.Select(disk => disk.Path).Except(others).Any(path => Array.Exists(arguments, argument => NamesPath(argument, path, others)));
+    }
+
+    // An argument that names /dev/vg/web2 does not name /dev/vg/web.
+    private static bool NamesPath(string argument, string path, List<string> others) =>
+        others.Where(other => other.Contains(path, StringComparison.Ordinal)).Aggregate(argument, (rest, longer) => rest.Replace(longer, " ", StringComparison.Ordinal))
+            .Contains(path, StringComparison.Ordinal);
 }
