@@ -266,7 +266,7 @@ internal static class Samples
         new SetConfiguration(2, _voters) { Dead = [_pve1], VoidsOrders = true, Disarms = true },
         new AdmitBoot(_report),
         new OpenSession(_report),
-        new LoseNode(_boot, "it was downed") { At = _time, Since = _time, Quarantines = true, Fences = true, HoldsStrangers = true },
+        new LoseNode(_boot, "it was downed") { At = _time, Since = _time, Quarantines = true, Fences = true, HoldsStrangers = true, IsUntimed = true },
         new LeaveNode(_report) { HoldsStrangers = true, At = _time },
         new CondemnNode(_vm, _session, "it does not die", _time),
         new PardonNode(_pve1),

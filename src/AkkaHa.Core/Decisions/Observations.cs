@@ -89,7 +89,7 @@ public sealed partial record Observations
     /// neither is known.
     /// </summary>
     public DateTimeOffset? MissedSince(NodeName node) =>
-        (LastReportAt.TryGetValue(node, out var last) ? last : Absences.GetValueOrDefault(node)?.MissedSince) is { } since ? Clock - (Now - since) : null;
+        (LastReportAt.TryGetValue(node, out var last) ? last : Absences.TryGetValue(node, out var absence) ? absence.MissedSince ?? absence.Since : (TimeSpan?)null) is { } since ? Clock - (Now - since) : null;
 
     /// <summary>Takes note of the time if an operator's commands have armed the cluster. A node that read off during the work may be on again, so its devices are read anew.</summary>
     public Observations WithArming(ClusterState? before, ClusterState? after, TimeSpan now) =>

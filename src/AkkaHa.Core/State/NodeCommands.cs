@@ -30,6 +30,9 @@ public sealed record LoseNode(Boot Boot, string Reason) : LogCommand
     /// <summary>Since when its guests are taken for gone; null where no clock tells.</summary>
     public DateTimeOffset? GoneSince => Since ?? (At > DateTimeOffset.UnixEpoch ? At : null);
 
+    /// <summary>Whether the CRM does not know when it went, as after a time without a majority. Its guests count as long down then.</summary>
+    public bool IsUntimed { get; init; }
+
     /// <summary>Whether it failed so often that it is quarantined.</summary>
     public bool Quarantines { get; init; }
 

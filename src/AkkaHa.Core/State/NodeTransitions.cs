@@ -77,7 +77,8 @@ internal static class NodeTransitions
         // What a drill does on purpose says nothing against the node.
         var isDrill = state.OpenDrill is { TakesNodeDown: true, StruckAt: not null } drill && drill.Node == node.Name;
         var losses = node.Leaving is null && !isDrill ? Quarantine.With(node.Losses, command.At) : node.Losses;
-        return Lose(state, entry, node with { HoldsStrangers = command.HoldsStrangers, IsQuarantined = node.IsQuarantined || (command.Quarantines && !isDrill) }, command.Reason, losses, command.Fences, command.GoneSince, command.At);
+        var lost = Lose(state, entry, node with { HoldsStrangers = command.HoldsStrangers, IsQuarantined = node.IsQuarantined || (command.Quarantines && !isDrill) }, command.Reason, losses, command.Fences, command.GoneSince, command.At);
+        return command.IsUntimed ? UnseenEnds.WithLoss(state, lost, command.Boot) : lost;
     }
 
     /// <summary>Gives an online node up and denies its boot.</summary>

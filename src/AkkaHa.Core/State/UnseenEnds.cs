@@ -14,6 +14,10 @@ internal static class UnseenEnds
         : IsUntimed(resource, boot) ? resource.LongUnseen()
         : resource;
 
+    /// <summary>The boot is lost, and nobody knows since when.</summary>
+    public static ClusterState WithLoss(ClusterState before, ClusterState lost, Boot boot) =>
+        before.Resources.Values.Where(resource => IsUntimed(resource, boot)).Aggregate(lost, (state, resource) => state.With(state.Resources[resource.Id].LongUnseen()));
+
     /// <summary>The first report of a daemon no longer shows the guest running.</summary>
     public static ResourceRecord WithReport(ResourceRecord resource, NodeReport report) =>
         report.FindsCopies && report.Of(resource.Id)?.State != GuestState.Departed && IsUntimed(resource, report.Session.Boot) ? resource.LongUnseen() : resource;

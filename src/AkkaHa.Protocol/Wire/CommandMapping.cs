@@ -108,6 +108,7 @@ internal static class CommandMapping
             Quarantines = wire.LoseNode.Quarantines,
             Fences = wire.LoseNode.Fences,
             HoldsStrangers = wire.LoseNode.HoldsStrangers,
+            IsUntimed = wire.LoseNode.Untimed,
             Since = TimeMapping.Time(wire.LoseNode.HasSinceTicks, wire.LoseNode.SinceTicks),
         },
         LogCommandPb.CommandOneofCase.StartFence => new StartFence(wire.StartFence.Boot.FromWire()),
@@ -192,7 +193,7 @@ internal static class CommandMapping
 
     private static LoseNodePb ToWire(LoseNode command)
     {
-        var wire = new LoseNodePb { Boot = command.Boot.ToWire(), Reason = command.Reason, AtTicks = command.At.UtcTicks, Quarantines = command.Quarantines, Fences = command.Fences, HoldsStrangers = command.HoldsStrangers };
+        var wire = new LoseNodePb { Boot = command.Boot.ToWire(), Reason = command.Reason, AtTicks = command.At.UtcTicks, Quarantines = command.Quarantines, Fences = command.Fences, HoldsStrangers = command.HoldsStrangers, Untimed = command.IsUntimed };
         if (command.Since is { } since)
             wire.SinceTicks = since.UtcTicks;
         return wire;

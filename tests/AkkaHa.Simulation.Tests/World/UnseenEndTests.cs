@@ -5,13 +5,13 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>A guest goes down while it is being moved. After a minute somebody starts it by hand on a host whose daemon is stopped and that is cut off.</summary>
-public sealed class InterruptedMoveTests
+/// <summary>A guest goes down, and no CRM sees when. After a minute somebody starts it by hand on a host whose daemon is stopped and that is cut off.</summary>
+public sealed class UnseenEndTests
 {
     [SimulatedTheory]
     [InlineData(MoveKind.Migrate)]
     [InlineData(MoveKind.Relocate)]
-    public void After_a_power_cut_of_both_its_nodes_it_waits_for_that_host(MoveKind kind)
+    public void After_a_power_cut_of_both_nodes_of_its_move_it_waits_for_that_host(MoveKind kind)
     {
         var (cluster, host) = Moving(kind, nodes: 3);
         var (source, target) = (cluster.Home, cluster.World.Machine(cluster.Other));
@@ -26,7 +26,7 @@ public sealed class InterruptedMoveTests
     }
 
     [SimulatedFact]
-    public void Where_its_source_is_proven_off_late_it_waits_for_that_host()
+    public void Where_the_source_of_its_migration_is_proven_off_late_it_waits_for_that_host()
     {
         var (cluster, host) = Moving(MoveKind.Migrate, nodes: 5);
         cluster.Home.CutMains();
@@ -40,7 +40,7 @@ public sealed class InterruptedMoveTests
     [SimulatedTheory]
     [InlineData(MoveKind.Migrate)]
     [InlineData(MoveKind.Relocate)]
-    public void Where_only_the_daemons_were_away_it_waits_for_that_host(MoveKind kind)
+    public void Where_only_the_daemons_were_away_during_its_move_it_waits_for_that_host(MoveKind kind)
     {
         var (cluster, host) = Moving(kind, nodes: 3);
         cluster.Home.CrashDaemon(restartAfter: TimeSpan.FromSeconds(70));
@@ -48,6 +48,22 @@ public sealed class InterruptedMoveTests
         cluster.Home.EndGuest(cluster.Guest, GuestExitReason.Crashed, "it crashed");
 
         StartByHandLater(cluster, host);
+
+        AssertRunsOnlyOn(cluster, host);
+    }
+
+    [SimulatedFact]
+    public void Where_its_node_has_died_with_the_majority_and_stays_dead_it_waits_for_that_host()
+    {
+        var (cluster, host) = WithSilentHost(nodes: 5);
+        var others = cluster.World.Machines.Values.Where(machine => machine != cluster.Home && machine != host).ToList();
+        cluster.Home.CutMains();
+        others.ForEach(machine => machine.CutMains());
+
+        StartByHandLater(cluster, host);
+        others.ForEach(machine => machine.RestoreMains());
+        Assert.True(cluster.World.RunUntil(() => cluster.Resource.Actual == ActualState.Fence, TimeSpan.FromSeconds(600)), cluster.Resource.ToString());
+        cluster.Home.RestoreMains();
 
         AssertRunsOnlyOn(cluster, host);
     }

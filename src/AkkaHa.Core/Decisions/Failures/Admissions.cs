@@ -24,7 +24,7 @@ public static class Admissions
             {
                 // It has the node's place among the members, so nobody would miss the machine that runs the guests.
                 if (node is { IsOnline: true, Admitted: { } admitted } && admitted != report.Session.Boot)
-                    yield return new LoseNode(admitted, $"another machine has joined as {name}") { At = seen.Clock, HoldsStrangers = true };
+                    yield return new LoseNode(admitted, $"another machine has joined as {name}") { At = seen.Clock, IsUntimed = true, HoldsStrangers = true };
                 yield return new RecordIncident(name.Value, $"a machine that calls itself {name} has the identity {report.Identity}, but {name} is known as "
                     + $"{node.Identity}: it is a clone, or the node was installed anew. It is not admitted and runs no guest. "
                     + $"If it is to take the place of the old machine, say so: akkaha node replace {name}");
@@ -34,7 +34,7 @@ public static class Admissions
                 // Its start proves nothing about the machine before, which may still run guests.
                 var what = $"{name} has started in another machine: its firmware tells {report.SystemUuid}, and {node.SystemUuid} before";
                 yield return node.IsOnline
-                    ? new LoseNode(node.Admitted!.Value, what) { At = seen.Clock, HoldsStrangers = true }
+                    ? new LoseNode(node.Admitted!.Value, what) { At = seen.Clock, IsUntimed = true, HoldsStrangers = true }
                     : new RecordIncident(name.Value, $"{what}. It is admitted, and its guests start, once the machine before is proven off. Make sure that the machine before has no power, then say so: akkaha fence confirm {name} --i-know-it-is-off");
             }
             else if (node is not null && FalseProofs.Of(state, node, report) is { } alarm)

@@ -18,7 +18,7 @@ public static class LostNodes
             if (node.Admitted is not { } boot)
                 continue;
             if (node.Condition == NodeCondition.Online && Reason(state, node, seen, settings) is { } reason)
-                yield return new LoseNode(boot, reason) { At = seen.Clock, Since = seen.MissedSince(node.Name), Quarantines = Quarantine.IsDue(node, seen.Clock, settings.FlapLimit), HoldsStrangers = true };
+                yield return Loss(node, reason, seen, settings);
             else if (node is { Condition: NodeCondition.Lost, Fence: null } && settings.Fenceable?.Contains(node.Name) != false && !IsBack(node, seen, settings) && !MayBeOnItsWay(node, seen, settings))
                 yield return FenceStorm.HoldsBack(state, node, seen.Clock, settings.FenceStormLimit) ? FenceStorm.Incident(node, settings.FenceStormLimit) : new StartFence(boot);
         }
@@ -47,6 +47,15 @@ public static class LostNodes
         : EndsByTime(node) ? "waits for its self-fence bound"
         : node.Terms.IsArmed ? $"{node.Name} has no fence device, and its watchdog proves nothing, since guests may live there without a lease: {FencePursuit.WayOut(node.Name)}"
         : $"{node.Name} has neither a fence device nor an armed watchdog: {FencePursuit.WayOut(node.Name)}";
+
+    private static LoseNode Loss(NodeRecord node, string reason, Observations seen, ManagerSettings settings) => new(node.Admitted!.Value, reason)
+    {
+        At = seen.Clock,
+        Since = seen.MissedSince(node.Name),
+        IsUntimed = seen.MissedSince(node.Name) is null,
+        Quarantines = Quarantine.IsDue(node, seen.Clock, settings.FlapLimit),
+        HoldsStrangers = true,
+    };
 
     // Such a host is read at once: somebody may pull its plugs next, and then its controller can prove nothing.
     private static bool IsOffAgain(NodeRecord node) => node is { HostMayBeOn: true, Power: { WasOn: true, Open: false } };
