@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
@@ -59,7 +60,7 @@ public sealed record WaitingGuests
 
     /// <summary>What keeps a guest from starting that has a node to go to, and of which the log does not tell; null where nothing does.</summary>
     public static string? HeldUpBy(ClusterState committed, ResourceRecord resource, Observations seen) =>
-        FreshAnswers.WaitOf(committed, resource, seen) ?? seen.OffHosts.WaitOf(committed, resource, seen) ?? seen.UnaskedHosts.WaitOf(committed, resource, seen);
+        Copies.WaitOf(committed, resource, seen) ?? FreshAnswers.WaitOf(committed, resource, seen) ?? seen.OffHosts.WaitOf(committed, resource, seen) ?? seen.UnaskedHosts.WaitOf(committed, resource, seen);
 
     private static TimeSpan LimitOf(ResourceRecord resource) => resource.Actual == ActualState.Frozen ? FrozenLimit : Limit;
 
@@ -72,7 +73,7 @@ public sealed record WaitingGuests
     private static string Reason(ClusterState committed, Observations seen, ResourceRecord resource, Dictionary<ResourceId, PlacementDecision> placements)
     {
         var silent = GuestSearch.Awaited(committed, seen, resource).ToList();
-        if (silent.Count == 0)
+        if (silent.Count == 0 || Copies.WaitOf(committed, resource, seen) is not null)
             return HeldUpBy(committed, resource, seen) ?? placements.GetValueOrDefault(resource.Id)?.Why ?? "no node can take it";
         var wayOut = silent.Where(name => committed.Nodes.GetValueOrDefault(name) is { HostMayBeOn: true })
             .Select(name => $": {FencePursuit.WayOutOfSilence(name)}").FirstOrDefault();
