@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Fencing.Manual;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Tests;
@@ -27,5 +28,20 @@ public sealed class NodeContextsTests : IDisposable
             new Boot(settings.Node, new BootId("b1")), () => 0, "machine-1", null!, null!, "none", settings.Nodes.Keys.ToImmutableSortedDictionary(node => node, _ => levels), () => Guid.Empty, () => 0);
 
         Assert.Equal([settings.Node], NodeContexts.Of(settings, machine).Manager.Fenceable!);
+    }
+
+    [Fact]
+    public void A_node_whose_only_device_asks_a_person_is_fenced_but_cannot_be_switched()
+    {
+        File.WriteAllText(_file, """akkaha { node = pve1, data-directory = /var/lib/akkaha, nodes.pve1.address = "10.0.0.1:4400" }""");
+        var settings = SettingsReader.ReadFile(_file);
+        ImmutableList<ImmutableList<IFenceDevice>> levels = [[new ManualDevice("person")]];
+        var machine = new NodeMachine(
+            new Boot(settings.Node, new BootId("b1")), () => 0, "machine-1", null!, null!, "none", settings.Nodes.Keys.ToImmutableSortedDictionary(node => node, _ => levels), () => Guid.Empty, () => 0);
+
+        var manager = NodeContexts.Of(settings, machine).Manager;
+
+        Assert.Equal([settings.Node], manager.Fenceable!);
+        Assert.False(manager.CanSwitch(settings.Node));
     }
 }

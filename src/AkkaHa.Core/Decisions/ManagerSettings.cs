@@ -36,4 +36,10 @@ public sealed record ManagerSettings(TimeSpan RejoinGrace)
     /// until something else has proven its boot dead.
     /// </summary>
     public ImmutableSortedSet<NodeName>? Fenceable { get; init; }
+
+    /// <summary>The nodes of which no fence level switches power. Their devices prove nothing, and switch nothing on again.</summary>
+    public ImmutableSortedSet<NodeName> Unswitchable { get; init; } = [];
+
+    /// <summary>Whether a fence level of a node can switch it off and on.</summary>
+    public bool CanSwitch(NodeName node) => Fenceable?.Contains(node) != false && !Unswitchable.Contains(node);
 }

@@ -28,6 +28,9 @@ public interface IFenceDevice
     /// <summary>Whether it may switch an outlet. A machine runs on for a moment after that reads off.</summary>
     bool MayBeOutlet => !ReadsMachine;
 
+    /// <summary>Whether it switches power, off and on. Others only ask the node or a person.</summary>
+    bool SwitchesPower => true;
+
     /// <summary>Whether a state of off that this device reads back proves that the node runs nothing.</summary>
     bool ProvesOff { get; }
 

@@ -39,6 +39,9 @@ public sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, Ti
     public bool ProvesOff => device.ProvesOff;
 
     /// <inheritdoc />
+    public bool SwitchesPower => device.SwitchesPower;
+
+    /// <inheritdoc />
     public SystemUuid? ExpectedUuid => device.ExpectedUuid;
 
     /// <summary>The same levels of identified devices. A device that serves several nodes stays one.</summary>

@@ -16,6 +16,8 @@ internal sealed class SimulatedSbdDevice(Machine user, Machine target) : IFenceD
 
     public bool ProvesOff => false;
 
+    public bool SwitchesPower => false;
+
     public Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default) =>
         Task.FromResult(PowerReading.Unknown($"{node}: SBD disks tell nothing of its power"));
 

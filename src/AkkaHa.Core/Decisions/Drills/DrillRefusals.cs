@@ -39,6 +39,12 @@ public static class DrillRefusals
             ?? (Some(There(state, node, seen).Where(r => drill.KeepsOff(r, node.Name))) is { } left ? $"{left} would go down there" : null);
     }
 
+    /// <summary>Why a drill that only tries guests would pass without trying any; null where one is there.</summary>
+    internal static string? NothingToShow(ClusterState state, Drill drill) =>
+        drill.Kind is DrillKind.Migrate or DrillKind.Storage && !state.Resources.Values.Any(r => r.IsWanted && IsOn(r, drill.Node) && (r.Definition.IsCanary || drill.RisksAll))
+            ? $"no canary runs on {drill.Node}, and none could be migrated there. Bring one there with 'akkaha relocate', and begin the drill again"
+            : null;
+
     /// <summary>What no word of an operator changes.</summary>
     private static string? Impossible(ClusterState state, BeginDrill command, Observations seen, ManagerSettings settings)
     {
@@ -46,11 +52,11 @@ public static class DrillRefusals
             return "without it the cluster would have no majority of the votes, and nothing could be started elsewhere. Bring another node back first.";
         return command.Kind switch
         {
-            DrillKind.PowerOff when settings.Fenceable?.Contains(command.Node) == false =>
+            DrillKind.PowerOff when !settings.CanSwitch(command.Node) =>
                 $"it has no fence device (akkaha.fencing.nodes.{command.Node}) that could switch it off, and on again.",
             DrillKind.Crm when seen.Epoch.Node != command.Node => $"the CRM runs on {seen.Epoch.Node}; this drill is done with that node.",
-            DrillKind.Partition or DrillKind.ServiceStop when settings.Fenceable?.Contains(command.Node) == false && !state.Nodes[command.Node].Terms.IsArmed =>
-                "it has neither a fence device nor an armed watchdog: nothing would prove it off, and what runs there would wait for a person.",
+            DrillKind.Partition or DrillKind.ServiceStop when !settings.CanSwitch(command.Node) && !state.Nodes[command.Node].Terms.IsArmed =>
+                "it has neither a fence device that switches power nor an armed watchdog: nothing would prove it off, and what runs there would wait for a person.",
             DrillKind.Storage when seen.ReportOf(state.Nodes[command.Node]) is not { } report || !report.Storages.Values.Any(s => s.IsShared) =>
                 "it has no shared storage that it could lose.",
             DrillKind.Migrate or DrillKind.Storage when !state.Resources.Values.Any(r => IsMovable(r, command)) =>

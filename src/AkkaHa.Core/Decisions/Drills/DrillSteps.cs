@@ -51,6 +51,8 @@ public static class DrillSteps
                 return [Interrupt(drill, news, $"without {drill.Node} the cluster would have no majority of the votes any more")];
             if (next == DrillPhase.Struck && DrillRefusals.Bystanders(state, drill, seen) is { } bystanders)
                 return [Interrupt(drill, news, bystanders)];
+            if (next == DrillPhase.Struck && DrillRefusals.NothingToShow(state, drill) is { } nothing)
+                return [Interrupt(drill, news, nothing)];
             // A node that is not proven off is not switched on again before it is.
             var step = Ending(state, drill, news, seen) with { Phase = next };
             if (ClusterStateMachine.Refusal(state, step) is null)

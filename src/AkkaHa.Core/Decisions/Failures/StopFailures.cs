@@ -72,7 +72,7 @@ internal static class StopFailures
 
     // What would cost the cluster its majority, or could never be proven, is not begun: the resource goes into error instead.
     private static bool CanBeFenced(ClusterState state, NodeRecord node, Observations seen, ManagerSettings settings) =>
-        (IsFenceable(node, settings) || LostNodes.EndsByTime(node))
+        (settings.CanSwitch(node.Name) || LostNodes.EndsByTime(node))
         && RemainingVotes.AreMajority(state, seen, node.Name);
 
     private static bool IsFenceable(NodeRecord node, ManagerSettings settings) => settings.Fenceable?.Contains(node.Name) != false;

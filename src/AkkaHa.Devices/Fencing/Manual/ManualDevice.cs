@@ -18,6 +18,9 @@ public sealed class ManualDevice(string name) : IFenceDevice
     public bool ProvesOff => false;
 
     /// <inheritdoc />
+    public bool SwitchesPower => false;
+
+    /// <inheritdoc />
     public Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default) =>
         Task.FromResult(PowerReading.Unknown($"{node}: only a person can tell whether it is off (manual device '{name}')."));
 

@@ -31,6 +31,9 @@ public sealed class SbdDevice : IFenceDevice
     public bool ProvesOff => false;
 
     /// <inheritdoc />
+    public bool SwitchesPower => false;
+
+    /// <inheritdoc />
     public async Task<IReadOnlyList<string>> CheckAsync(IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default)
     {
         var problems = new List<string>();

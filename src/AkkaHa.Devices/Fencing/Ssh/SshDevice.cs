@@ -21,6 +21,9 @@ public sealed class SshDevice(SshSettings settings, IToolRunner tools, TimeProvi
     public bool ProvesOff => false;
 
     /// <inheritdoc />
+    public bool SwitchesPower => false;
+
+    /// <inheritdoc />
     public Task<IReadOnlyList<string>> CheckAsync(IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default)
     {
         var problems = new List<string>();

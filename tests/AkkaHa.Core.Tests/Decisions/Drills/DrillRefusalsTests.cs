@@ -1,0 +1,34 @@
+using AkkaHa.Core.Decisions.Drills;
+using AkkaHa.Core.State;
+using AkkaHa.Core.Tests.Decisions.Placement;
+
+namespace AkkaHa.Core.Tests.Decisions.Drills;
+
+public class DrillRefusalsTests
+{
+    [Theory]
+    [InlineData(DrillKind.PowerOff, "could switch it off, and on again")]
+    [InlineData(DrillKind.Partition, "nothing would prove it off")]
+    [InlineData(DrillKind.ServiceStop, "nothing would prove it off")]
+    public void No_drill_takes_a_node_down_whose_devices_only_ask(DrillKind kind, string reason)
+    {
+        var cluster = new Cluster(3).Run();
+        var drill = new BeginDrill(kind, Cluster.Node(2)) { IsForced = true };
+
+        Assert.Null(DrillRefusals.Of(cluster.State, drill, cluster.Seen(), cluster.Manager));
+        Assert.Contains(reason, DrillRefusals.Of(cluster.State, drill, cluster.Seen(), cluster.Manager with { Unswitchable = [drill.Node] }), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_drill_whose_canary_cannot_come_does_not_pass_without_having_tried_anything()
+    {
+        var cluster = new Cluster(3).Add(9, Cluster.Definition(9) with { IsCanary = true }, on: 1).Run();
+
+        cluster.Submit(new BeginDrill(DrillKind.Migrate, Cluster.Node(2)));
+        cluster.Canaries = CanaryDuties.Count(cluster.State.OpenDrill!, 0, "");
+        cluster.Run();
+
+        Assert.Null(cluster.State.Drills[^1].StruckAt);
+        Assert.StartsWith("no canary runs on pve2", cluster.State.Drills[^1].Interrupted, StringComparison.Ordinal);
+    }
+}
