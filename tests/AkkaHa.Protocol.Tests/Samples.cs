@@ -306,7 +306,7 @@ internal static class Samples
         new RemoveAffinity(_rule.Name),
         new ReleaseGuest(_vm, _session, _token, ReleaseCause.StartFailed, "no storage") { Failure = FailureCause.Storage, At = _time },
         new OrderStop(_vm) { IsAgain = true },
-        new ReleaseGuest(_vm, _session, _token, ReleaseCause.Died, "it crashed") { MayLiveOn = true, IsEarly = true, IsMovedByHand = true, LostLately = [_session.Boot] },
+        new ReleaseGuest(_vm, _session, _token, ReleaseCause.Died, "it crashed") { MayLiveOn = true, IsEarly = true, IsUntimed = true, IsMovedByHand = true, LostLately = [_session.Boot] },
         new ReleaseGuest(_vm, _session, _token, ReleaseCause.Stopped, null),
         new ParkResource(_vm, "it would not stop"),
         new ClearError(_vm),

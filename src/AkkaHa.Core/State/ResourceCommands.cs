@@ -63,6 +63,9 @@ public sealed record ReleaseGuest(ResourceId Id, Session Session, Token UpTo, Re
     /// <summary>Whether it ended so soon after its start that the start counts as failed.</summary>
     public bool IsEarly { get; init; }
 
+    /// <summary>Whether it had ended before HA looked again, as while it stood in error. It counts as long down then.</summary>
+    public bool IsUntimed { get; init; }
+
     /// <summary>Whether it has left by a migration that HA did not order.</summary>
     public bool IsMovedByHand { get; init; }
 

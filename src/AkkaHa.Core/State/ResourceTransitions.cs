@@ -95,12 +95,10 @@ internal static class ResourceTransitions
     {
         if (Refusal(state, command) is { } refusal)
             return new Applied(state, refusal);
-        var resource = state.Resources[command.Id];
+        var resource = command.IsUntimed ? state.Resources[command.Id].LongUnseen() : state.Resources[command.Id];
         if (resource.Migration is not null)
         {
             var released = MayRunTransitions.Leave(state, entry, resource with { Reason = resource.Reason ?? command.Reason, IsMovedByHand = resource.IsMovedByHand || command.IsMovedByHand }, command.Session.Boot, command.Cause == ReleaseCause.Departed);
-            if (released is { Owner: null, UnseenSince: null })
-                released = released.Gone(command.At);
             return MayRunTransitions.Keep(state, command.MayLiveOn ? MayRunTransitions.AskAgain(state, entry, released with { StartedAs = resource.StartedAs }, command.LostLately) : released);
         }
 

@@ -76,6 +76,7 @@ internal static class ResourceCommandMapping
             Failure = (int)command.Failure,
             MayLiveOn = command.MayLiveOn,
             Early = command.IsEarly,
+            Untimed = command.IsUntimed,
             MovedByHand = command.IsMovedByHand,
         };
         wire.LostLately.AddRange(command.LostLately.Select(b => b.ToWire()));
@@ -94,6 +95,7 @@ internal static class ResourceCommandMapping
             At = TimeMapping.Time(wire.HasAtTicks, wire.AtTicks),
             MayLiveOn = wire.MayLiveOn,
             IsEarly = wire.Early,
+            IsUntimed = wire.Untimed,
             IsMovedByHand = wire.MovedByHand,
             LostLately = [.. wire.LostLately.Select(b => b.FromWire())],
         };

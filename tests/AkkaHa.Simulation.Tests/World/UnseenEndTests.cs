@@ -1,3 +1,4 @@
+using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Simulation.Tests.Processes;
@@ -5,7 +6,7 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>A guest goes down, and no CRM sees when. After a minute somebody starts it by hand on a host whose daemon is stopped and that is cut off.</summary>
+/// <summary>A guest goes down, and no CRM sees when. After a minute somebody starts it by hand on a host that has no daemon.</summary>
 public sealed class UnseenEndTests
 {
     [SimulatedTheory]
@@ -69,12 +70,31 @@ public sealed class UnseenEndTests
     }
 
     [SimulatedFact]
+    public void Where_somebody_has_ended_it_in_error_it_waits_for_a_host_that_was_off_and_is_on_again()
+    {
+        var cluster = new OneGuestCluster(hasBmcs: true);
+        var host = cluster.World.Machine(cluster.Third);
+        host.PowerOff("somebody has switched it off");
+        Assert.True(cluster.World.RunUntil(() => cluster.World.Oracles.State.Nodes[host.Name].IsTakenForOff, TimeSpan.FromSeconds(60)));
+        FailToStop(cluster);
+        cluster.Home.StopsHang = cluster.Home.KillsHang = false;
+        cluster.World.RunFor(TimeSpan.FromSeconds(120));
+        host.DaemonHeld = true;
+        host.PowerOn();
+
+        StartByHandLater(cluster, host);
+        cluster.Client.Submit(cluster.Other, new ClearError(OneGuestCluster.Vm));
+
+        Assert.True(cluster.World.RunUntil(() => cluster.Resource.Owner is null, TimeSpan.FromSeconds(10)));
+        Assert.True(HandStarts.IsLate(cluster.Resource, cluster.Resource.AwaySince!.Value));
+        AssertRunsOnlyOn(cluster, host);
+    }
+
+    [SimulatedFact]
     public void Where_its_stop_has_failed_and_its_node_goes_it_waits_for_that_host_after_the_error_is_cleared()
     {
         var (cluster, host) = WithSilentHost(nodes: 5);
-        cluster.Home.StopsHang = cluster.Home.KillsHang = true;
-        cluster.Client.Submit(cluster.Other, new MoveResource(OneGuestCluster.Vm, cluster.Other, MoveKind.Relocate, "an operator wants it"));
-        Assert.True(cluster.World.RunUntil(() => cluster.Resource.Actual == ActualState.Error, TimeSpan.FromSeconds(300)), cluster.Resource.ToString());
+        FailToStop(cluster);
         cluster.Home.CutMains();
         cluster.Home.StopsHang = cluster.Home.KillsHang = false;
 
@@ -84,6 +104,13 @@ public sealed class UnseenEndTests
         cluster.Client.Submit(cluster.Other, new ClearError(OneGuestCluster.Vm));
 
         AssertRunsOnlyOn(cluster, host);
+    }
+
+    private static void FailToStop(OneGuestCluster cluster)
+    {
+        cluster.Home.StopsHang = cluster.Home.KillsHang = true;
+        cluster.Client.Submit(cluster.Other, new MoveResource(OneGuestCluster.Vm, cluster.Other, MoveKind.Relocate, "an operator wants it"));
+        Assert.True(cluster.World.RunUntil(() => cluster.Resource.Actual == ActualState.Error, TimeSpan.FromSeconds(300)), cluster.Resource.ToString());
     }
 
     private static (OneGuestCluster Cluster, Machine Host) Moving(MoveKind kind, int nodes)

@@ -75,6 +75,7 @@ internal static class NextStep
         {
             Failure = guest.Cause,
             IsEarly = cause == ReleaseCause.Died && guest.Cause == FailureCause.Guest && StartFailures.IsEarly(resource, seen.Clock),
+            IsUntimed = guest.EndedEarlier,
             IsMovedByHand = guest.IsMovedByHand,
             At = seen.Clock,
             // Whatever ended it here, a stop that was ordered too: somebody may just have moved it away.
