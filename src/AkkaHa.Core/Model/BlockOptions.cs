@@ -41,7 +41,7 @@ internal static class BlockOptions
         var isSnapshot = arguments.Any(argument => argument is "-snapshot" or "--snapshot");
         return from option in options
                let node = option.Name is "blockdev" or "drive" ? Node(option.Value) : []
-               where option.Name == "blockdev" ? !onlyRead.Contains(Text(node, "node-name")) : Text(node, "snapshot") is var snapshot && (snapshot == "off" || (snapshot != "on" && !isSnapshot))
+               where option.Name == "blockdev" ? !onlyRead.Contains(Text(node, "node-name")) : !(Switch(node, "snapshot") ?? isSnapshot)
                let name = NameOf(option.Name, option.Value)
                where name is not null
                from use in DiskUse.Of(new DiskDefinition("", name))
@@ -64,7 +64,15 @@ internal static class BlockOptions
         }
     }
 
-    private static bool IsReadOnly(JsonObject node) => Text(node, "read-only", "readonly") is "on" or "true" || Text(node, "media") == "cdrom";
+    private static bool IsReadOnly(JsonObject node) => Switch(node, "read-only", "readonly") == true || Text(node, "media") == "cdrom";
+
+    // The spellings that QEMU takes.
+    private static bool? Switch(JsonObject node, params string[] keys) => Text(node, keys) switch
+    {
+        "on" or "yes" or "true" or "y" => true,
+        "off" or "no" or "false" or "n" => false,
+        _ => null,
+    };
 
     private static string? NameOf(string argument, string value) => argument switch
     {
