@@ -7,6 +7,9 @@ public sealed class BlockDevicesTests
 {
     [Theory]
     [InlineData("/vm/a,,b.raw", "/vm/a,b.raw", false)]
+    [InlineData("file:/vm/a+1.raw", "/vm/a+1.raw", false)]
+    [InlineData("/vm/a.raw.snap1", "/vm/a.raw", true)]
+    [InlineData("/new/vm/a.raw", "/vm/a.raw", true)]
     [InlineData("/vm/a.raw", "over.qcow2", true)]
     [InlineData("/vm/a.raw", "nbd+unix://?socket=/run/nbd", true)]
     [InlineData("nbd://store/a", "nbd://store:10809/a", false)]

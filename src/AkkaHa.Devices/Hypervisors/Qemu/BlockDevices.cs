@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 
 namespace AkkaHa.Devices.Hypervisors.Qemu;
 
@@ -18,10 +19,14 @@ internal static class BlockDevices
         let name = (string?)medium["file"]
         let file = FileOf(name)
         where file is not null && (file.StartsWith('/') || !file.Contains(':', StringComparison.Ordinal))
-            ? !arguments.Any(argument => argument.Replace(",,", ",", StringComparison.Ordinal).Contains(file, StringComparison.Ordinal))
+            ? !arguments.Any(argument => Names(argument, file))
             // QEMU spells disks on the network in its own way: only one that was a file before is known to be another.
             : arguments.Any(argument => argument.StartsWith("file=/", StringComparison.Ordinal) && argument.Split(',').Contains($"id={(string?)device["device"]}"))
         select file ?? name).FirstOrDefault();
+
+    // As a whole value: disk.qcow2.snap1 does not name its base disk.qcow2.
+    private static bool Names(string argument, string file) =>
+        Regex.IsMatch(argument.Replace(",,", ",", StringComparison.Ordinal), $"(^|[=:\"]){Regex.Escape(file)}($|[,\"])", RegexOptions.None, TimeSpan.FromSeconds(5));
 
     // QEMU describes an image whose options no file name can express.
     private static string? FileOf(string? name) => name?.StartsWith(Described, StringComparison.Ordinal) == true ? FileOf(JsonNode.Parse(name[Described.Length..])) : name;
