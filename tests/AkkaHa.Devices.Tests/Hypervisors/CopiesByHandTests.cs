@@ -271,6 +271,14 @@ public sealed partial class CopiesByHandTests : IDisposable
     public void One_is_found_by_a_disk_on_the_network_that_it_writes_however_that_is_spelt(bool isCopy, string disk, params string[] arguments) =>
         Assert.Equal(isCopy, new TraitBook([new GuestTraits(Id, Uuid, [disk])]).Of(Environment.ProcessId, ["qemu-system-x86_64", "-name", "web01", .. arguments]) is not null);
 
+    [Theory]
+    [InlineData("file:///vm/a.raw", "/vm/a.raw")]
+    [InlineData("file:/vm/a.raw", "/vm/a.raw")]
+    [InlineData("host_device:/dev/vg/a", "/dev/vg/a")]
+    [InlineData("nbd://store/a", "nbd://store/a")]
+    public void A_file_that_is_named_with_its_driver_is_looked_for_by_its_path(string disk, string sought) =>
+        Assert.Equal([sought], GuestTraits.Of(new VmDefinition(Id, Uuid, [new VmDisk(disk)])).Disks);
+
     [Fact]
     public async Task A_guest_of_the_driver_that_is_no_resource_any_more_is_the_one_whose_disk_it_writes()
     {

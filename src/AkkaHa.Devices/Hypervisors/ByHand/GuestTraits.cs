@@ -34,11 +34,14 @@ public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string>
     public static GuestTraits Of(VmDefinition definition)
     {
         string[] others = [.. new[] { definition.Firmware?.Variables }.OfType<string>(), .. DiskUse.WrittenNames(definition.ExtraArguments)];
-        return new(definition.Id, definition.Uuid, [.. definition.Disks.Where(disk => disk.IsWritten).Select(disk => disk.Path), .. others])
+        return new(definition.Id, definition.Uuid, [.. definition.Disks.Where(disk => disk.IsWritten).Select(PathOf), .. others])
         {
-            AllDisks = [.. definition.Disks.Select(disk => disk.Path), .. others],
+            AllDisks = [.. definition.Disks.Select(PathOf), .. others],
         };
     }
+
+    // QEMU takes file:/path for /path, and the kernel tells only the latter of an open file.
+    private static string PathOf(VmDisk disk) => disk.Path.Split(':', 2) is ["file" or "host_device", ['/', ..] path] ? "/" + path.TrimStart('/') : disk.Path;
 }
 
 /// <summary>One process, also when its number is used again.</summary>
