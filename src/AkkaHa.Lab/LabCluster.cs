@@ -118,7 +118,7 @@ internal sealed class LabCluster : IAsyncDisposable
     public static async Task<LabCluster> Open(LabPlan plan, TimeProvider time, CancellationToken stop)
     {
         var tools = new ToolRunner(time);
-        var self = SelfCommand.Current();
+        var powerClient = PowerControllerClient.InPerl ?? [.. SelfCommand.Current(), LabProgram.PowerClientName];
         var isolation = await MachineIsolations.DetectAsync(tools, stop).ConfigureAwait(false);
         var network = plan.Network(tools);
         var machines = ImmutableSortedDictionary.CreateBuilder<NodeName, LabMachine>();
@@ -126,7 +126,7 @@ internal sealed class LabCluster : IAsyncDisposable
         foreach (var node in plan.Nodes)
         {
             Directory.CreateDirectory(plan.MachineFolder(node));
-            await File.WriteAllTextAsync(plan.ConfigFile(node), LabConfiguration.Of(plan, node, self), stop).ConfigureAwait(false);
+            await File.WriteAllTextAsync(plan.ConfigFile(node), LabConfiguration.Of(plan, node, powerClient), stop).ConfigureAwait(false);
             var identity = Path.Combine(plan.MachineFolder(node), "machine-id");
             if (!File.Exists(identity))
                 await File.WriteAllTextAsync(identity, Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16)) + "\n", stop).ConfigureAwait(false);

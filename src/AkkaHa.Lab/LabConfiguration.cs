@@ -9,7 +9,7 @@ namespace AkkaHa.Lab;
 /// <summary>Writes the HOCON file of a lab node.</summary>
 internal static class LabConfiguration
 {
-    public static string Of(LabPlan plan, NodeName node, IReadOnlyList<string> selfCommand)
+    public static string Of(LabPlan plan, NodeName node, IReadOnlyList<string> powerClient)
     {
         var text = new StringBuilder();
         text.Append(CultureInfo.InvariantCulture, $$"""
@@ -50,7 +50,7 @@ internal static class LabConfiguration
             """);
         List<NodeName> fenced = plan.HasFenceDevices ? [.. plan.Nodes] : [];
         foreach (var peer in fenced)
-            text.Append("      ").Append(Device(plan, peer, selfCommand)).Append('\n');
+            text.Append("      ").Append(Device(plan, peer, powerClient)).Append('\n');
         text.Append("    }\n    nodes {\n");
         foreach (var peer in fenced)
             text.Append(CultureInfo.InvariantCulture, $"      {peer} = [[power-{peer}]]\n");
@@ -79,7 +79,7 @@ internal static class LabConfiguration
     private static string Second(LabPlan plan, NodeName node) =>
         plan.Addresses is { } network ? $", second-address = \"{network.Address(LabLink.Second, LabPlan.Number(node))}\"" : "";
 
-    private static string Device(LabPlan plan, NodeName node, IReadOnlyList<string> selfCommand)
+    private static string Device(LabPlan plan, NodeName node, IReadOnlyList<string> powerClient)
     {
         if (plan.UsesIpmi)
         {
@@ -87,7 +87,7 @@ internal static class LabConfiguration
                 $$"""power-{{node}} { type = ipmi, host = "{{plan.BmcAddress(node)}}", port = {{LabPlan.BmcPort}}, user = admin, password-file = {{Quote(Path.Combine(plan.BmcFolder(node), "password"))}} }""");
         }
 
-        IEnumerable<string> command = [.. selfCommand, LabProgram.PowerClientName, plan.ControllerSocket];
+        IEnumerable<string> command = [.. powerClient, plan.ControllerSocket];
         return $$"""power-{{node}} { type = exec, proves-off = on, command = [{{string.Join(", ", command.Select(Quote))}}] }""";
     }
 

@@ -117,6 +117,19 @@ public static class PowerControllerClient
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
 
+    private static readonly string Script = $$"""
+        use Socket; my ($path, @request) = @ARGV; sub silent { print STDERR "The power controller at $path does not answer.\n"; exit 1 }
+        $SIG{ALRM} = $SIG{PIPE} = \&silent; alarm {{(int)AnswerTimeout.TotalSeconds}};
+        socket(S, AF_UNIX, SOCK_STREAM, 0) && connect(S, pack_sockaddr_un($path)) && syswrite(S, "@request\n") && <S> =~ /^([012]) (.*)/s or silent;
+        print { $1 == 1 ? *STDERR : *STDOUT } $2; exit $1
+        """.ReplaceLineEndings(" ");
+
+    /// <summary>
+    /// The same client as a command that starts at once; null where perl is missing. A fence of two nodes calls it a dozen times, and so many starts of .NET add
+    /// seconds to a drill's failover.
+    /// </summary>
+    public static IReadOnlyList<string>? InPerl => ToolPath.Find("perl") is { } perl ? [perl, "-e", Script] : null;
+
     /// <summary>Called by a hidden sub-command with the arguments <c>SOCKET on|off|status NODE</c>.</summary>
     /// <returns>The exit code a fence command has: 0 done or on, 2 off, 1 error.</returns>
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments, TimeProvider time)

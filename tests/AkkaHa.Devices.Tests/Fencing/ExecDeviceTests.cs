@@ -110,8 +110,10 @@ public sealed class ExecDeviceTests : IDisposable
         Assert.Contains("/nowhere/fence", (await device.OffAsync(Real.Pve1)).Detail);
     }
 
-    [Fact]
-    public async Task The_power_controller_switches_real_machines_through_its_client()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_power_controller_switches_real_machines_through_its_client(bool isInPerl)
     {
         var machine = LabMachine.Create(
             new LabMachineSettings(Real.Pve1, _folder["machines/pve1"], ["sleep", "100000"], MachineIsolation.Mark), Real.Tools, Real.Time);
@@ -120,7 +122,7 @@ public sealed class ExecDeviceTests : IDisposable
         using var controller = ChildProcess.Start(new ChildOptions(command[0], [.. command[1..], _folder["power"], _folder["machines"]]));
         await Real.EventuallyAsync(() => File.Exists(_folder["power"]), there => there, "the controller's socket");
 
-        var settings = new ExecSettings("lab-power", [.. Program.Command("power-client"), _folder["power"]]) { ProvesOff = true };
+        var settings = new ExecSettings("lab-power", [.. isInPerl ? PowerControllerClient.InPerl! : Program.Command("power-client"), _folder["power"]]) { ProvesOff = true };
         var device = new ExecDevice(settings, Real.Tools, Real.Time);
         Assert.Equal(PowerState.On, (await device.StatusAsync(Real.Pve1)).State);
         var off = await device.OffAsync(Real.Pve1);
