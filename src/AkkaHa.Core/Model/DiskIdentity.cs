@@ -20,8 +20,11 @@ public sealed record DiskIdentity(string Key, ImmutableArray<string> Servers)
     /// <summary>Where a node can look what it really is; null for what it reaches over the network.</summary>
     public string? Path { get; init; }
 
+    /// <summary>The socket of the node behind which an NBD server exports it; null for any other disk.</summary>
+    internal (string Path, string Export)? Socket { get; init; }
+
     /// <summary>The name under which a node tells what it sees behind it; null where the key tells all.</summary>
-    public string? Place => Path ?? (Servers.IsEmpty ? null : $"{Key} on {string.Join(' ', Servers)}");
+    public string? Place => Path ?? (Socket is not null ? Key : Servers.IsEmpty ? null : $"{Key} on {string.Join(' ', Servers)}");
 
     /// <summary>Whether two guests that have these disks would harm each other. In doubt they would.</summary>
     public bool ClashesWith(DiskIdentity other) =>

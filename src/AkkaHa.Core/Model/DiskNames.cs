@@ -38,7 +38,7 @@ internal static partial class DiskNames
     }
 
     /// <summary>An export of an NBD server behind a socket of the node.</summary>
-    public static DiskIdentity NbdSocket(string socket, string export) => new($"nbd:{Clean(socket)}/{export.TrimStart('/')}", []);
+    public static DiskIdentity NbdSocket(string socket, string export) => new($"nbd:{Clean(socket)}/{export.TrimStart('/')}", []) { Socket = (socket, export) };
 
     /// <summary>An image of a Ceph cluster.</summary>
     public static DiskIdentity Rbd(string pool, string space, string image, string monitors) =>

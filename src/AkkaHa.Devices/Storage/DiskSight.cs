@@ -31,7 +31,7 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
     public async Task<DiskSights> LookAsync(IReadOnlyCollection<DiskUse> disks)
     {
         var seen = new ConcurrentDictionary<string, ImmutableArray<DiskIdentity>>(StringComparer.Ordinal);
-        var servers = Task.WhenAll(disks.Select(use => use.Identity).Where(disk => disk is { Path: null, Place: not null }).DistinctBy(disk => disk.Place)
+        var servers = Task.WhenAll(disks.Select(use => use.Identity).Where(disk => disk is { Path: null, Servers.IsEmpty: false }).DistinctBy(disk => disk.Place)
             .Select(async disk => seen[disk.Place!] = await AtAddressesAsync(disk).ConfigureAwait(false)));
         try
         {
@@ -43,6 +43,8 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
                     {
                         if (use.Identity.Path is { } path && !seen.ContainsKey(path))
                             seen[path] = [.. Look(path, use.Disk.Format != DiskFormat.Raw), .. OnAnyMount(path, types)];
+                        else if (use.Identity.Socket is var (socket, export))
+                            seen[use.Identity.Place!] = [DiskNames.NbdSocket(WithoutLinks(socket), export)];
                     }
 
                     return true;
@@ -74,6 +76,10 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
         })).ConfigureAwait(false);
         return [.. addresses.SelectMany(server => server).Distinct().Select(address => new DiskIdentity($"{disk.Key} at {address}", []))];
     }
+
+    // A socket is there only while its server runs, and so may be its folder.
+    private static string WithoutLinks(string path) =>
+        LibC.RealPath(path) ?? (Path.GetDirectoryName(path) is { Length: > 0 } folder ? Path.Combine(WithoutLinks(folder), Path.GetFileName(path)) : path);
 
     /// <summary>What is behind a path; nothing if it is not there. May hang with its storage.</summary>
     internal static ImmutableArray<DiskIdentity> Look(string path, bool isImage)

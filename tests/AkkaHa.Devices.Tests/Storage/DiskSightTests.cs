@@ -50,6 +50,18 @@ public sealed class DiskSightTests : IDisposable
     }
 
     [Fact]
+    public async Task An_export_is_one_disk_through_a_link_to_its_socket_also_while_the_server_is_down()
+    {
+        Directory.CreateDirectory(_folder["run"]);
+        Directory.CreateSymbolicLink(_folder["var-run"], "run");
+        var export = $"nbd+unix:///db?socket={_folder["run/nbd/s"]}";
+
+        Assert.True(await AreOne(export, $"nbd:unix:{_folder["var-run/nbd/s"]}:exportname=db"));
+        Assert.False(await AreOne(export, $"nbd+unix:///web?socket={_folder["var-run/nbd/s"]}"));
+        Assert.False(await AreOne(export, $"nbd+unix:///db?socket={_folder["var-run/other/s"]}"));
+    }
+
+    [Fact]
     public async Task Two_files_are_two_disks_though_they_lie_on_one_device()
     {
         Assert.False(await AreOne(_disk, _folder.Write("vm-101.raw", "a disk")));

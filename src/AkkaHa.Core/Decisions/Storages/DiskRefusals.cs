@@ -19,7 +19,7 @@ internal static class DiskRefusals
         // Names of servers are looked up only where they alone tell a disk of this guest from another one.
         var remote = all.Where(use => use.Identity is { Path: null, Servers.IsEmpty: false }).ToLookup(use => use.Identity.Key);
         var alike = DiskUse.Of(definition).Select(use => remote[use.Identity.Key]).Where(uses => uses.DistinctBy(use => use.Identity.Place).Count() > 1);
-        return [.. all.Where(use => use.Identity.Path is not null), .. alike.SelectMany(uses => uses)];
+        return [.. all.Where(use => use.Identity is { Path: not null } or { Socket: not null }), .. alike.SelectMany(uses => uses)];
     }
 
     /// <summary>The node that reaches most of the definition's storages, and so can see behind the names of its disks. The CRM's own node wins a tie.</summary>

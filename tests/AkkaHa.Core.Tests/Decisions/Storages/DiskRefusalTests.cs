@@ -25,6 +25,16 @@ public sealed class DiskRefusalTests
     }
 
     [Fact]
+    public void An_export_is_refused_where_a_node_finds_the_socket_of_another_guest_behind_its_name()
+    {
+        _cluster.Add(1, On(1, "nbd+unix:///db?socket=/run/s")).Run();
+        var linked = On(2, "nbd+unix:///db?socket=/var/run/s");
+        var seen = DiskRefusals.ToLookAt(_cluster.State, linked).ToImmutableDictionary(use => use.Identity.Place!, _ => ImmutableArray.Create(DiskNames.NbdSocket("/run/s", "db")));
+
+        Assert.Contains("belongs to vm:1", DiskRefusals.Of(_cluster.State, linked, new DiskSights(seen)), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Names_of_servers_are_looked_up_where_they_alone_tell_two_disks_apart()
     {
         _cluster.Add(1, On(1, "nbd://nas/db")).Run();
