@@ -50,6 +50,9 @@ public sealed record RunningGuest(string Name, Guid Uuid, int ProcessId, RunStat
     /// <summary>Whether all that can be seen of it says that it has ended, though that is not sure yet. It binds its resource, but is no second copy.</summary>
     public bool SeemsGone { get; init; }
 
+    /// <inheritdoc cref="GuestReport.HasMovedDisk" />
+    public bool HasMovedDisk { get; init; }
+
     /// <summary>Another process on this node that is a copy of it and writes its disks; null where there is none.</summary>
     public int? SecondCopy { get; init; }
 

@@ -132,7 +132,13 @@ public sealed partial record LocalManager
         {
             // A hypervisor that is silent has not said that such a source runs again.
             var standstill = (known.Standstill, guest.State) is (Standstill.Leaving, RunState.Unknown) ? Standstill.Leaving : StandstillOf(guest);
-            var seen = known with { Standstill = standstill, IsSeenRunning = guest.State == RunState.Running, KnowsNoCopy = guest.SeemsGone || (known.KnowsNoCopy && guest.IsWaiting) };
+            var seen = known with
+            {
+                Standstill = standstill,
+                IsSeenRunning = guest.State == RunState.Running,
+                KnowsNoCopy = guest.SeemsGone || (known.KnowsNoCopy && guest.IsWaiting),
+                HasMovedDisk = guest.HasMovedDisk,
+            };
             var next = seen == known || EndedWhileLooking.Contains(guest.ProcessId) ? this : With(seen);
             next = next with { SeemingGone = guest.SeemsGone && known.State != GuestState.Starting ? SeemingGone.Add(id) : SeemingGone.Remove(id) };
             // What nobody explains at two looks is no pause in passing: a migration may wait there that nobody here remembers.

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.ByHand;
@@ -9,8 +8,8 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors;
 
 /// <summary>
-/// What a guest that has ended was still writing to a file on a mounted share. The NFS client lets a killed process go while a write is unanswered, and repeats that write
-/// when the server is back. The kernel does not tell whose such a write is. So the files of a guest that has lived here count as written until the share has answered for them.
+/// What a process that has ended was still writing to a guest's file on a mounted share. The NFS client lets a killed process go while a write is unanswered, and repeats that write
+/// when the server is back. The kernel does not tell whose such a write is. So a file that was written here counts as written until the share has answered for it.
 /// </summary>
 /// <param name="time">The clock.</param>
 /// <param name="changed">Called when other files count as written than before.</param>
@@ -21,50 +20,52 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
     // One for each share: one that hangs holds up no guest of another.
     private static readonly ConcurrentDictionary<string, DeviceThread> Threads = new(StringComparer.Ordinal);
 
-    // Each sight of a guest makes a new one. So a write-out that began before that sight does not remove it.
-    private sealed class Mark(ImmutableArray<string> files)
-    {
-        public ImmutableArray<string> Files => files;
-    }
-
-    private readonly ConcurrentDictionary<ResourceId, Mark> _marks = new();
+    // Each sight of a writer makes a new mark. So a write-out that began before that sight does not remove it.
+    private readonly ConcurrentDictionary<(ResourceId Guest, string File), object> _marks = new();
 
     /// <summary>Whether any file counts as written.</summary>
     public bool IsAnyWritten => !_marks.IsEmpty;
 
-    /// <summary>The files of a guest that count as written.</summary>
-    public ImmutableArray<string> Of(ResourceId id) => _marks.GetValueOrDefault(id)?.Files ?? [];
+    /// <summary>The files that count as written, by their guests.</summary>
+    public ILookup<ResourceId, string> Files() => _marks.Keys.OrderBy(key => key.File, StringComparer.Ordinal).ToLookup(key => key.Guest, key => key.File);
 
     /// <summary>Whether files of a guest count as written, by itself or by a guest that had them before.</summary>
-    public bool AnyOf(GuestTraits guest) => _marks.Any(mark => mark.Key == guest.Id || mark.Value.Files.Intersect(guest.Disks.Concat(guest.Aliases)).Any());
+    public bool AnyOf(GuestTraits guest) => _marks.Any(mark => mark.Key.Guest == guest.Id || guest.Disks.Concat(guest.Aliases).Contains(mark.Key.File));
+
+    /// <summary>Tells whether a path lies on a share that is mounted now. It touches no storage.</summary>
+    public static Func<string, bool> OnShares()
+    {
+        var shares = NetworkMount.All();
+        return path => ShareOf(path, shares) is not null;
+    }
 
     /// <summary>Takes up what the daemon before knew.</summary>
     public void Recall(IEnumerable<GuestTraits> guests)
     {
-        foreach (var guest in guests.Where(guest => guest.WrittenOnShares.Count > 0))
-            _marks[guest.Id] = new Mark([.. guest.WrittenOnShares]);
+        foreach (var key in guests.SelectMany(guest => guest.WrittenOnShares, (guest, file) => (guest.Id, file)))
+            _marks[key] = new object();
     }
 
-    /// <summary>These guests live here, are about to, or may have. It touches no storage.</summary>
-    public void Note(IEnumerable<GuestTraits> guests)
+    /// <summary>These files are written here, are about to be, or may have been. It touches no storage.</summary>
+    public void Note(IEnumerable<(ResourceId Guest, string File)> written)
     {
-        var shares = NetworkMount.All();
+        var isOnShare = OnShares();
         var isNew = false;
-        foreach (var guest in guests)
+        foreach (var key in written.Where(key => _marks.ContainsKey(key) || isOnShare(key.File)))
         {
-            var before = Of(guest.Id);
-            ImmutableArray<string> files = [.. before.Union(guest.Disks.Concat(guest.Aliases).Where(path => ShareOf(path, shares) is not null))];
-            if (!files.IsEmpty)
-                _marks[guest.Id] = new Mark(files);
-            isNew |= files.Length > before.Length;
+            _marks.AddOrUpdate(key, _ =>
+            {
+                isNew = true;
+                return new object();
+            }, (_, _) => new object());
         }
 
         if (isNew)
             changed();
     }
 
-    /// <summary>Waits a moment for the last writes of the guests that live here no more, and forgets those whose writes are over.</summary>
-    /// <param name="list">Lists the guests that live here, and notes them.</param>
+    /// <summary>Waits a moment for the last writes to the files that nothing writes here any more, and forgets those whose writes are over.</summary>
+    /// <param name="list">Lists the guests that live here, and notes what is written.</param>
     /// <returns>That list.</returns>
     public async Task<IReadOnlyList<RunningGuest>> SettleAsync(Func<Task<IReadOnlyList<RunningGuest>>> list)
     {
@@ -75,14 +76,14 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
     }
 
     /// <summary>Waits a moment for the last writes of one guest that has ended, and forgets it if they are over.</summary>
-    public Task SettleAsync(ResourceId ended) => _marks.TryGetValue(ended, out var mark) ? SettleAsync([KeyValuePair.Create(ended, mark)]) : Task.CompletedTask;
+    public Task SettleAsync(ResourceId ended) => SettleAsync([.. _marks.Where(mark => mark.Key.Guest == ended)]);
 
-    private async Task SettleAsync(List<KeyValuePair<ResourceId, Mark>> ended)
+    private async Task SettleAsync(List<KeyValuePair<(ResourceId Guest, string File), object>> ended)
     {
         if (ended.Count == 0)
             return;
         var shares = NetworkMount.All();
-        await Task.WhenAll(ended.GroupBy(mark => ShareOf(mark.Value.Files[0], shares) ?? "").Select(async share =>
+        await Task.WhenAll(ended.GroupBy(mark => ShareOf(mark.Key.File, shares) ?? "").Select(async share =>
         {
             try
             {
@@ -96,9 +97,9 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
     }
 
     // On the share's thread, which goes on after its caller has given up.
-    private int Forget(IEnumerable<KeyValuePair<ResourceId, Mark>> ended)
+    private int Forget(IEnumerable<KeyValuePair<(ResourceId Guest, string File), object>> ended)
     {
-        var forgotten = ended.Count(mark => AreWrittenOut(mark.Value.Files) && _marks.TryRemove(mark));
+        var forgotten = ended.Count(mark => AreWrittenOut([mark.Key.File]) && _marks.TryRemove(mark));
         if (forgotten > 0)
             changed();
         return forgotten;

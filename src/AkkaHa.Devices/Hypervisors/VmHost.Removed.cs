@@ -17,7 +17,8 @@ public sealed partial class VmHost
         if (_traits.FindAll(guest => !listed.Contains(guest.Id)) is not { Count: > 0 } gone)
             return;
         var copies = Strays.Look().ToLookup(copy => copy.Guest.Id, copy => KnownProcess.Of(copy.Process));
-        foreach (var guest in gone.Where(guest => copies.Contains(guest.Id) || !Shares.Of(guest.Id).IsEmpty))
+        var written = Shares.Files();
+        foreach (var guest in gone.Where(guest => copies.Contains(guest.Id) || written.Contains(guest.Id)))
             _removed[guest.Id] = _aliases.Complete(guest) with { IsRemoved = true, Processes = [.. copies[guest.Id].OfType<KnownProcess>()] };
     }
 
@@ -29,8 +30,6 @@ public sealed partial class VmHost
                 _removed[guest.Id] = guest;
         }
     }
-
-    private IEnumerable<GuestTraits> RemovedTraits() => _removed.Values.Select(guest => guest with { WrittenOnShares = Shares.Of(guest.Id) });
 
     /// <summary>Forgets those whose processes have ended and whose last writes are over.</summary>
     private void ForgetRemoved()

@@ -40,7 +40,7 @@ public sealed partial class VmHost
     {
         // The daemon that saw it live here may have lost its files.
         if (isPlaced)
-            NoteWriters([GuestTraits.Of(definition)]);
+            NoteWriter(definition);
         else
             _departures.Forget(definition.Id);
         try
@@ -86,7 +86,9 @@ public sealed partial class VmHost
         if (_isUntold)
             TellTraits();
         if (Shares.IsAnyWritten)
-            await Shares.SettleAsync(() => ListAsync(cancellationToken)).ConfigureAwait(false);
+            await SettleSharesAsync(Strays.Look(), cancellationToken).ConfigureAwait(false);
+        else
+            NoteOpenDisks(Strays.Look());
         ForgetRemoved();
         if (hypervisor is not IGuestSearch { HidesStrangers: true } search)
             return [];
@@ -180,7 +182,7 @@ public sealed partial class VmHost
         {
             await LearnAliasesAsync(disks).ConfigureAwait(false);
             var writers = Strays.Writers(out var copies);
-            var guests = await Shares.SettleAsync(() => ListAsync(copies, CancellationToken.None)).ConfigureAwait(false);
+            var guests = await SettleSharesAsync(copies, CancellationToken.None).ConfigureAwait(false);
             // After the list: a guest that is not on it has left all that it will leave.
             var isSent = !disks.Exists(disk => UnsentWrites.IsOnNetwork(disk.Path)) || UnsentWrites.Drop(Traits().SelectMany(guest => guest.Disks));
             return new Sight(guests, [.. writers, .. OtherWriters.Of(Traits()), (Kernel, guest => Shares.AnyOf(guest) || QueuedWrites.AnyOf(guest) || (!isSent && guest.Disks.Any(UnsentWrites.IsOnNetwork)))]);
@@ -190,7 +192,10 @@ public sealed partial class VmHost
     private List<GuestTraits> Traits()
     {
         lock (_knowing)
-            return [.. _traits.Select(guest => _aliases.Complete(guest) with { WrittenOnShares = Shares.Of(guest.Id) }), .. RemovedTraits()];
+        {
+            var written = Shares.Files();
+            return [.. _traits.Select(_aliases.Complete).Concat(_removed.Values).Select(guest => guest with { WrittenOnShares = [.. written[guest.Id]] })];
+        }
     }
 
     /// <inheritdoc />

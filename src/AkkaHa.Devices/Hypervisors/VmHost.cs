@@ -111,12 +111,12 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
 
         async Task<StartOutcome> SpawnAsync()
         {
-            NoteWriters([GuestTraits.Of(definition)]);
+            NoteWriter(definition);
             if (Begin(admission, abort => hypervisor.SpawnPausedAsync(definition, token, abort)) is not { } spawning)
                 return ClosedMeanwhile(definition.Id);
             var spawned = await spawning.ConfigureAwait(false);
             // Again: a look in between did not find it yet, and took it for ended.
-            NoteWriters([GuestTraits.Of(definition)]);
+            NoteWriter(definition);
             // One that the hypervisor made after the try before had been given up waits to be let run as well.
             return spawned is { Verdict: StartVerdict.Started } or { Verdict: StartVerdict.AlreadyRunning, Guest.State: RunState.Prelaunch }
                 ? await WithOwnDisksAsync(definition, spawned, () => LetRunAsync(definition.Id, admission, spawned, cancellationToken)).ConfigureAwait(false)
@@ -168,7 +168,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
                 return await EndCopyAsync(definition, refused).ConfigureAwait(false);
             // A stop may have been ordered while the storage hung.
             cancellationToken.ThrowIfCancellationRequested();
-            NoteWriters([GuestTraits.Of(definition)]);
+            NoteWriter(definition);
             return Begin(admission, _ => hypervisor.ContinueAsync(id, cancellationToken)) is { } running
                 ? await running.ConfigureAwait(false)
                 : ClosedMeanwhile(id);

@@ -157,6 +157,7 @@ internal static class ModelMapping
                 SeenRunning = guest.IsSeenRunning,
                 KnowsNoCopy = guest.KnowsNoCopy,
                 EndedEarlier = guest.EndedEarlier,
+                MovedDisk = guest.HasMovedDisk,
                 Standstill = (int)guest.Standstill,
             };
             if (guest.Reason is not null)
@@ -234,6 +235,7 @@ internal static class ModelMapping
         IsSeenRunning = wire.SeenRunning,
         KnowsNoCopy = wire.KnowsNoCopy,
         EndedEarlier = wire.EndedEarlier,
+        HasMovedDisk = wire.MovedDisk,
         // Earlier versions say no more than that it does, and later ones may know more reasons.
         Standstill = !wire.Still ? Standstill.None : wire.Standstill > 0 && System.Enum.IsDefined((Standstill)wire.Standstill) ? (Standstill)wire.Standstill : Standstill.Unsaid,
         Address = wire.HasAddress ? wire.Address : null,

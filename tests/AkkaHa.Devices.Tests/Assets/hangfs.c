@@ -1,6 +1,6 @@
 /* A FUSE file system that mirrors a folder and hangs on command, as an NFS mount whose server is gone.
  *
- * usage: hangfs MOUNTPOINT FOLDER. While FOLDER.hang exists no call returns, and the first makes FOLDER.held. */
+ * usage: hangfs MOUNTPOINT FOLDER [-oOPTIONS]. While FOLDER.hang exists no call returns, and the first makes FOLDER.held. */
 #define FUSE_USE_VERSION 31
 #define _GNU_SOURCE
 #include <errno.h>
@@ -98,11 +98,11 @@ static const struct fuse_operations operations = {
 
 int main(int argc, char **argv)
 {
-    if (argc != 3 || !realpath(argv[2], folder))
+    if (argc < 3 || argc > 4 || !realpath(argv[2], folder))
         return 2;
     snprintf(hang, sizeof hang, "%s.hang", folder);
     snprintf(held, sizeof held, "%s.held", folder);
     /* Nothing is answered from what the kernel remembers. */
-    char *arguments[] = {argv[0], "-f", "-oattr_timeout=0,entry_timeout=0", argv[1], NULL};
-    return fuse_main(4, arguments, &operations, NULL);
+    char *arguments[] = {argv[0], "-f", "-oattr_timeout=0,entry_timeout=0", argv[1], argv[3], NULL};
+    return fuse_main(argc + 1, arguments, &operations, NULL);
 }

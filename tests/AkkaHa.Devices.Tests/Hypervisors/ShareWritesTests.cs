@@ -113,6 +113,77 @@ public sealed class ShareWritesTests : IAsyncLifetime
         await Real.EventuallyAsync<RunningGuest?>(() => next.SearchAsync(heir, isPlaced: false), writer => writer is null, "the answer");
     }
 
+    [NamespacesFact]
+    public async Task The_last_write_of_a_restore_that_was_killed_is_waited_for_though_nobody_had_asked_for_the_guest()
+    {
+        await using var share = await ServeAsync();
+        await using var host = Host();
+        host.Know([GuestTraits.Of(Guest)]);
+        using var restore = ChildProcess.Start(new ChildOptions("sh", ["-c", "exec 3<>\"$0\"; touch \"$1\"; exec sleep 600", Guest.Disks[0].Path, _folder["opened"]]));
+        await Real.EventuallyAsync(() => File.Exists(_folder["opened"]), isOpen => isOpen, "the restore");
+        await host.FindStrangersAsync();
+        await host.FindStrangersAsync();
+
+        await restore.Process.KillAndWaitAsync(Real.Patience, Real.Time);
+
+        await AssertWaitsForShareAsync(host);
+    }
+
+    [NamespacesFact]
+    public async Task After_a_disk_was_moved_under_its_guest_the_new_file_is_waited_for_and_the_old_one_is_forgotten()
+    {
+        await using var share = await ServeAsync();
+        await using var host = Host();
+        await host.SearchAsync(Guest, isPlaced: false);
+        using var copy = ChildProcess.Start(new ChildOptions("qemu-system-x86_64", ["-S", "-nodefaults", "-display", "none", "-uuid", Uuid.ToString(), "-drive", $"file={Share}/new.raw,format=raw,file.locking=off"]));
+        await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the guest");
+
+        await Real.EventuallyAsync(() => WrittenAfterLookAsync(host), files => files.SequenceEqual([Share + "/new.raw"]), "the new file alone");
+        Assert.True((await host.ListAsync()).Single().HasMovedDisk);
+        await copy.Process.KillAndWaitAsync(Real.Patience, Real.Time);
+
+        await AssertWaitsForShareAsync(host);
+    }
+
+    [NamespacesFact]
+    public async Task A_guest_with_a_further_disk_has_moved_none()
+    {
+        await using var share = await ServeAsync();
+        await using var host = Host();
+        host.Know([GuestTraits.Of(Guest)]);
+        using var copy = ChildProcess.Start(new ChildOptions("qemu-system-x86_64", [
+            "-S", "-nodefaults", "-display", "none", "-drive", $"file={Share}/d.raw,format=raw,file.locking=off", "-drive", $"file={Share}/new.raw,format=raw,file.locking=off"]));
+
+        await Real.EventuallyAsync(() => WrittenAfterLookAsync(host), files => files.Count == 2, "both files");
+
+        Assert.False((await host.ListAsync()).Single().HasMovedDisk);
+        await copy.Process.KillAndWaitAsync(Real.Patience, Real.Time);
+    }
+
+    private async Task<IReadOnlyList<string>> WrittenAfterLookAsync(VmHost host)
+    {
+        await host.FindStrangersAsync();
+        return new TraitFile(_folder["run"]).Read().Single().WrittenOnShares;
+    }
+
+    private async Task AssertWaitsForShareAsync(VmHost host)
+    {
+        var hang = _folder.Write("server.hang", "");
+        var writer = await host.SearchAsync(Guest, isPlaced: false);
+        File.Delete(hang);
+        Assert.Equal(GuestReport.KernelAsWriter, writer?.Name);
+        await Real.EventuallyAsync<RunningGuest?>(() => host.SearchAsync(Guest, isPlaced: false), writer => writer is null, "the answer");
+    }
+
+    /// <summary>Mounts a share that works until it is told to hang.</summary>
+    private Task<FuseProgram> ServeAsync()
+    {
+        Directory.CreateDirectory(_folder["server"]);
+        File.WriteAllBytes(_folder["server/d.raw"], new byte[512]);
+        File.WriteAllBytes(_folder["server/new.raw"], new byte[512]);
+        return FuseProgram.StartAsync(_folder, "hangfs", Share, _folder["server"], "d.raw", "-osubtype=glusterfs,fsname=127.0.0.1:/vm");
+    }
+
     private async Task MountAsync()
     {
         Directory.CreateDirectory(Share);

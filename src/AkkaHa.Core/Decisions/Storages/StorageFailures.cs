@@ -78,7 +78,9 @@ public static class StorageFailures
             if (resource is not { Actual: ActualState.Started, IsWanted: true, Owner: { } owner } || !lost.TryGetValue(owner.Node, out var names)
                 || (!all && resource.Definition.OnStorageFailure == StorageFailurePolicy.Nothing))
                 continue;
-            var disk = resource.Running.Disks.FirstOrDefault(d => names.Contains(d.Storage));
+            // The operator names the new place of a disk that was moved in the definition.
+            var isMoved = seen.ReportOf(state.Nodes[owner.Node])?.Of(resource.Id) is { HasMovedDisk: true };
+            var disk = (isMoved ? resource.Definition : resource.Running).Disks.FirstOrDefault(d => names.Contains(d.Storage));
             if (disk is not null)
                 yield return (resource, disk.Storage);
         }

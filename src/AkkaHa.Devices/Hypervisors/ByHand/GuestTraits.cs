@@ -21,7 +21,7 @@ public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string>
     /// <summary>Those of them that neither HA, nor libvirt, nor the guest's command runs. Whatever has started one may start it again when it is killed.</summary>
     public IReadOnlyList<KnownProcess> MayRespawn { get; init; } = [];
 
-    /// <summary>Its files on mounted shares that it has written on this node, until the share has answered after its end.</summary>
+    /// <summary>Its files on mounted shares that were written on this node, until the share has answered after the writer's end.</summary>
     public IReadOnlyList<string> WrittenOnShares { get; init; } = [];
 
     /// <summary>Whether it is HA's no more. Only the processes that it had then are copies of it: its UUID and its disks are free for others.</summary>

@@ -20,15 +20,19 @@ internal static class OtherWriters
         var names = disks.ToLookup(Path.GetFileName);
         return
             from process in ProcessStat.ReadAll()
-            where !process.IsDead && process.Id != Environment.ProcessId
+            where !process.IsDead
             let written = OpenFile.Of(process.Id, told => Named(told).Any()).Where(file => file.IsWritten)
                 .SelectMany(file => Named(file.Path).Where(disk => disk == OpenFile.WithoutMark(file.Path) || Names(process, disk))).ToHashSet(StringComparer.Ordinal)
-            where written.Count > 0 && !MachineMark.IsOfAnother(process.Id) && !_storageServers.Contains(ProcessStat.ProgramOf(process.Id))
+            where written.Count > 0 && WritesForThisNode(process.Id)
             where process.Arguments() is { } arguments && !TraitBook.IsQemu(process.Id, arguments)
             select (new RunningGuest(NameOf(process), Guid.Empty, process.Id, RunState.Running), new Func<GuestTraits, bool>(guest => written.Overlaps(guest.Paths())));
 
         IEnumerable<string> Named(string told) => names[Path.GetFileName(OpenFile.WithoutMark(told))].Where(disk => OpenFile.MayBeOpenedAs(told, disk));
     }
+
+    /// <summary>Whether this node answers for what a process writes.</summary>
+    public static bool WritesForThisNode(int process) =>
+        process != Environment.ProcessId && !MachineMark.IsOfAnother(process) && !_storageServers.Contains(ProcessStat.ProgramOf(process));
 
     private static bool Names(ProcessStat process, string disk) => process.Arguments()?.Any(argument => argument.Contains(disk, StringComparison.Ordinal)) == true;
 

@@ -225,6 +225,8 @@ internal sealed class Cluster
     public void Depart(int vm, int node) =>
         _guests[Node(node)][Vm(vm)] = _guests[Node(node)][Vm(vm)] with { State = GuestState.Departed };
 
+    public void MoveDisk(int vm, int node) => _guests[Node(node)][Vm(vm)] = _guests[Node(node)][Vm(vm)] with { HasMovedDisk = true };
+
     public void Hang(int vm, int node) =>
         _guests[Node(node)][Vm(vm)] = _guests[Node(node)][Vm(vm)] with { State = GuestState.Failed, Cause = FailureCause.Hung, Reason = "it hung" };
 

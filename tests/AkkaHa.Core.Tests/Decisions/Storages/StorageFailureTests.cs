@@ -88,6 +88,24 @@ public sealed class StorageFailureTests
         Assert.Equal("pve2", cluster.Run().Where(1));
     }
 
+    [Theory]
+    [InlineData(false, "nfs", ActualState.Error)]
+    [InlineData(false, "rbd", ActualState.Started)]
+    [InlineData(true, "nfs", ActualState.Started)]
+    [InlineData(true, "rbd", ActualState.Error)]
+    public void A_guest_that_was_given_another_disk_depends_on_the_storage_that_it_really_writes(bool isMovedLive, string failed, ActualState expected)
+    {
+        var cluster = Nodes(2);
+        cluster.Add(1, On(1, "nfs") with { OnStorageFailure = StorageFailurePolicy.Stop }, on: 1).Run();
+        cluster.Give(new SetResource(On(1, "rbd") with { OnStorageFailure = StorageFailurePolicy.Stop }));
+        if (isMovedLive)
+            cluster.MoveDisk(1, 1);
+
+        cluster.See(1, failed, Failed);
+
+        Assert.Equal(expected, cluster.Run()[1].Actual);
+    }
+
     [Fact]
     public void A_node_without_guests_that_has_lost_their_storage_is_told_of()
     {
