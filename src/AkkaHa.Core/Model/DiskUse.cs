@@ -32,7 +32,8 @@ public sealed record DiskUse(DiskDefinition Disk, DiskIdentity Identity)
         foreach (var use in Of(definition))
         {
             yield return use;
-            foreach (var real in seen.Behind(use))
+            // A node tells all names of a disk, and one of them is the name that it was asked by.
+            foreach (var real in seen.Behind(use).Where(real => real.Key != use.Identity.Key))
                 yield return use with { Identity = real };
         }
     }

@@ -34,6 +34,19 @@ public sealed class DiskRefusalTests
         Assert.Contains("belongs to vm:1", DiskRefusals.Of(_cluster.State, linked, new DiskSights(seen)), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("/dev/vg/lv")]
+    [InlineData("/dev/mapper/vg-lv")]
+    [InlineData("/dev/disk/by-id/wwn-0x5000c500a1b2c3d4")]
+    [InlineData("nbd+unix:///db?socket=/run/s")]
+    public void A_disk_behind_which_a_node_finds_the_same_name_is_not_named_twice(string name)
+    {
+        var guest = On(2, name);
+        var seen = DiskUse.Of(guest).ToImmutableDictionary(use => use.Identity.Place!, use => ImmutableArray.Create(new DiskIdentity("device 253:0", []), use.Identity));
+
+        Assert.Null(DiskRefusals.Of(_cluster.State, guest, new DiskSights(seen)));
+    }
+
     [Fact]
     public void Names_of_servers_are_looked_up_where_they_alone_tell_two_disks_apart()
     {
