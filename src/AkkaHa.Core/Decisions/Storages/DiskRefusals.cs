@@ -61,8 +61,8 @@ internal static class DiskRefusals
                 continue;
             if (!other.Removed && Clash(wanted, other.Definition, seen) is var (mine, theirs))
                 return $"{Belongs(definition, mine, theirs, other)}. Give it a disk of its own, or remove that resource first.";
-            // What was removed, or has been given other disks, still has the old ones while a copy of it may be alive.
-            if (other.MayRun.IsEmpty || Clash(wanted, other.StartedAs ?? other.Definition, seen) is not var (held, by))
+            // What was removed, or has been given other disks, still has the old ones while a copy of it may be alive. It may have the new ones, too: disks are moved live.
+            if (other.MayRun.IsEmpty || (Clash(wanted, other.Running, seen) ?? Clash(wanted, other.Definition, seen)) is not var (held, by))
                 continue;
             return Belongs(definition, held, by, other) + (other.Removed
                 ? ", which was removed and may still run; stop that guest, or wait until its nodes have answered."

@@ -138,7 +138,8 @@ public sealed class DiskRefusalTests
 
         _cluster.Give(new RemoveResource(Cluster.Vm(1)));
         Assert.Contains("belongs to vm:1, which was removed and may still run", Refusal(2, "/1"), StringComparison.Ordinal);
-        Assert.Null(Refusal(2, "/new"));
+        // Somebody may have moved its disk there while it ran.
+        Assert.Contains("belongs to vm:1, which was removed and may still run", Refusal(2, "/new"), StringComparison.Ordinal);
 
         _cluster.Give(new AddResource(On(1, "/other"), RequestedState.Started));
         Assert.Contains("belongs to vm:1, which was started with it and may still run", Refusal(2, "/1"), StringComparison.Ordinal);
