@@ -93,6 +93,13 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
     internal static IEnumerable<string> LinksOf(DeviceNumber device) =>
         Lines($"/run/udev/data/b{device}").Where(line => line.StartsWith("S:", StringComparison.Ordinal)).Select(line => "/dev/" + line[2..]);
 
+    /// <summary>
+    /// The names among a device's links that no other device has. Many claim one link in <c>/dev/disk</c>: clones the UUID of their file system, the namespaces of an NVMe
+    /// controller its serial number. Such a link is followed instead, where a guest names it.
+    /// </summary>
+    internal static IEnumerable<DiskIdentity> OwnNames(IEnumerable<string> links) =>
+        links.Select(link => DiskNames.File("", link)).Where(name => !name.Key.StartsWith("/dev/disk/", StringComparison.Ordinal));
+
     /// <summary>The file of a loop device; null for any other device.</summary>
     internal static string? FileBehind(DeviceNumber device) => Lines($"/sys/dev/block/{device}/loop/backing_file").FirstOrDefault();
 
@@ -148,8 +155,8 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
         if (depth > Deepest || !Directory.Exists(folder))
             return;
         Add(new DiskIdentity($"device {device}", []), isBelow, found);
-        foreach (var link in LinksOf(device))
-            Add(DiskNames.File("", link), isBelow, found);
+        foreach (var name in OwnNames(LinksOf(device)))
+            Add(name, isBelow, found);
         if (FileBehind(device) is { } file)
             LookAt(file, isImage: false, isBelow, found, depth + 1);
         var real = new DirectoryInfo(folder).ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? folder;

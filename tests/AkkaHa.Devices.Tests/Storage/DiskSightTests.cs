@@ -62,6 +62,18 @@ public sealed class DiskSightTests : IDisposable
     }
 
     [Fact]
+    public void A_device_is_not_known_by_links_that_its_clones_and_neighbours_claim_too()
+    {
+        string[] links =
+        [
+            "/dev/disk/by-uuid/0f3c", "/dev/disk/by-label/data", "/dev/disk/by-partlabel/primary", "/dev/disk/by-id/nvme-Linux_4711",
+            "/dev/disk/by-path/ip-10.0.0.9:3260-iscsi-iqn.2026-01.lab:t-lun-1", "/dev/rbd/pool/image", "/dev/mapper/vg-lv",
+        ];
+
+        Assert.Equal(["iscsi:iqn.2026-01.lab:t/1", "rbd:pool//image", "/dev/vg/lv"], DiskSight.OwnNames(links).Select(name => name.Key));
+    }
+
+    [Fact]
     public async Task Two_files_are_two_disks_though_they_lie_on_one_device()
     {
         Assert.False(await AreOne(_disk, _folder.Write("vm-101.raw", "a disk")));
