@@ -84,7 +84,7 @@ public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Tok
     /// <summary>Whether the node knows of no copy that may be writing: an order is carried out just in case, or the guest <see cref="RunningGuest.SeemsGone"/>.</summary>
     public bool KnowsNoCopy { get; init; }
 
-    /// <summary>Whether it has closed a disk that it was started with, and writes another file: somebody has moved that disk under it.</summary>
+    /// <summary>Whether it has closed a disk that it was started with: somebody has moved that disk under it.</summary>
     public bool HasMovedDisk { get; init; }
 
     /// <summary>Whether it had ended before the order that was to confirm it, perhaps long before.</summary>

@@ -6,7 +6,13 @@ namespace AkkaHa.Devices.Hypervisors;
 /// <param name="AllDead">Whether it is verified that no guest of this host lives any more. False means: only the watchdog can help.</param>
 /// <param name="Killed">The guests that were killed.</param>
 /// <param name="Detail">A sentence; names what could not be killed.</param>
-public sealed record GateClosed(bool AllDead, IReadOnlyList<string> Killed, string Detail);
+public sealed record GateClosed(bool AllDead, IReadOnlyList<string> Killed, string Detail)
+{
+    /// <summary>
+    /// Whether all guests have ended, though their last writes may still wait for a storage. Those hold up only the guests whose disks they are for, so the gate may open again.
+    /// </summary>
+    public bool HaveGuestsEnded { get => field || AllDead; init; }
+}
 
 /// <summary>
 /// The owner of a node's guests and of the gate in front of them. It belongs to the process, not to an actor system, so that

@@ -24,7 +24,7 @@ public static class LivingGuests
 
     /// <summary>Whether no write of guests that have ended can land any more. What can be dropped of them is dropped.</summary>
     internal static bool AreWritesOver(IReadOnlyList<GuestTraits> guests) =>
-        UnsentWrites.Drop(guests.SelectMany(guest => guest.Disks)) && !guests.Any(QueuedWrites.AnyOf) && ShareWrites.AreOver(guests);
+        UnsentWrites.Drop(guests) && !guests.Any(QueuedWrites.AnyOf) && ShareWrites.AreOver(guests);
 
     /// <summary>Whether a QEMU lives that nobody can ask which guest it runs. One that was killed has lost its command line, and may still be writing.</summary>
     public static bool AnyUntold() => ProcessStat.ReadAll()

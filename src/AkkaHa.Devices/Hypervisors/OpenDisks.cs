@@ -24,16 +24,25 @@ internal static class OpenDisks
             select (guest, path);
     }
 
-    /// <summary>The disks that a guest has left for other files, as after a mirror and a pivot: its processes write a disk that it is not known to have, and have these open no more.</summary>
+    /// <summary>The files and devices of a guest that its processes have open no more, as after a mirror and a pivot; each by all its paths.</summary>
     /// <param name="guest">The guest.</param>
     /// <param name="processes">Its QEMU processes.</param>
     /// <param name="complete">Adds the other paths of disks.</param>
-    public static IEnumerable<string> Left(GuestTraits guest, IEnumerable<int> processes, Func<GuestTraits, GuestTraits> complete)
+    /// <returns>Null where a process does not tell.</returns>
+    public static string[]? Closed(GuestTraits guest, List<int> processes, Func<GuestTraits, GuestTraits> complete)
     {
-        var opens = processes.Select(process => (Id: process, Arguments: ProcessStat.Read(process)?.Arguments() ?? [])).ToList();
-        if (!opens.Exists(process => TraitBook.WritesUnknownDisk(process.Id, process.Arguments, guest)))
-            return [];
-        var hasOpen = opens.ConvertAll(process => TraitBook.HasOpen(process.Id, process.Arguments));
-        return guest.Disks.Select(disk => complete(guest with { Disks = [disk] })).Where(one => !hasOpen.Exists(has => has(one))).SelectMany(one => one.Disks.Concat(one.Aliases));
+        var hasOpen = processes.ConvertAll(process => TraitBook.HasOpen(process, ProcessStat.Read(process)?.Arguments() ?? []));
+        // One that has ended meanwhile, or does not let itself be read, seems to have nothing open.
+        if (!processes.TrueForAll(process => OpenFile.Descriptors(process).Any()))
+            return null;
+        return
+        [
+            .. from disk in guest.Disks
+               where !UnsentWrites.IsOnNetwork(disk)
+               let alone = complete(guest with { Disks = [disk] })
+               where !hasOpen.Exists(has => has(alone))
+               from path in alone.Aliases.Prepend(disk)
+               select path,
+        ];
     }
 }

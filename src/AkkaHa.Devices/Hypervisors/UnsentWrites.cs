@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Network;
 
 namespace AkkaHa.Devices.Hypervisors;
@@ -11,12 +12,14 @@ namespace AkkaHa.Devices.Hypervisors;
 internal static partial class UnsentWrites
 {
     /// <summary>Drops them.</summary>
-    /// <param name="disks">The names of the guests' disks, for ports that are not the usual ones.</param>
+    /// <param name="guests">The guests, for ports that are not the usual ones.</param>
     /// <returns>False if some are left.</returns>
-    public static bool Drop(IEnumerable<string> disks)
+    public static bool Drop(IReadOnlyList<GuestTraits> guests)
     {
-        var remote = disks.Where(IsOnNetwork).ToList();
-        List<OrphanConnection> Find() => [.. OrphanConnection.All().Where(orphan => IsOfStorage(orphan.RemotePort) || remote.Exists(disk => MayUse(disk, orphan.RemotePort)))];
+        var remote = guests.SelectMany(guest => guest.Disks).Where(IsOnNetwork).ToList();
+        var movedTo = guests.SelectMany(guest => guest.MovedToPorts).ToHashSet();
+        List<OrphanConnection> Find() =>
+            [.. OrphanConnection.All().Where(orphan => movedTo.Contains(orphan.RemotePort) || IsOfStorage(orphan.RemotePort) || remote.Exists(disk => MayUse(disk, orphan.RemotePort)))];
         bool AreDropped(List<OrphanConnection> found)
         {
             found.ForEach(orphan => orphan.Drop());

@@ -26,6 +26,8 @@ public sealed partial class VmHost
 
         var began = time.GetTimestamp();
         var started = await letRun().ConfigureAwait(false);
+        // A look in between may have met its QEMU before that had opened the disks.
+        NoteWriter(definition);
         return started is { Verdict: StartVerdict.Started, Guest.ProcessId: 0 } && OwnerOfForeignDisk(definition, await ProcessesOfCommandAsync(definition.Id, began).ConfigureAwait(false)) is { } owner
             ? await FailAsync(started, $"its command has started it with a disk of {owner}. Take that disk out of what the command starts.").ConfigureAwait(false)
             : started;

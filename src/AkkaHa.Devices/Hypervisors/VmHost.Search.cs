@@ -184,7 +184,7 @@ public sealed partial class VmHost
             var writers = Strays.Writers(out var copies);
             var guests = await SettleSharesAsync(copies, CancellationToken.None).ConfigureAwait(false);
             // After the list: a guest that is not on it has left all that it will leave.
-            var isSent = !disks.Exists(disk => UnsentWrites.IsOnNetwork(disk.Path)) || UnsentWrites.Drop(Traits().SelectMany(guest => guest.Disks));
+            var isSent = !disks.Exists(disk => UnsentWrites.IsOnNetwork(disk.Path)) || UnsentWrites.Drop(Traits());
             return new Sight(guests, [.. writers, .. OtherWriters.Of(Traits()), (Kernel, guest => Shares.AnyOf(guest) || QueuedWrites.AnyOf(guest) || (!isSent && guest.Disks.Any(UnsentWrites.IsOnNetwork)))]);
         }
     }
@@ -194,7 +194,8 @@ public sealed partial class VmHost
         lock (_knowing)
         {
             var written = Shares.Files();
-            return [.. _traits.Select(_aliases.Complete).Concat(_removed.Values).Select(guest => guest with { WrittenOnShares = [.. written[guest.Id]] })];
+            return [.. _traits.Select(_aliases.Complete).Concat(_removed.Values)
+                .Select(guest => guest with { WrittenOnShares = [.. written[guest.Id]], MovedToPorts = _moves.GetValueOrDefault(guest.Id)?.Ports ?? [] })];
         }
     }
 
@@ -219,7 +220,7 @@ public sealed partial class VmHost
             if (known?.Recall() is not { } traits)
                 return;
             _aliases.Recall(traits);
-            Shares.Recall(traits);
+            RecallWrites(traits);
             Strays.Recall(traits);
             RecallRemoved(traits);
             Know(traits.Where(guest => !guest.IsRemoved));

@@ -74,11 +74,11 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
         }
         // Not under the lock: the callbacks of a cancellation run the code of whoever waits for it. Nor on the caller's thread, which may hold a lock of its own.
         await closed.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        var allDead = false;
+        var haveEnded = false;
         try
         {
             var result = await KillEverythingAsync(reason, timeout).ConfigureAwait(false);
-            allDead = result.AllDead;
+            haveEnded = result.HaveGuestsEnded;
             return result;
         }
         finally
@@ -86,7 +86,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
             lock (_gate)
             {
                 _closings--;
-                _leftAlive = !allDead;
+                _leftAlive = !haveEnded;
             }
         }
     }
@@ -343,14 +343,18 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
             Task[] starting;
             lock (_gate)
                 starting = [.. _starting];
-            if (guests.Count == 0 && starting.Length == 0 && LivingGuests.AreWritesOver(Traits()))
+            var haveEnded = guests.Count == 0 && starting.Length == 0;
+            if (haveEnded && LivingGuests.AreWritesOver(Traits()))
                 return new GateClosed(true, [.. killed], $"The gate is closed ({reason}); {Count(killed.Count)} killed, nothing runs here any more.");
             if (time.GetElapsedTime(started) >= timeout)
             {
                 var left = outcomes.Where(outcome => !outcome.IsGone).Select(outcome => outcome.Detail).ToList();
                 return new GateClosed(false, [.. killed], $"The gate is closed ({reason}), but not everything is dead after "
                     + FormattableString.Invariant($"{timeout.TotalSeconds:0.#} s: ")
-                    + (left.Count > 0 ? string.Join(" ", left) : starting.Length > 0 ? "a start is still under way." : HeldWrites()));
+                    + (left.Count > 0 ? string.Join(" ", left) : starting.Length > 0 ? "a start is still under way." : HeldWrites()))
+                {
+                    HaveGuestsEnded = haveEnded,
+                };
             }
             await Task.Delay(outcomes.All(outcome => outcome.IsGone) ? SweepPause : FailedKillPause, time).ConfigureAwait(false);
         }

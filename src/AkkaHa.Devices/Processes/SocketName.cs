@@ -36,7 +36,7 @@ internal sealed class SocketName : IDisposable
         {
             var sockets = File.ReadLines(FormattableString.Invariant($"/proc/{pid}/net/unix"))
                 .Select(line => line.Split(' ', 8, StringSplitOptions.RemoveEmptyEntries))
-                .Where(fields => fields is [_, _, _, Listeners.UnixListens, _, _, _, var bound] && bound == path)
+                .Where(fields => fields is [_, _, _, ProcessSockets.UnixListens, _, _, _, var bound] && bound == path)
                 .Select(fields => $"socket:[{fields[6]}]").ToHashSet(StringComparer.Ordinal);
             return OpenFile.Descriptors(pid).Where(open => sockets.Contains(open.Target)).Select(open => (int?)open.Number).FirstOrDefault();
         }

@@ -279,7 +279,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
                 _tell($"{Boot.Node}: {closed.Detail}{(closed.Killed.Count > 0 ? $" ({string.Join(", ", closed.Killed)})" : "")}");
             lock (_state)
                 _killedBeforeFirstLease.UnionWith(isBeforeFirstLease ? closed.Killed : []);
-            if (closed.AllDead)
+            if (closed.HaveGuestsEnded)
                 return;
             closing = CloseAsync("the lease of this node has ended");
         }

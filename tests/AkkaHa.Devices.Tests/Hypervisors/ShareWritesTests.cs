@@ -65,6 +65,19 @@ public sealed class ShareWritesTests : IAsyncLifetime
     }
 
     [NamespacesFact]
+    public async Task Writes_that_wait_for_one_share_keep_the_gate_closed_for_nobody_once_the_lease_is_back()
+    {
+        await MountAsync();
+        await using var host = Host();
+        await host.SearchAsync(Guest, isPlaced: true);
+
+        Assert.True(await host.CloseGateAsync("lease ended", TimeSpan.Zero) is { AllDead: false, HaveGuestsEnded: true });
+
+        Assert.True(host.OpenGate(TimeSpan.MaxValue));
+        Assert.Equal(GuestReport.KernelAsWriter, (await host.SearchAsync(Guest, isPlaced: false))?.Name);
+    }
+
+    [NamespacesFact]
     public async Task The_next_daemon_and_the_watchdog_wait_as_well_also_when_the_share_was_detached()
     {
         await MountAsync();
@@ -143,6 +156,20 @@ public sealed class ShareWritesTests : IAsyncLifetime
         await copy.Process.KillAndWaitAsync(Real.Patience, Real.Time);
 
         await AssertWaitsForShareAsync(host);
+    }
+
+    [Fact]
+    public async Task A_guest_that_has_closed_its_file_and_writes_no_other_one_has_moved_its_disk_to_the_network()
+    {
+        await using var host = Host();
+        host.Know([GuestTraits.Of(Guest)]);
+        using var copy = ChildProcess.Start(new ChildOptions("qemu-system-x86_64", ["-S", "-nodefaults", "-display", "none", "-uuid", Uuid.ToString()]));
+        await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the guest");
+
+        await host.FindStrangersAsync();
+
+        Assert.True((await host.ListAsync()).Single().HasMovedDisk);
+        await copy.Process.KillAndWaitAsync(Real.Patience, Real.Time);
     }
 
     [NamespacesFact]

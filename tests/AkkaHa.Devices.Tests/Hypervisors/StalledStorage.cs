@@ -10,12 +10,16 @@ internal sealed class StalledStorage : IDisposable
     private readonly long _written;
 
     public StalledStorage(IPAddress address)
+        : this(Listen(address))
     {
-        using var listener = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { ReceiveBufferSize = 4096 };
-        listener.Bind(new IPEndPoint(address, 0));
-        listener.Listen();
+    }
+
+    /// <summary>Takes one client at a listener, and closes that.</summary>
+    public StalledStorage(Socket listening)
+    {
+        using var listener = listening;
         Disk = $"nbd://{listener.LocalEndPoint}/disk";
-        using var client = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { SendBufferSize = 65536 };
+        using var client = new Socket(listener.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { SendBufferSize = 65536 };
         client.Connect(listener.LocalEndPoint!);
         _server = listener.Accept();
         client.Blocking = false;
@@ -24,6 +28,14 @@ internal sealed class StalledStorage : IDisposable
     }
 
     public string Disk { get; }
+
+    public static Socket Listen(IPAddress address)
+    {
+        var listener = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { ReceiveBufferSize = 4096 };
+        listener.Bind(new IPEndPoint(address, 0));
+        listener.Listen();
+        return listener;
+    }
 
     /// <summary>Reads on, and tells whether all that was written arrives.</summary>
     public async Task<bool> GetsAllAsync()

@@ -5,6 +5,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Qemu;
 using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Tests.Network;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
@@ -46,6 +47,25 @@ public sealed class UnsentWritesTests : IDisposable
     }
 
     [NamespacesFact]
+    public async Task It_never_arrives_at_a_port_that_the_disk_was_moved_to_while_the_guest_ran()
+    {
+        using var listener = StalledStorage.Listen(IPAddress.Loopback);
+        await using var host = Host();
+        host.Know([new GuestTraits(Id, Uuid, [_folder["old.raw"]])]);
+        using var copy = ChildProcess.Start(new ChildOptions(
+            "qemu-system-x86_64", ["-S", "-nodefaults", "-display", "none", "-uuid", Uuid.ToString(), "-serial", $"tcp:{listener.LocalEndPoint}"]));
+        using var connection = await listener.AcceptAsync().WaitAsync(Real.Patience);
+        await host.FindStrangersAsync();
+        await copy.Process.KillAndWaitAsync(Real.Patience, Real.Time);
+        using var storage = new StalledStorage(listener);
+
+        // As the watchdog's feeder does it.
+        Assert.True(LivingGuests.AreWritesOver(new TraitFile(_folder["run"]).Read()));
+
+        Assert.False(await storage.GetsAllAsync());
+    }
+
+    [NamespacesFact]
     public async Task It_never_arrives_from_a_network_namespace_that_the_guest_was_started_in()
     {
         var name = $"akkaha-unsent-{Environment.ProcessId}";
@@ -73,10 +93,10 @@ public sealed class UnsentWritesTests : IDisposable
     {
         using var other = new StalledStorage(IPAddress.Loopback);
 
-        Assert.True(UnsentWrites.Drop(["nbd://127.0.0.1/vm-4712", "/mnt/vm/ssh.raw"]));
+        Assert.True(UnsentWrites.Drop([new GuestTraits(Id, Uuid, ["nbd://127.0.0.1/vm-4712", "/mnt/vm/ssh.raw"])]));
 
         Assert.True(await other.GetsAllAsync());
     }
 
-    private VmHost Host() => new(new QemuHypervisor(QemuHypervisorTests.Settings(_folder["run"], "pve1"), Real.Tools, Real.Time), Real.Time);
+    private VmHost Host() => new(new QemuHypervisor(QemuHypervisorTests.Settings(_folder["run"], "pve1"), Real.Tools, Real.Time), Real.Time, known: new TraitFile(_folder["run"]));
 }

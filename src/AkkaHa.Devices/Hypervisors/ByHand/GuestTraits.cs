@@ -24,6 +24,9 @@ public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string>
     /// <summary>Its files on mounted shares that were written on this node, until the share has answered after the writer's end.</summary>
     public IReadOnlyList<string> WrittenOnShares { get; init; } = [];
 
+    /// <summary>The TCP ports that its last copy on this node has called after it had closed one of <see cref="Disks"/>: that disk may have been moved there.</summary>
+    internal IReadOnlyList<int> MovedToPorts { get; init; } = [];
+
     /// <summary>Whether it is HA's no more. Only the processes that it had then are copies of it: its UUID and its disks are free for others.</summary>
     internal bool IsRemoved { get; init; }
 

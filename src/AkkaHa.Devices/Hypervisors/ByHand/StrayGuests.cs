@@ -66,10 +66,12 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
         {
             var copies = Look().ToLookup(copy => copy.Guest, copy => copy.Process);
             (var hasMet, _hasMetStranger) = (_hasMetStranger, false);
-            return hasMet || copies.Any(guest => guest.Any(pid => (guest.Count() > 1 || ProcessStat.Read(pid)?.Uptime() < OpensDisksWithin)
-                && TraitBook.WritesUnknownDisk(pid, ProcessStat.Read(pid)?.Arguments() ?? [], guest.Key)));
+            return hasMet || copies.Any(guest => guest.Any(pid => (guest.Count() > 1 || ProcessStat.Read(pid)?.Uptime() < OpensDisksWithin) && WritesUnknownDisk(pid, guest.Key)));
         }
     }
+
+    private static bool WritesUnknownDisk(int pid, GuestTraits guest) =>
+        TraitBook.WrittenDisks(pid, ProcessStat.Read(pid)?.Arguments() ?? []).Any(disk => !guest.Paths().Any(known => known == disk || known == TraitBook.AsOpenedBy(pid, disk)));
 
     /// <summary>All processes that may be copies, those of the driver among them: looked for before the driver is asked, so that it knows what it has just started.</summary>
     /// <param name="isAfresh">Whether those are looked at again that were no copy before: a disk can be attached at any time.</param>

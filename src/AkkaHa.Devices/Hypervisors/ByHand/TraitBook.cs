@@ -126,10 +126,6 @@ internal sealed class TraitBook
     /// <summary>The disks that a QEMU may write.</summary>
     public static IEnumerable<string> WrittenDisks(int pid, string[] arguments) => OpenFile.Of(pid).Where(file => IsWrittenDisk(file, arguments)).Select(file => file.Path);
 
-    /// <summary>Whether a QEMU writes a disk that a guest is not known to have.</summary>
-    public static bool WritesUnknownDisk(int pid, string[] arguments, GuestTraits guest) =>
-        WrittenDisks(pid, arguments).Any(disk => !guest.Paths().Any(known => known == disk || known == AsOpenedBy(pid, disk)));
-
     /// <summary>The paths by which a QEMU may have opened a file, where the kernel tells them no more.</summary>
     public static IEnumerable<string> FormerPaths(string told, string[] arguments) =>
         DiskUse.WrittenBy(arguments).Select(disk => disk.Path).OfType<string>().Where(path => OpenFile.MayBeOpenedAs(told, path)).Append(OpenFile.WithoutMark(told)).Where(path => path != told);

@@ -19,7 +19,8 @@ public sealed partial class TraitFile(string runDirectory, (string Folder, TimeP
     /// <exception cref="IOException">It cannot be written; it is left empty, which tells the feeder that it is behind.</exception>
     public void Write(IEnumerable<GuestTraits> guests) => _file.Write(
         JsonSerializer.Serialize(
-            [.. guests.Select(guest => new Entry(guest.Id.ToString(), guest.Uuid, guest.Disks, guest.Aliases, guest.Processes, guest.WrittenOnShares, guest.IsRemoved, guest.MayRespawn, guest.AllDisks))],
+            [.. guests.Select(guest => new Entry(
+                guest.Id.ToString(), guest.Uuid, guest.Disks, guest.Aliases, guest.Processes, guest.WrittenOnShares, guest.IsRemoved, guest.MayRespawn, guest.AllDisks, guest.MovedToPorts))],
             Json.Default.EntryArray));
 
     /// <summary>Reads it.</summary>
@@ -43,6 +44,7 @@ public sealed partial class TraitFile(string runDirectory, (string Folder, TimeP
                     MayRespawn = entry.MayRespawn ?? [],
                     WrittenOnShares = entry.WrittenOnShares ?? [],
                     IsRemoved = entry.IsRemoved,
+                    MovedToPorts = entry.MovedToPorts ?? [],
                 })];
         }
         catch (Exception e) when (e is JsonException or FormatException)
@@ -66,7 +68,7 @@ public sealed partial class TraitFile(string runDirectory, (string Folder, TimeP
 
     internal sealed record Entry(
         string Id, Guid Uuid, IReadOnlyList<string> Disks, IReadOnlyList<string>? Aliases, IReadOnlyList<KnownProcess>? Processes, IReadOnlyList<string>? WrittenOnShares, bool IsRemoved,
-        IReadOnlyList<KnownProcess>? MayRespawn, IReadOnlyList<string>? AllDisks);
+        IReadOnlyList<KnownProcess>? MayRespawn, IReadOnlyList<string>? AllDisks, IReadOnlyList<int>? MovedToPorts);
 
     // Written ahead of time: the native program has no other way.
     [JsonSerializable(typeof(Entry[]))]

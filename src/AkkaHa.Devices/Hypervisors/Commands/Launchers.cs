@@ -35,7 +35,7 @@ internal static class Launchers
             return [];
         var all = ProcessStat.ReadAll();
         var left = marked.SelectMany(root => ProcessTree.Of(root.Id, all)).DistinctBy(process => process.Id).ToDictionary(process => process.Id);
-        bool IsServed(ProcessStat process) => left.TryGetValue(process.ParentId, out var parent) && (Listeners.Listens(parent.Id) || IsServed(parent));
+        bool IsServed(ProcessStat process) => left.TryGetValue(process.ParentId, out var parent) && (ProcessSockets.Listens(parent.Id) || IsServed(parent));
         return [.. left.Values.Where(process => IsShell(process) && !IsServed(process)).Select(process => WatchedProcess.Open(process.Id)).OfType<WatchedProcess>()];
     }
 

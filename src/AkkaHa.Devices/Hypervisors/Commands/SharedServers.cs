@@ -18,7 +18,7 @@ internal static class SharedServers
         var left = InheritedStart.Left(record, runDirectory, ofAnyStart).SelectMany(root => ProcessTree.Of(root.Id, all)).DistinctBy(process => process.Id).ToDictionary(process => process.Id);
         IEnumerable<int> Served(ProcessStat branch) =>
             !left.TryGetValue(branch.ParentId, out var parent) ? []
-            : Listeners.Listens(parent.Id) ? ProcessTree.Of(branch.Id, all).Select(process => process.Id).Append(parent.Id)
+            : ProcessSockets.Listens(parent.Id) ? ProcessTree.Of(branch.Id, all).Select(process => process.Id).Append(parent.Id)
             : Served(parent);
         return
         [

@@ -1,12 +1,18 @@
+using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors;
 
-// Which files of guests were written here on a mounted share: those writes may outlive their process.
+// Where the guests' disks were written from here: those writes may outlive their process.
 public sealed partial class VmHost
 {
-    private ILookup<ResourceId, string> _leftDisks = Enumerable.Empty<string>().ToLookup(_ => default(ResourceId));
+    /// <summary>A disk was moved under a guest: the paths that the guest has closed, and the TCP ports that it has called since.</summary>
+    private sealed record DiskMove(IReadOnlyList<string> Closed, IReadOnlyList<int> Ports);
+
+    // Of each guest's last copy here. Its unsent writes outlive it.
+    private readonly ConcurrentDictionary<ResourceId, DiskMove> _moves = new();
 
     private ShareWrites Shares => LazyInitializer.EnsureInitialized(ref field, () => new ShareWrites(time, TellTraits));
 
@@ -27,9 +33,9 @@ public sealed partial class VmHost
             Shares.Note(
                 from guest in Traits()
                 where living.Contains(guest.Id)
-                from file in guest.Disks.Concat(guest.Aliases).Except(_leftDisks[guest.Id]).Concat(seen.Contains(guest.Id) ? [] : guest.WrittenOnShares)
+                from file in guest.Disks.Concat(guest.Aliases).Except(_moves.GetValueOrDefault(guest.Id)?.Closed ?? []).Concat(seen.Contains(guest.Id) ? [] : guest.WrittenOnShares)
                 select (guest.Id, file));
-            return [.. guests.Select(guest => guest.Id is { } id && _leftDisks.Contains(id) ? guest with { HasMovedDisk = true } : guest)];
+            return [.. guests.Select(guest => guest.Id is { } id && _moves.ContainsKey(id) ? guest with { HasMovedDisk = true } : guest)];
         }
     }
 
@@ -43,11 +49,29 @@ public sealed partial class VmHost
 
     private void NoteOpenDisks(IReadOnlyList<(int Process, GuestTraits Guest)> copies)
     {
-        var left = copies.GroupBy(copy => copy.Guest, copy => copy.Process)
-            .SelectMany(copy => OpenDisks.Left(copy.Key, copy, _aliases.Complete), (copy, disk) => (copy.Key.Id, Disk: disk)).ToLookup(disk => disk.Id, disk => disk.Disk);
+        var isNewPort = false;
+        foreach (var guest in copies.GroupBy(copy => copy.Guest, copy => copy.Process))
+        {
+            var closed = OpenDisks.Closed(guest.Key, [.. guest], _aliases.Complete);
+            if (closed is [])
+                _moves.TryRemove(guest.Key.Id, out _);
+            if (closed is null or [])
+                continue;
+            var known = _moves.GetValueOrDefault(guest.Key.Id)?.Ports ?? [];
+            var move = _moves[guest.Key.Id] = new DiskMove(closed, [.. known.Union(guest.SelectMany(ProcessSockets.CalledPorts))]);
+            isNewPort |= move.Ports.Count > known.Count;
+        }
+
         Shares.Note(OpenDisks.WrittenOnShares(Traits(), copies));
-        lock (_knowing)
-            _leftDisks = left;
+        if (isNewPort)
+            TellTraits();
+    }
+
+    private void RecallWrites(IReadOnlyList<GuestTraits> guests)
+    {
+        Shares.Recall(guests);
+        foreach (var guest in guests.Where(guest => guest.MovedToPorts.Count > 0))
+            _moves[guest.Id] = new DiskMove([], guest.MovedToPorts);
     }
 
     private string HeldWrites() => "the kernel still holds writes of a guest for its storage."
