@@ -25,7 +25,8 @@ public sealed partial class VmHost
         guests = Sender is { } sender ? await sender.JudgeAsync(guests, cancellationToken).ConfigureAwait(false) : guests;
         if (guests.Count == 0)
             return guests;
-        var living = guests.Select(guest => guest.Id).ToHashSet();
+        // A copy that waits for its guest writes nothing.
+        var living = guests.Where(guest => guest.State != RunState.Incoming).Select(guest => guest.Id).ToHashSet();
         var seen = copies.Select(copy => copy.Guest.Id).ToHashSet();
         lock (_knowing)
         {

@@ -187,6 +187,23 @@ public sealed class ShareWritesTests : IAsyncLifetime
         await copy.Process.KillAndWaitAsync(Real.Patience, Real.Time);
     }
 
+    [NamespacesFact]
+    public async Task A_share_that_hangs_holds_up_no_guest_that_was_only_awaited_here()
+    {
+        await using var share = await ServeAsync();
+        await using var host = Host();
+        host.Know([GuestTraits.Of(Guest)]);
+        host.OpenGate(TimeSpan.MaxValue);
+        var incoming = await host.PrepareIncomingAsync(Guest, Real.Token(2), "tcp:127.0.0.1:0");
+        Assert.True(incoming.Address is not null, incoming.Outcome.Detail);
+        Assert.Equal(RunState.Incoming, (await host.ListAsync()).Single().State);
+
+        var written = await WrittenAfterLookAsync(host);
+
+        await host.KillAsync(Id);
+        Assert.Empty(written);
+    }
+
     private async Task<IReadOnlyList<string>> WrittenAfterLookAsync(VmHost host)
     {
         await host.FindStrangersAsync();
