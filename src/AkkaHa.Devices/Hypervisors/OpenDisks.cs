@@ -7,22 +7,22 @@ namespace AkkaHa.Devices.Hypervisors;
 /// <summary>What the processes of this node really have open. Definitions tell neither of a disk that was moved under its guest, nor of a restore. No storage is touched.</summary>
 internal static class OpenDisks
 {
-    /// <summary>The files on mounted shares that are written here: whatever a copy of a guest writes, and a guest's disk whoever writes it.</summary>
-    /// <param name="guests">All guests.</param>
-    /// <param name="copies">The QEMU processes that are copies of them.</param>
-    public static IEnumerable<(ResourceId Guest, string File)> WrittenOnShares(IEnumerable<GuestTraits> guests, IReadOnlyList<(int Process, GuestTraits Guest)> copies)
+    /// <summary>The disks of guests on mounted shares that any process of this node writes.</summary>
+    public static IEnumerable<(ResourceId Guest, string File)> WrittenOnShares(IEnumerable<GuestTraits> guests)
     {
         var isOnShare = ShareWrites.OnShares();
         var owners = guests.Where(guest => !guest.IsRemoved).SelectMany(guest => guest.Paths().Where(isOnShare), (guest, path) => (guest.Id, Path: path)).ToLookup(disk => disk.Path, disk => disk.Id);
-        var copied = copies.ToLookup(copy => copy.Process, copy => copy.Guest.Id);
         return
-            from process in owners.Count > 0 ? ProcessStat.ReadAll().Select(process => process.Id) : copied.Select(copy => copy.Key)
-            from file in OpenFile.Of(process, isOnShare)
-            where file.IsWritten && OtherWriters.WritesForThisNode(process)
+            from process in owners.Count > 0 ? ProcessStat.ReadAll() : []
+            from file in OpenFile.Of(process.Id, told => owners.Contains(OpenFile.WithoutMark(told)))
+            where file.IsWritten && OtherWriters.WritesForThisNode(process.Id)
             let path = OpenFile.WithoutMark(file.Path)
-            from guest in owners[path].Concat(file.MayBeWrittenDisk ? copied[process] : [])
+            from guest in owners[path]
             select (guest, path);
     }
+
+    /// <summary>The disks that a QEMU may write.</summary>
+    public static IEnumerable<string> WrittenBy(int process) => TraitBook.WrittenDisks(process, ProcessStat.Read(process)?.Arguments() ?? []).Select(OpenFile.WithoutMark);
 
     /// <summary>The files and devices of a guest that its processes have open no more, as after a mirror and a pivot; each by all its paths.</summary>
     /// <param name="guest">The guest.</param>

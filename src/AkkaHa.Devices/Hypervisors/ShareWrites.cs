@@ -20,14 +20,28 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
     // One for each share: one that hangs holds up no guest of another.
     private static readonly ConcurrentDictionary<string, DeviceThread> Threads = new(StringComparer.Ordinal);
 
-    // Each sight of a writer makes a new mark. So a write-out that began before that sight does not remove it.
-    private readonly ConcurrentDictionary<(ResourceId Guest, string File), object> _marks = new();
+    // Each sight of a writer makes a new one. So a write-out that began before that sight does not remove it.
+    private sealed class Mark(string? server)
+    {
+        /// <summary>The address of the server to which the file was written; null where a daemon of an earlier version has marked it.</summary>
+        public string? Server => server;
+    }
+
+    private readonly ConcurrentDictionary<(ResourceId Guest, string File), Mark> _marks = new();
 
     /// <summary>Whether any file counts as written.</summary>
     public bool IsAnyWritten => !_marks.IsEmpty;
 
-    /// <summary>The files that count as written, by their guests.</summary>
-    public ILookup<ResourceId, string> Files() => _marks.Keys.OrderBy(key => key.File, StringComparer.Ordinal).ToLookup(key => key.Guest, key => key.File);
+    /// <summary>The guests, each with its files that count as written.</summary>
+    public IEnumerable<GuestTraits> Complete(IEnumerable<GuestTraits> guests)
+    {
+        var marks = _marks.ToArray().OrderBy(mark => mark.Key.File, StringComparer.Ordinal).ToLookup(mark => mark.Key.Guest, mark => (mark.Key.File, mark.Value.Server));
+        return guests.Select(guest => guest with
+        {
+            WrittenOnShares = [.. marks[guest.Id].Select(mark => mark.File)],
+            ShareServers = marks[guest.Id].ToDictionary(mark => mark.File, mark => mark.Server),
+        });
+    }
 
     /// <summary>Whether files of a guest count as written, by itself or by a guest that had them before.</summary>
     public bool AnyOf(GuestTraits guest) => _marks.Any(mark => mark.Key.Guest == guest.Id || guest.Disks.Concat(guest.Aliases).Contains(mark.Key.File));
@@ -42,26 +56,33 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
     /// <summary>Takes up what the daemon before knew.</summary>
     public void Recall(IEnumerable<GuestTraits> guests)
     {
-        foreach (var key in guests.SelectMany(guest => guest.WrittenOnShares, (guest, file) => (guest.Id, file)))
-            _marks[key] = new object();
+        foreach (var (guest, file) in guests.SelectMany(guest => guest.WrittenOnShares, (guest, file) => (guest, file)))
+            _marks[(guest.Id, file)] = new Mark(guest.ShareServers.GetValueOrDefault(file));
     }
 
     /// <summary>These files are written here, are about to be, or may have been. It touches no storage.</summary>
     public void Note(IEnumerable<(ResourceId Guest, string File)> written)
     {
-        var isOnShare = OnShares();
+        var shares = NetworkMount.All();
         var isNew = false;
-        foreach (var key in written.Where(key => _marks.ContainsKey(key) || isOnShare(key.File)))
+        foreach (var key in written)
         {
-            _marks.AddOrUpdate(key, _ =>
-            {
-                isNew = true;
-                return new object();
-            }, (_, _) => new object());
+            var known = _marks.GetValueOrDefault(key);
+            // A writer keeps the mount that it has begun with.
+            var server = known?.Server ?? ShareOf(key.File, shares)?.Address;
+            if (known is null && server is null)
+                continue;
+            _marks.AddOrUpdate(key, _ => New(server), (_, _) => new Mark(server));
         }
 
         if (isNew)
             changed();
+
+        Mark New(string? server)
+        {
+            isNew = true;
+            return new Mark(server);
+        }
     }
 
     /// <summary>Waits a moment for the last writes to the files that nothing writes here any more, and forgets those whose writes are over.</summary>
@@ -78,12 +99,12 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
     /// <summary>Waits a moment for the last writes of one guest that has ended, and forgets it if they are over.</summary>
     public Task SettleAsync(ResourceId ended) => SettleAsync([.. _marks.Where(mark => mark.Key.Guest == ended)]);
 
-    private async Task SettleAsync(List<KeyValuePair<(ResourceId Guest, string File), object>> ended)
+    private async Task SettleAsync(List<KeyValuePair<(ResourceId Guest, string File), Mark>> ended)
     {
         if (ended.Count == 0)
             return;
         var shares = NetworkMount.All();
-        await Task.WhenAll(ended.GroupBy(mark => ShareOf(mark.Key.File, shares) ?? "").Select(async share =>
+        await Task.WhenAll(ended.GroupBy(mark => ShareOf(mark.Key.File, shares)?.MountPoint ?? "").Select(async share =>
         {
             try
             {
@@ -97,9 +118,9 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
     }
 
     // On the share's thread, which goes on after its caller has given up.
-    private int Forget(IEnumerable<KeyValuePair<(ResourceId Guest, string File), object>> ended)
+    private int Forget(IEnumerable<KeyValuePair<(ResourceId Guest, string File), Mark>> ended)
     {
-        var forgotten = ended.Count(mark => AreWrittenOut([mark.Key.File]) && _marks.TryRemove(mark));
+        var forgotten = ended.Count(mark => AreWrittenOut([(mark.Key.File, mark.Value.Server)]) && _marks.TryRemove(mark));
         if (forgotten > 0)
             changed();
         return forgotten;
@@ -108,21 +129,22 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
     /// <summary>Whether the last writes of guests that have ended are over, for a caller that cannot await.</summary>
     public static bool AreOver(IEnumerable<GuestTraits> guests)
     {
-        List<string> files = [.. guests.SelectMany(guest => guest.WrittenOnShares)];
+        var files = guests.SelectMany(guest => guest.WrittenOnShares, (guest, file) => (file, guest.ShareServers.GetValueOrDefault(file))).ToList();
         var areOver = false;
         return files.Count == 0 || (ThreadOf("").EndsWithin(() => areOver = AreWrittenOut(files), Patience) && areOver);
     }
 
     private static DeviceThread ThreadOf(string share) => Threads.GetOrAdd(share, _ => new DeviceThread("write-out"));
 
-    private static string? ShareOf(string path, IReadOnlyList<NetworkMount> shares) =>
-        shares.FirstOrDefault(share => path.StartsWith(share.MountPoint.TrimEnd('/') + "/", StringComparison.Ordinal))?.MountPoint;
+    // A later mount covers an earlier one.
+    private static NetworkMount? ShareOf(string path, IReadOnlyList<NetworkMount> shares) =>
+        shares.LastOrDefault(share => path.StartsWith(share.MountPoint.TrimEnd('/') + "/", StringComparison.Ordinal));
 
-    // 'umount --lazy' hides a share and leaves its writes. Once it is mounted again, the kernel takes up the same files.
-    private static bool AreWrittenOut(IEnumerable<string> files)
+    // 'umount --lazy' hides a share and leaves its writes. Once it is mounted again, the kernel takes up the same files. A mount from another address is another client.
+    private static bool AreWrittenOut(IEnumerable<(string Path, string? Server)> files)
     {
         var shares = NetworkMount.All();
-        return files.All(file => ShareOf(file, shares) is not null && IsWrittenOut(file));
+        return files.All(file => ShareOf(file.Path, shares) is { } share && share.Address == (file.Server ?? share.Address) && IsWrittenOut(file.Path));
     }
 
     // A refusal is an answer of the share as well, and a write that has failed lands no more.

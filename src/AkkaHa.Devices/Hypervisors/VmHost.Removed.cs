@@ -17,8 +17,7 @@ public sealed partial class VmHost
         if (_traits.FindAll(guest => !listed.Contains(guest.Id)) is not { Count: > 0 } gone)
             return;
         var copies = Strays.Look().ToLookup(copy => copy.Guest.Id, copy => KnownProcess.Of(copy.Process));
-        var written = Shares.Files();
-        foreach (var guest in gone.Where(guest => copies.Contains(guest.Id) || written.Contains(guest.Id)))
+        foreach (var guest in Shares.Complete(gone).Where(guest => copies.Contains(guest.Id) || guest.WrittenOnShares.Count > 0))
             _removed[guest.Id] = _aliases.Complete(guest) with { IsRemoved = true, Processes = [.. copies[guest.Id].OfType<KnownProcess>()] };
     }
 

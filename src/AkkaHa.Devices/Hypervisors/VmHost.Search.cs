@@ -192,11 +192,7 @@ public sealed partial class VmHost
     private List<GuestTraits> Traits()
     {
         lock (_knowing)
-        {
-            var written = Shares.Files();
-            return [.. _traits.Select(_aliases.Complete).Concat(_removed.Values)
-                .Select(guest => guest with { WrittenOnShares = [.. written[guest.Id]], MovedToPorts = _moves.GetValueOrDefault(guest.Id)?.Ports ?? [] })];
-        }
+            return [.. Shares.Complete(_traits.Select(_aliases.Complete).Concat(_removed.Values)).Select(guest => guest with { MovedToPorts = _moves.GetValueOrDefault(guest.Id, DiskMove.None).Ports })];
     }
 
     /// <inheritdoc />

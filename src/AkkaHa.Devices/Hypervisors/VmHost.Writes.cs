@@ -8,8 +8,11 @@ namespace AkkaHa.Devices.Hypervisors;
 // Where the guests' disks were written from here: those writes may outlive their process.
 public sealed partial class VmHost
 {
-    /// <summary>A disk was moved under a guest: the paths that the guest has closed, and the TCP ports that it has called since.</summary>
-    private sealed record DiskMove(IReadOnlyList<string> Closed, IReadOnlyList<int> Ports);
+    /// <summary>A disk was moved under a guest: the paths that the guest has closed, the files that it wrote then, and the TCP ports that it has called since.</summary>
+    private sealed record DiskMove(IReadOnlyList<string> Closed, IReadOnlyList<string> Files, IReadOnlyList<int> Ports)
+    {
+        public static DiskMove None { get; } = new([], [], []);
+    }
 
     // Of each guest's last copy here. Its unsent writes outlive it.
     private readonly ConcurrentDictionary<ResourceId, DiskMove> _moves = new();
@@ -34,7 +37,8 @@ public sealed partial class VmHost
             Shares.Note(
                 from guest in Traits()
                 where living.Contains(guest.Id)
-                from file in guest.Disks.Concat(guest.Aliases).Except(_moves.GetValueOrDefault(guest.Id)?.Closed ?? []).Concat(seen.Contains(guest.Id) ? [] : guest.WrittenOnShares)
+                let move = _moves.GetValueOrDefault(guest.Id, DiskMove.None)
+                from file in guest.Disks.Concat(guest.Aliases).Except(move.Closed).Concat(move.Files).Concat(seen.Contains(guest.Id) ? [] : guest.WrittenOnShares)
                 select (guest.Id, file));
             return [.. guests.Select(guest => guest.Id is { } id && _moves.ContainsKey(id) ? guest with { HasMovedDisk = true } : guest)];
         }
@@ -58,12 +62,15 @@ public sealed partial class VmHost
                 _moves.TryRemove(guest.Key.Id, out _);
             if (closed is null or [])
                 continue;
-            var known = _moves.GetValueOrDefault(guest.Key.Id)?.Ports ?? [];
-            var move = _moves[guest.Key.Id] = new DiskMove(closed, [.. known.Union(guest.SelectMany(ProcessSockets.CalledPorts))]);
-            isNewPort |= move.Ports.Count > known.Count;
+            var known = _moves.GetValueOrDefault(guest.Key.Id, DiskMove.None);
+            List<string> written = [.. guest.SelectMany(OpenDisks.WrittenBy)];
+            // What it opens later without closing anything is no disk of it, but the target of a backup.
+            var files = known.Closed.SequenceEqual(closed) && known.Files.Count > 0 && known.Files.All(written.Contains) ? known.Files : written;
+            var move = _moves[guest.Key.Id] = new DiskMove(closed, files, [.. known.Ports.Union(guest.SelectMany(ProcessSockets.CalledPorts))]);
+            isNewPort |= move.Ports.Count > known.Ports.Count;
         }
 
-        Shares.Note(OpenDisks.WrittenOnShares(Traits(), copies));
+        Shares.Note(OpenDisks.WrittenOnShares(Traits()));
         if (isNewPort)
             TellTraits();
     }
@@ -72,12 +79,12 @@ public sealed partial class VmHost
     {
         Shares.Recall(guests);
         foreach (var guest in guests.Where(guest => guest.MovedToPorts.Count > 0))
-            _moves[guest.Id] = new DiskMove([], guest.MovedToPorts);
+            _moves[guest.Id] = DiskMove.None with { Ports = guest.MovedToPorts };
     }
 
     private string HeldWrites() => "the kernel still holds writes of a guest for its storage."
         + (Traits().SelectMany(guest => guest.WrittenOnShares).Distinct().ToList() is { Count: > 0 } files
-            ? $" These files count as written until their share is mounted and answers, or the host has started anew: {string.Join(", ", files)}."
+            ? $" These files count as written until their share is mounted from the same server and answers, or the host has started anew: {string.Join(", ", files)}."
             : "");
 
     private void NoteWriter(VmDefinition definition)

@@ -8,12 +8,21 @@ namespace AkkaHa.Devices.Network;
 /// <param name="Server">The host it comes from.</param>
 internal sealed record NetworkMount(string MountPoint, string Server)
 {
+    /// <summary>The address at which the kernel reaches an NFS server, whose name may lead elsewhere by now; else <see cref="Server"/>.</summary>
+    public string Address { get => field ?? Server; init; }
+
     /// <summary>Those of this host.</summary>
     public static IReadOnlyList<NetworkMount> All() => Parse(File.ReadLines("/proc/self/mounts"));
 
     /// <summary>Those in a mount table (<c>/proc/self/mounts</c>), read without touching any of them.</summary>
     public static IReadOnlyList<NetworkMount> Parse(IEnumerable<string> mounts) =>
-        [.. mounts.Select(line => line.Split(' ')).Where(fields => fields.Length > 2).Select(Of).OfType<NetworkMount>()];
+        [.. mounts.Select(line => line.Split(' ')).Where(fields => fields.Length > 2).Select(WithAddress).OfType<NetworkMount>()];
+
+    // A mount of CIFS may go over to another address by itself.
+    private static NetworkMount? WithAddress(string[] fields) =>
+        Of(fields) is { } mount && fields is [_, _, "nfs" or "nfs4", var options, ..] && Regex.Match(options, "(?:^|,)addr=([^,]+)") is { Success: true } address
+            ? mount with { Address = address.Groups[1].Value }
+            : Of(fields);
 
     private static NetworkMount? Of(string[] fields) => fields[2] switch
     {

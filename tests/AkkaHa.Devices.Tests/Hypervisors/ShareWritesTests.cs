@@ -173,18 +173,33 @@ public sealed class ShareWritesTests : IAsyncLifetime
     }
 
     [NamespacesFact]
-    public async Task A_guest_with_a_further_disk_has_moved_none()
+    public async Task The_target_of_a_backup_is_no_disk_that_was_moved_and_is_not_waited_for()
     {
         await using var share = await ServeAsync();
         await using var host = Host();
         host.Know([GuestTraits.Of(Guest)]);
         using var copy = ChildProcess.Start(new ChildOptions("qemu-system-x86_64", [
-            "-S", "-nodefaults", "-display", "none", "-drive", $"file={Share}/d.raw,format=raw,file.locking=off", "-drive", $"file={Share}/new.raw,format=raw,file.locking=off"]));
+            "-S", "-nodefaults", "-display", "none", "-drive", $"file={Share}/new.raw,format=raw,file.locking=off", "-drive", $"file={Share}/d.raw,format=raw,file.locking=off"]));
+        await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the guest");
 
-        await Real.EventuallyAsync(() => WrittenAfterLookAsync(host), files => files.Count == 2, "both files");
-
+        Assert.Equal([Share + "/d.raw"], await WrittenAfterLookAsync(host));
         Assert.False((await host.ListAsync()).Single().HasMovedDisk);
         await copy.Process.KillAndWaitAsync(Real.Patience, Real.Time);
+    }
+
+    [NamespacesFact]
+    public async Task A_mount_from_another_address_does_not_answer_for_the_writes_of_the_one_before()
+    {
+        await MountAsync();
+        await using var host = Host();
+        await host.SearchAsync(Guest, isPlaced: true);
+        await Real.RunAsync("umount", "--lazy", "--no-canonicalize", Share);
+        var guests = new TraitFile(_folder["run"]).Read();
+
+        await using (await ServeAsync("127.0.0.2"))
+            Assert.False(LivingGuests.AreWritesOver(guests));
+        await using (await ServeAsync("127.0.0.1"))
+            await Real.EventuallyAsync(() => LivingGuests.AreWritesOver(guests), areOver => areOver, "the answer");
     }
 
     [NamespacesFact]
@@ -220,12 +235,12 @@ public sealed class ShareWritesTests : IAsyncLifetime
     }
 
     /// <summary>Mounts a share that works until it is told to hang.</summary>
-    private Task<FuseProgram> ServeAsync()
+    private Task<FuseProgram> ServeAsync(string server = "127.0.0.1")
     {
         Directory.CreateDirectory(_folder["server"]);
         File.WriteAllBytes(_folder["server/d.raw"], new byte[512]);
         File.WriteAllBytes(_folder["server/new.raw"], new byte[512]);
-        return FuseProgram.StartAsync(_folder, "hangfs", Share, _folder["server"], "d.raw", "-osubtype=glusterfs,fsname=127.0.0.1:/vm");
+        return FuseProgram.StartAsync(_folder, "hangfs", Share, _folder["server"], "d.raw", $"-osubtype=glusterfs,fsname={server}:/vm");
     }
 
     private async Task MountAsync()

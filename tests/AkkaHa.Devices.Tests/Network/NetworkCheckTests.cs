@@ -42,13 +42,14 @@ public sealed class NetworkCheckTests
         var mounts = NetworkMount.Parse(
         [
             "/dev/sda1 / ext4 rw 0 0",
-            "10.0.2.9:/export/vm /mnt/vm nfs4 rw 0 0",
+            "nas:/export/vm /mnt/vm nfs4 rw,clientaddr=10.0.2.1,addr=10.0.2.9 0 0",
             "[2001:db8::9]:/export /mnt/six nfs rw 0 0",
             "//filer/share /mnt/share cifs rw 0 0",
             "mon1:6789,mon2:6789:/ /mnt/ceph ceph rw 0 0",
         ]);
 
-        Assert.Equal(["10.0.2.9", "2001:db8::9", "filer", "mon1"], mounts.Select(m => m.Server));
+        Assert.Equal(["nas", "2001:db8::9", "filer", "mon1"], mounts.Select(m => m.Server));
+        Assert.Equal(["10.0.2.9", "2001:db8::9", "filer", "mon1"], mounts.Select(m => m.Address));
     }
 
     private static Func<string, IReadOnlySet<string>> Below(params (string Name, string Lower)[] lower) =>

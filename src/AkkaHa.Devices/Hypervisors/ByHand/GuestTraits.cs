@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
 
@@ -23,6 +24,9 @@ public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string>
 
     /// <summary>Its files on mounted shares that were written on this node, until the share has answered after the writer's end.</summary>
     public IReadOnlyList<string> WrittenOnShares { get; init; } = [];
+
+    /// <summary>For each of those files the address of the server that it was written to, where that is known.</summary>
+    internal IReadOnlyDictionary<string, string?> ShareServers { get; init; } = ReadOnlyDictionary<string, string?>.Empty;
 
     /// <summary>The TCP ports that its last copy on this node has called after it had closed one of <see cref="Disks"/>: that disk may have been moved there.</summary>
     internal IReadOnlyList<int> MovedToPorts { get; init; } = [];
