@@ -173,6 +173,16 @@ public sealed class LocalManagerTests
     }
 
     [Fact]
+    public void A_guest_is_reported_with_a_moved_disk_for_as_long_as_the_looks_find_one()
+    {
+        var guest = new RunningGuest("vm-101", Guid.Empty, 7, RunState.Running);
+        var moved = new LocalManager(_session).Begin([new Survivor(guest)]).Next.Looking().Looked([guest with { HasMovedDisk = true }]).Next;
+
+        Assert.True(moved.Guests[guest.Id!.Value].HasMovedDisk);
+        Assert.False(moved.Looking().Looked([guest]).Next.Guests[guest.Id.Value].HasMovedDisk);
+    }
+
+    [Fact]
     public void A_node_is_struck_once_in_a_drill_but_its_storages_can_be_told_to_come_back()
     {
         var (struck, isStruck) = _manager.Strike(Blow(DrillKind.Partition, drill: 7));

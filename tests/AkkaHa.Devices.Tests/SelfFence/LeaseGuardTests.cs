@@ -61,6 +61,18 @@ public sealed class LeaseGuardTests : IDisposable
     }
 
     [Fact]
+    public async Task Writes_that_outlive_the_guests_do_not_keep_the_guard_closing_the_gate()
+    {
+        using var guard = Guard();
+        await guard.HoldAsync(At(1010));
+        _host.WritesThrough = 3;
+
+        LetTimePassUntil(1010);
+
+        Assert.Equal(1, _host.Closings);
+    }
+
+    [Fact]
     public async Task A_lease_that_comes_just_as_the_one_before_ends_leaves_the_gate_open()
     {
         using var guard = Guard();
@@ -346,6 +358,9 @@ public sealed class LeaseGuardTests : IDisposable
         /// <summary>How many closings find something that does not die.</summary>
         public int LivesThrough { get; set; }
 
+        /// <summary>How many closings find writes that the kernel still holds.</summary>
+        public int WritesThrough { get; set; }
+
         public string[] Kills { get; set; } = [];
 
         public Action? BeforeClosing { get; set; }
@@ -370,7 +385,7 @@ public sealed class LeaseGuardTests : IDisposable
             OpenUntil = null;
             _leftAlive = LivesThrough-- > 0;
             Closings++;
-            return Task.FromResult(new GateClosed(!_leftAlive, [.. Kills], reason));
+            return Task.FromResult(new GateClosed(!_leftAlive && WritesThrough-- <= 0, [.. Kills], reason) { HaveGuestsEnded = !_leftAlive });
         }
 
         public Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default) => Task.FromResult(Guests);
