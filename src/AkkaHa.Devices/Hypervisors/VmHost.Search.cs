@@ -192,7 +192,7 @@ public sealed partial class VmHost
     private List<GuestTraits> Traits()
     {
         lock (_knowing)
-            return [.. Shares.Complete(_traits.Select(_aliases.Complete).Concat(_removed.Values)).Select(guest => guest with { MovedToPorts = _moves.GetValueOrDefault(guest.Id, DiskMove.None).Ports })];
+            return [.. Shares.Complete(_traits.Select(_aliases.Complete).Concat(_removed.Values)).Select(guest => guest with { MovedToPorts = MoveOf(guest.Id).Ports })];
     }
 
     /// <inheritdoc />

@@ -8,12 +8,6 @@ namespace AkkaHa.Devices.Hypervisors;
 // Where the guests' disks were written from here: those writes may outlive their process.
 public sealed partial class VmHost
 {
-    /// <summary>A disk was moved under a guest: the paths that the guest has closed, the files that it wrote then, and the TCP ports that it has called since.</summary>
-    private sealed record DiskMove(IReadOnlyList<string> Closed, IReadOnlyList<string> Files, IReadOnlyList<int> Ports)
-    {
-        public static DiskMove None { get; } = new([], [], []);
-    }
-
     // Of each guest's last copy here. Its unsent writes outlive it.
     private readonly ConcurrentDictionary<ResourceId, DiskMove> _moves = new();
 
@@ -30,19 +24,17 @@ public sealed partial class VmHost
             return guests;
         // A copy that waits for its guest writes nothing.
         var living = guests.Where(guest => guest.State != RunState.Incoming).Select(guest => guest.Id).ToHashSet();
-        var seen = copies.Select(copy => copy.Guest.Id).ToHashSet();
+        var qemus = copies.Select(copy => copy.Guest.Id).ToHashSet();
+        // Nothing tells what a guest has closed that is no QEMU.
+        IEnumerable<string> WrittenBy(GuestTraits guest) => MoveOf(guest.Id).WrittenBy(guest).Concat(qemus.Contains(guest.Id) ? [] : guest.WrittenOnShares);
         lock (_knowing)
         {
-            // Nothing tells what a guest has closed that is no QEMU.
-            Shares.Note(
-                from guest in Traits()
-                where living.Contains(guest.Id)
-                let move = _moves.GetValueOrDefault(guest.Id, DiskMove.None)
-                from file in guest.Disks.Concat(guest.Aliases).Except(move.Closed).Concat(move.Files).Concat(seen.Contains(guest.Id) ? [] : guest.WrittenOnShares)
-                select (guest.Id, file));
+            Shares.Note(Traits().Where(guest => living.Contains(guest.Id)).SelectMany(WrittenBy, (guest, file) => (guest.Id, file)));
             return [.. guests.Select(guest => guest.Id is { } id && _moves.ContainsKey(id) ? guest with { HasMovedDisk = true } : guest)];
         }
     }
+
+    private DiskMove MoveOf(ResourceId guest) => _moves.GetValueOrDefault(guest, DiskMove.None);
 
     /// <summary>Looks at what is written here. Waits a moment for the last writes to all other files that count as written.</summary>
     /// <returns>The guests that live here.</returns>
@@ -62,11 +54,8 @@ public sealed partial class VmHost
                 _moves.TryRemove(guest.Key.Id, out _);
             if (closed is null or [])
                 continue;
-            var known = _moves.GetValueOrDefault(guest.Key.Id, DiskMove.None);
-            List<string> written = [.. guest.SelectMany(OpenDisks.WrittenBy)];
-            // What it opens later without closing anything is no disk of it, but the target of a backup.
-            var files = known.Closed.SequenceEqual(closed) && known.Files.Count > 0 && known.Files.All(written.Contains) ? known.Files : written;
-            var move = _moves[guest.Key.Id] = new DiskMove(closed, files, [.. known.Ports.Union(guest.SelectMany(ProcessSockets.CalledPorts))]);
+            var known = MoveOf(guest.Key.Id);
+            var move = _moves[guest.Key.Id] = known.Seen(closed, [.. guest.SelectMany(OpenDisks.WrittenBy)], [.. guest.SelectMany(ProcessSockets.Calls)]);
             isNewPort |= move.Ports.Count > known.Ports.Count;
         }
 

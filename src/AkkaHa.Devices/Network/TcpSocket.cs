@@ -1,0 +1,34 @@
+using System.Globalization;
+
+namespace AkkaHa.Devices.Network;
+
+/// <summary>A line of the kernel's tables <c>net/tcp</c> and <c>net/tcp6</c>.</summary>
+/// <param name="Local">The own end: the address in words of 32 bits, a colon, the port, all in hexadecimal.</param>
+/// <param name="Remote">The other end.</param>
+/// <param name="State">The number of its state, as in the kernel's tcp_states.h.</param>
+/// <param name="Unsent">The bytes that the other end has not confirmed. The closing counts as one.</param>
+/// <param name="Inode">By what processes have it open; 0 where none has.</param>
+internal sealed record TcpSocket(string Local, string Remote, uint State, uint Unsent, long Inode)
+{
+    /// <summary>The names of the tables.</summary>
+    public static IReadOnlyList<string> Tables { get; } = ["tcp", "tcp6"];
+
+    public int LocalPort => (int)Number(Local.AsSpan()[^4..]);
+
+    public int RemotePort => (int)Number(Remote.AsSpan()[^4..]);
+
+    public bool Listens => State == 0x0A;
+
+    /// <summary>Whether it is in FIN-WAIT-1, LAST-ACK or CLOSING: it is closed here, and the other end has not confirmed that.</summary>
+    public bool IsClosing => State is 0x04 or 0x09 or 0x0B;
+
+    /// <summary>The sockets of one table.</summary>
+    public static IEnumerable<TcpSocket> Read(IEnumerable<string> lines) =>
+        from line in lines.Skip(1)
+        let fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+        where fields.Length > 9
+        select new TcpSocket(fields[1], fields[2], Number(fields[3]), Number(fields[4].AsSpan(0, 8)), long.Parse(fields[9], CultureInfo.InvariantCulture));
+
+    /// <summary>A number as the tables write it.</summary>
+    public static uint Number(ReadOnlySpan<char> digits) => uint.Parse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
+}
