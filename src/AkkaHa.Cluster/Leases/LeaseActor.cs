@@ -72,7 +72,7 @@ public sealed class LeaseActor : ReceiveActor, IWithTimers
         (_holder, var granted) = _holder.Hear(answer);
         if (granted is null)
             return;
-        _node.LeaseGuard.HoldAsync(_holder.Until!.Value).PipeTo(
+        _node.LeaseGuard.HoldAsync(_holder.Until!.Value, _holder.Configuration!).PipeTo(
             Self, Self, problem => new Held(granted, problem),
             cause => new Held(granted, $"{_node.Self}: the lease could not be put into force: {cause.Message}"));
         (_rounds, var begins) = _rounds.Grant(granted.Number);

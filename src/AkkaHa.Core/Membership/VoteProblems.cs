@@ -15,7 +15,8 @@ public static class VoteProblems
     public static IEnumerable<string> Of(ImmutableSortedSet<NodeName> voters, ImmutableSortedSet<NodeName> configured, ImmutableSortedSet<NodeName> heard)
     {
         foreach (var unnamed in voters.Except(configured))
-            yield return $"{unnamed} has a vote, and the settings here name no such voter: name it under akkaha.nodes again, or take its vote away: akkaha voter remove {unnamed}";
+            yield return $"{unnamed} has a vote, and the settings here name no such voter. A node without a vote in its own settings never becomes CRM. "
+                + $"Name it under akkaha.nodes with votes = 1 on every node and restart the daemons, or take its vote away: akkaha voter remove {unnamed}";
         if (voters.IsEmpty || configured.Count < 2)
             yield break;
         var here = voters.Intersect(heard);

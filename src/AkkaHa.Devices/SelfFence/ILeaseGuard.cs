@@ -1,3 +1,4 @@
+using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.SelfFence;
@@ -21,6 +22,11 @@ public interface ILeaseGuard
     /// <param name="until">Its end on CLOCK_BOOTTIME.</param>
     /// <returns>Null if the gate is open now; else why it is not, as a sentence.</returns>
     Task<string?> HoldAsync(TimeSpan until);
+
+    /// <summary>The same for a lease that voters have granted. One of another cluster keeps no guest alive that the cluster before may start elsewhere.</summary>
+    /// <param name="until">Its end on CLOCK_BOOTTIME.</param>
+    /// <param name="grantedBy">The voters.</param>
+    Task<string?> HoldAsync(TimeSpan until, Configuration grantedBy) => HoldAsync(until);
 
     /// <summary>The disarming under which guests live here without a lease; null where they go by it.</summary>
     long? LeaseFreeSince { get; }

@@ -7,7 +7,8 @@ namespace AkkaHa.Devices.SelfFence;
 /// <summary>What is left of a boot's lease for a later daemon.</summary>
 /// <param name="Until">Its end on CLOCK_BOOTTIME; zero if there is none.</param>
 /// <param name="LeaseFreeSince">The disarming under which guests need none; null where they do.</param>
-public readonly record struct LeaseLeft(TimeSpan Until, long? LeaseFreeSince);
+/// <param name="Grantor">Who has granted it; null under a disarming, and from a daemon of an earlier version.</param>
+public readonly record struct LeaseLeft(TimeSpan Until, long? LeaseFreeSince, LeaseGrantor? Grantor = null);
 
 /// <summary>
 /// The end of this boot's lease, where a later daemon of the same boot finds it: the guests that it adopts live on borrowed time. It need not
@@ -35,7 +36,8 @@ public sealed class LeaseFile(string folder, LeaseCopy? copy = null)
                 && long.TryParse(ticks, NumberStyles.None, CultureInfo.InvariantCulture, out var until)
                 ? new LeaseLeft(
                     TimeSpan.FromTicks(until),
-                    rest is [var disarming] && long.TryParse(disarming, NumberStyles.None, CultureInfo.InvariantCulture, out var since) ? since : null)
+                    rest is [var disarming] && long.TryParse(disarming, NumberStyles.None, CultureInfo.InvariantCulture, out var since) ? since : null,
+                    rest is [var grantor] ? LeaseGrantor.Parse(grantor) : null)
                 : default;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -46,27 +48,27 @@ public sealed class LeaseFile(string folder, LeaseCopy? copy = null)
 
     /// <summary>Writes it; the copy follows by itself, since a lease waits for no disk.</summary>
     /// <exception cref="IOException">It could not be written.</exception>
-    public void Write(BootId boot, TimeSpan until, long? leaseFreeSince = null)
+    public void Write(BootId boot, TimeSpan until, long? leaseFreeSince = null, LeaseGrantor? grantor = null)
     {
-        Write(folder, boot, until, leaseFreeSince);
-        copy?.Begin(to => Write(to, boot, until, leaseFreeSince));
+        Write(folder, boot, until, leaseFreeSince, grantor);
+        copy?.Begin(to => Write(to, boot, until, leaseFreeSince, grantor));
     }
 
     /// <summary>Writes it and ends when the copy is written, too: for what a later daemon must not read any more.</summary>
     /// <exception cref="IOException">One of them could not be written.</exception>
     /// <exception cref="TimeoutException">The disk of the copy does not answer.</exception>
-    public async Task WriteAllAsync(BootId boot, TimeSpan until, long? leaseFreeSince = null)
+    public async Task WriteAllAsync(BootId boot, TimeSpan until, long? leaseFreeSince = null, LeaseGrantor? grantor = null)
     {
-        Write(folder, boot, until, leaseFreeSince);
+        Write(folder, boot, until, leaseFreeSince, grantor);
         if (copy is not null)
-            await copy.WriteAsync(to => Write(to, boot, until, leaseFreeSince)).ConfigureAwait(false);
+            await copy.WriteAsync(to => Write(to, boot, until, leaseFreeSince, grantor)).ConfigureAwait(false);
     }
 
-    private static void Write(string folder, BootId boot, TimeSpan until, long? leaseFreeSince)
+    private static void Write(string folder, BootId boot, TimeSpan until, long? leaseFreeSince, LeaseGrantor? grantor)
     {
         Directory.CreateDirectory(folder);
-        var disarming = leaseFreeSince is { } since ? string.Create(CultureInfo.InvariantCulture, $" {since}") : "";
-        var text = string.Create(CultureInfo.InvariantCulture, $"{boot.Value} {until.Ticks}{disarming}");
+        var holdsBy = leaseFreeSince?.ToString(CultureInfo.InvariantCulture) ?? grantor?.ToString();
+        var text = string.Create(CultureInfo.InvariantCulture, $"{boot.Value} {until.Ticks} {holdsBy}").TrimEnd();
         var path = Path.Combine(folder, Name);
         try
         {

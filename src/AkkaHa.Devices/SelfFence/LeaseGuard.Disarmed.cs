@@ -34,6 +34,8 @@ public sealed partial class LeaseGuard
         {
             if (_retired)
                 return Task.FromResult<string?>($"{Boot.Node} has let its lease go, since its daemon is being stopped.");
+            if (_whyOtherClusterWaits is { } why)
+                return Task.FromResult<string?>(why);
             if (disarming < _armedAt)
                 return Task.FromResult<string?>($"{Boot.Node} was armed after that disarming and does not follow it.");
             if (_leaseFree is not { } known || known < disarming)
@@ -60,7 +62,7 @@ public sealed partial class LeaseGuard
             // A later daemon must not find the disarming: only what is written down may be answered.
             Task written;
             lock (_fileTurn)
-                written = _file.WriteAllAsync(Boot.Id, until);
+                written = _file.WriteAllAsync(Boot.Id, until, grantor: _grantor);
             await written.ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or TimeoutException)
@@ -122,6 +124,6 @@ public sealed partial class LeaseGuard
     private void Write(TimeSpan until)
     {
         lock (_fileTurn)
-            _file.Write(Boot.Id, until, LeaseFreeSince);
+            _file.Write(Boot.Id, until, LeaseFreeSince, _grantor);
     }
 }

@@ -54,7 +54,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         _bootTime = bootTime;
         _tell = tell;
         _time = time;
-        (_until, _leaseFree) = file.Read(boot.Id);
+        (_until, _leaseFree, _grantor) = file.Read(boot.Id);
         _endedBefore = _until <= bootTime() ? _until : null;
         _timer = time.CreateTimer(_ => Look(), null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);
     }
@@ -221,7 +221,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         {
             Task written;
             lock (_fileTurn)
-                written = _file.WriteAllAsync(Boot.Id, until, LeaseFreeSince);
+                written = _file.WriteAllAsync(Boot.Id, until, LeaseFreeSince, _grantor);
             await written.ConfigureAwait(false);
             return null;
         }

@@ -23,7 +23,8 @@ public class VoteProblemsTests
     [Fact]
     public void A_voter_that_the_settings_do_not_name_any_more_is_told_with_the_way_out() =>
         Assert.Equal(
-            "pve3 has a vote, and the settings here name no such voter: name it under akkaha.nodes again, or take its vote away: akkaha voter remove pve3",
+            "pve3 has a vote, and the settings here name no such voter. A node without a vote in its own settings never becomes CRM. "
+                + "Name it under akkaha.nodes with votes = 1 on every node and restart the daemons, or take its vote away: akkaha voter remove pve3",
             VoteProblems.Of(_three, Nodes("pve1", "pve2"), Nodes("pve1", "pve2")).First());
 
     [Fact]

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.SelfFence;
@@ -313,6 +315,51 @@ public sealed class LeaseGuardTests : IDisposable
         LetTimePassUntil(1012);
         await Real.EventuallyAsync(() => _host.Closings, n => n > before, "the end of the last lease");
     }
+
+    [Fact]
+    public async Task A_lease_of_another_cluster_counts_only_when_the_guests_have_ended_with_that_of_the_cluster_before()
+    {
+        using (var before = Guard())
+            await before.HoldAsync(At(1010), Cluster(1, "pve1", "pve2", "pve3"));
+        using var guard = Guard();
+
+        Assert.Contains("pve2, pve3 may start them elsewhere", await guard.HoldAsync(At(1015), Cluster(2, "pve1")), StringComparison.Ordinal);
+        Assert.NotNull(await guard.GoLeaseFreeAsync(7));
+        Assert.Equal(0, _host.Closings);
+        LetTimePassUntil(1010);
+        Assert.Equal(1, _host.Closings);
+        _host.WritesThrough = 1;
+        Assert.NotNull(await guard.HoldAsync(At(1020), Cluster(2, "pve1")));
+        Assert.Equal([1010_000_000_000], _feeder.Deadlines);
+
+        Assert.Null(await guard.HoldAsync(At(1020), Cluster(2, "pve1")));
+        Assert.Null(await guard.HoldAsync(At(1021), Cluster(2, "pve1")));
+    }
+
+    [Theory]
+    [InlineData("pve1 pve2 pve3", 1, "pve1")]
+    [InlineData("pve1 pve2 pve3", 2, "pve1 pve2 pve3")]
+    [InlineData("pve1", 2, "pve2 pve3")]
+    public async Task Guests_live_on_under_other_voters_where_none_is_left_to_run_the_cluster_before(string voters, int cluster, string next)
+    {
+        using var guard = Guard();
+        await guard.HoldAsync(At(1010), Cluster(1, voters.Split(' ')));
+
+        Assert.Null(await guard.HoldAsync(At(1015), Cluster(cluster, next.Split(' '))));
+    }
+
+    [Fact]
+    public async Task A_node_of_a_disarmed_cluster_takes_its_guests_into_another_one()
+    {
+        using var guard = Guard();
+        await guard.HoldAsync(At(1010), Cluster(1, "pve1", "pve2", "pve3"));
+        await guard.GoLeaseFreeAsync(7);
+
+        Assert.Null(await guard.HoldAsync(At(1015), Cluster(2, "pve1")));
+    }
+
+    private static Configuration Cluster(int id, params string[] voters) =>
+        new(1, 0, voters.Select(name => new Voter(new NodeName(name), Guid.Empty, 0)).ToImmutableSortedDictionary(voter => voter.Node, voter => voter)) { ClusterId = new Guid(id, 0, 0, new byte[8]) };
 
     private LeaseGuard Guard() => new(_boot, _terms, _host, new LeaseFile(_folder.Path), _feeder, () => Now, _time, _ => { });
 

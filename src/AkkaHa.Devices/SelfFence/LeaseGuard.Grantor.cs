@@ -1,0 +1,33 @@
+using AkkaHa.Core.Membership;
+
+namespace AkkaHa.Devices.SelfFence;
+
+/// <summary>A node that has lost its journal may found or join another cluster. The one before still takes the end of its own lease for the end of the guests.</summary>
+public sealed partial class LeaseGuard
+{
+    private volatile LeaseGrantor? _grantor;
+    private volatile string? _whyOtherClusterWaits;
+
+    /// <inheritdoc />
+    public async Task<string?> HoldAsync(TimeSpan until, Configuration grantedBy)
+    {
+        await _turn.WaitAsync().ConfigureAwait(false);
+        try
+        {
+            var next = grantedBy.ClusterId == Guid.Empty ? null : new LeaseGrantor(grantedBy.ClusterId, [.. grantedBy.Voters.Keys]);
+            // A cluster that is disarmed counts on no lease.
+            _whyOtherClusterWaits = next is not null && LeaseFreeSince is null && _grantor?.LeftBehind(Boot.Node, next) is { IsEmpty: false } left
+                ? $"{Boot.Node} takes no lease from this cluster before that of its cluster before has ended, and its guests with it: {string.Join(", ", left)} may start them elsewhere."
+                : null;
+            if (_whyOtherClusterWaits is { } why && (_bootTime() < Until || !(await CloseAsync("this node is in another cluster now").ConfigureAwait(false)).AllDead))
+                return why;
+            _whyOtherClusterWaits = null;
+            _grantor = next ?? _grantor;
+            return await PutIntoForceAsync(until).ConfigureAwait(false);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+}
