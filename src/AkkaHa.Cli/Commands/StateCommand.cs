@@ -1,6 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
 using AkkaHa.Core.Membership;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.SelfFence;
 using AkkaHa.Node.Settings;
 using AkkaHa.Node.State;
 using AkkaHa.Operator;
@@ -57,9 +60,16 @@ internal static class StateCommand
             if (!parsed.GetValue(lost))
                 throw new FormatException("A restored replica has forgotten what it acknowledged since the backup. If other voters live, remove the journal of this node instead: it is given its vote back. Only if all newer replicas are lost: --all-newer-are-lost.");
             var settings = SettingsReader.ReadFile(parsed.GetValue(config)!.FullName);
+            var mayOthersVote = settings.Voters.Any(voter => voter != settings.Node);
+            if (!mayOthersVote && await ForgottenVotersAsync(settings).ConfigureAwait(false) is { Count: > 0 } forgotten)
+            {
+                throw new StateException($"Nothing was restored: {string.Join(" and ", forgotten)} had a vote when {settings.Node} last held a lease, and the settings give none. "
+                    + $"{settings.Node} would go on alone beside their cluster, and guests would run twice. Name them under akkaha.nodes with votes = 1. If they live, start the daemon; else restore again.");
+            }
+
             var (content, kept) = await StateStore.Restore(
                 parsed.GetValue(file)!.FullName, settings.DataDirectory, settings.Node, SystemClock.Instance.GetUtcNow(),
-                mayOthersVote: settings.Voters.Any(voter => voter != settings.Node), disarms: parsed.GetValue(disarm)).ConfigureAwait(false);
+                mayOthersVote, disarms: parsed.GetValue(disarm)).ConfigureAwait(false);
             await Console.Out.WriteLineAsync(content.Describe()).ConfigureAwait(false);
             if (content.Replica is { Learns: not null, Configuration: { } configuration })
             {
@@ -71,6 +81,11 @@ internal static class StateCommand
                     + $"leave {string.Join(" and ", others)} switched off, start {settings.Node} alone and go on with it: "
                     + $"akkaha quorum expected 1 --dead {string.Join(',', others)}. Keep the others off, or unplugged, until {settings.Node} can be reached from there. "
                     + "Then start them one at a time, and give each its vote: akkaha voter add NODE").ConfigureAwait(false);
+            }
+            else if (!mayOthersVote)
+            {
+                await Console.Out.WriteLineAsync($"{settings.Node} goes on alone: the backup and the settings give no other node a vote. If another node has got one since, guests can run twice. "
+                    + "Then name it under akkaha.nodes with votes = 1, and restore again before you start the daemon.").ConfigureAwait(false);
             }
 
             if (content.State.Resources.Values.Where(resource => resource.IsWanted).Select(resource => resource.Id).ToList() is { Count: > 0 } wanted)
@@ -89,6 +104,16 @@ internal static class StateCommand
         return command;
     }
 
+    /// <summary>The other voters that the lease of this boot names, where the journal tells of none any more.</summary>
+    private static async Task<List<NodeName>> ForgottenVotersAsync(NodeSettings settings)
+    {
+        if (!System.IO.File.Exists(settings.BootIdFile) || await StateStore.ReadIfSound(StateStore.JournalIn(settings.DataDirectory), settings.Node).ConfigureAwait(false) is { Configuration: not null })
+            return [];
+        var boot = HostFacts.ReadBootId(settings.BootIdFile);
+        var lease = new LeaseFile(settings.Hypervisor.RunDirectory, new LeaseCopy(BootFolder.Of(settings.DataDirectory, boot), SystemClock.Instance)).Read(boot);
+        return [.. lease.Grantor?.Voters.Remove(settings.Node) ?? []];
+    }
+
     private static Command Verify()
     {
         var file = new Argument<FileInfo?>("file") { Description = "A backup or journal; the node's own journal if it is not given.", Arity = ArgumentArity.ZeroOrOne };
@@ -101,7 +126,7 @@ internal static class StateCommand
             var checkedFile = parsed.GetValue(file)?.FullName ?? (settings is not null
                 ? StateStore.JournalIn(settings.DataDirectory)
                 : throw new FormatException("Which state log? Give a file, or --config FILE."));
-            var content = await StateStore.Verify(checkedFile, settings?.Node ?? new Core.Model.NodeName("backup")).ConfigureAwait(false);
+            var content = await StateStore.Verify(checkedFile, settings?.Node ?? new NodeName("backup")).ConfigureAwait(false);
             await Console.Out.WriteLineAsync(content.Describe()).ConfigureAwait(false);
             return ExitCodes.Ok;
         }));
