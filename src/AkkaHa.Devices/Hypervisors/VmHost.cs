@@ -336,8 +336,8 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
         while (true)
         {
             var guests = await ListAsync(CancellationToken.None).ConfigureAwait(false);
-            foreach (var guest in guests)
-                killed.Add(guest.Name);
+            // A record may outlive its guest, as over a power cut. That is no copy whose disks somebody must check.
+            killed.UnionWith(guests.Where(guest => !guest.SeemsGone).Select(guest => guest.Name));
             var outcomes = await Task.WhenAll(guests.Where(guest => guest.Id is not null)
                 .Select(guest => KillAsync(guest.Id!.Value, CancellationToken.None))).ConfigureAwait(false);
             Task[] starting;

@@ -2,6 +2,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Commands;
+using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Tests.Storage;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
@@ -49,6 +50,21 @@ public sealed partial class CommandHypervisorTests
 
         await Real.EventuallyAsync(
             async () => (await _hypervisor.ListAsync()).Count > 0 || File.Exists(_folder["run/vm-101.guest.json"]), isThere => !isThere, "the end of the guest and its record");
+    }
+
+    [Fact]
+    public async Task A_guest_of_which_only_the_record_is_left_is_not_told_as_killed_at_the_end_of_the_lease()
+    {
+        await StartAsync();
+        await _hypervisor.DisposeAsync();
+        await Real.RunAsync("kill", "-9", File.ReadAllText(_folder["vm-101.pid"]).Trim());
+        await Real.EventuallyAsync(() => Real.Tools.RunAsync(new ToolCommand(_folder["guest"], ["status", "vm-101"], Real.Patience)), status => status.Exit.Code == 3, "the end of the guest");
+        _hypervisor = Make(new ExecCommands([_folder["guest"]]));
+
+        var closed = await new VmHost(_hypervisor, Real.Time).CloseGateAsync("lease ended", Real.Patience);
+
+        Assert.True(closed.AllDead);
+        Assert.Empty(closed.Killed);
     }
 
     [Fact]
