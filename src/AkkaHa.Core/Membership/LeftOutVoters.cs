@@ -28,6 +28,15 @@ public sealed record LeftOutVoters
 
     private ImmutableSortedDictionary<NodeName, Standing> Voters { get; init; } = ImmutableSortedDictionary<NodeName, Standing>.Empty;
 
+    /// <summary>
+    /// The nodes among them that are no voters, and that the log has never admitted. One may have joined and got the votes while this node was away. No guest waits for it
+    /// unless its host answers, so it must be off like a voter that is left out.
+    /// </summary>
+    public ImmutableSortedSet<NodeName> Unknown { get; init; } = [];
+
+    // Those of the unknown ones whose hosts answer.
+    private ImmutableSortedSet<NodeName> Awaited { get; init; } = [];
+
     /// <summary>Those whose devices have not all answered.</summary>
     public IEnumerable<NodeName> Silent => Voters.Where(v => v.Value.Silent > 0).Select(v => v.Key);
 
@@ -58,16 +67,20 @@ public sealed record LeftOutVoters
     /// <summary>The host of a voter has had its time.</summary>
     /// <param name="node">The voter.</param>
     /// <param name="on">What shows that it is on; null where it has not answered.</param>
-    public LeftOutVoters HearHost(NodeName node, string? on) => Hear(node, new LevelReading(on, Voters[node].Doubt));
+    public LeftOutVoters HearHost(NodeName node, string? on) =>
+        Hear(node, new LevelReading(on, Voters[node].Doubt)) with { Awaited = on is not null && Unknown.Contains(node) ? Awaited.Add(node) : Awaited };
 
     /// <summary>Why the cluster must not go on without them; null if it may.</summary>
     /// <param name="isWordGiven">Whether the operator has seen that they are off. That counts where devices cannot tell, and not against one that reads power.</param>
     public string? Refusal(bool isWordGiven)
     {
-        if (Voters.Where(v => v.Value.On is not null).ToList() is { Count: > 0 } on)
-            return $"{string.Join("; ", on.Select(v => $"{v.Key} has power ({v.Value.On})"))}. Guests may run there: switch it off first. If you have seen that it is off all the same: --i-know-it-is-off --force";
-        return !isWordGiven && Voters.Where(v => v.Value.Doubt is not null).ToList() is { Count: > 0 } doubted
-            ? $"{string.Join("; ", doubted.Select(v => $"{v.Key} is not proven off ({v.Value.Doubt})"))}. Only if you have seen that they are off and stay off: --i-know-it-is-off"
+        var judged = Voters.RemoveRange(Awaited);
+        if (judged.Where(v => v.Value.On is not null).ToList() is { Count: > 0 } on)
+            return $"{string.Join("; ", on.Select(v => $"{Name(v.Key)} has power ({v.Value.On})"))}. Guests may run there: switch it off first. If you have seen that it is off all the same: --i-know-it-is-off --force";
+        return !isWordGiven && judged.Where(v => v.Value.Doubt is not null).ToList() is { Count: > 0 } doubted
+            ? $"{string.Join("; ", doubted.Select(v => $"{Name(v.Key)} is not proven off ({v.Value.Doubt})"))}. Only if you have seen that they are off and stay off: --i-know-it-is-off"
             : null;
     }
+
+    private string Name(NodeName node) => Unknown.Contains(node) ? $"{node}, which does not answer and may have joined the cluster while this node was away," : node.Value;
 }

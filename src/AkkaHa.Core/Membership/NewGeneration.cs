@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Membership;
 
@@ -62,6 +63,10 @@ public static class NewGeneration
             ? null
             : FormattableString.Invariant($"of {current.Voters.Count} voters {dead.Count} are named as dead, which leaves {left} votes and not {votes}");
     }
+
+    /// <summary>The hosts of which a log knows nothing: they have no vote in it, and were never admitted.</summary>
+    public static ImmutableSortedSet<NodeName> UnknownNodes(IEnumerable<NodeName> hosts, Configuration voters, ClusterState state) =>
+        [.. hosts.Where(host => voters.VoterOn(host) is null && state.Nodes.GetValueOrDefault(host)?.Admitted is null)];
 
     /// <summary>
     /// The number of the generation. Two survivors that know nothing of each other may each begin one: they must never be the same, and what was begun last counts.

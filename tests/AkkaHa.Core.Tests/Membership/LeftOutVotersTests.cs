@@ -20,6 +20,17 @@ public sealed class LeftOutVotersTests
     }
 
     [Fact]
+    public void A_node_that_the_log_does_not_know_must_be_off_unless_its_host_answers()
+    {
+        static LeftOutVoters Unknown(LevelReading reading) => Asked(1, reading).AskHosts() with { Unknown = [_pve2] };
+
+        Assert.Contains("may have joined the cluster", Unknown(_on).HearHost(_pve2, on: null).Refusal(isWordGiven: true), StringComparison.Ordinal);
+        Assert.Contains("is not proven off", Unknown(_mute).HearHost(_pve2, on: null).Refusal(isWordGiven: false), StringComparison.Ordinal);
+        Assert.Null(Unknown(_off).HearHost(_pve2, on: null).Refusal(isWordGiven: false));
+        Assert.Null(Unknown(_on).HearHost(_pve2, "it answers").Refusal(isWordGiven: false));
+    }
+
+    [Fact]
     public void One_level_that_reads_off_proves_a_voter_off()
     {
         Assert.Null(Asked(2, _mute, _off).Refusal(isWordGiven: false));

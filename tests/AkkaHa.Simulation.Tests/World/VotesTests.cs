@@ -99,6 +99,26 @@ public sealed class VotesTests(ITestOutputHelper output)
     }
 
     [SimulatedFact]
+    public void No_generation_is_begun_while_a_node_that_the_log_does_not_know_has_power_and_is_cut_off()
+    {
+        var world = World(hasBmcs: true);
+        world.Machine(_n1).PowerOn();
+        world.Machine(_n2).PowerOn();
+        Await(world, () => Call(world, _n1, InitCluster.Instance) is CommandAccepted, "the cluster begins without n3");
+        Await(world, () => Call(world, _n1, new ChangeVoter(VoterChange.Remove, _n3)) is CommandAccepted, "n3 has no vote");
+        world.Machine(_n2).CutMains();
+        world.Links.Cut(_n1, _n3);
+        world.Machine(_n3).PowerOn();
+        Await(world, () => Quorum(world, _n1) is { IsQuorate: false }, "n1 has no quorum");
+        // A command that still waits for a silent host would end when n1 leaves what is left of the cluster.
+        world.RunFor(TimeSpan.FromSeconds(15));
+
+        Assert.Contains("n3, which does not answer", Assert.IsType<CommandRefused>(Call(world, _n1, new ForceExpected(1, [_n2], true))).Reason, StringComparison.Ordinal);
+        world.Links.Mend(_n1, _n3);
+        Assert.IsType<CommandAccepted>(Call(world, _n1, new ForceExpected(1, [_n2], true)));
+    }
+
+    [SimulatedFact]
     public void The_word_that_voters_are_off_does_not_count_while_a_fence_device_reads_one_as_on()
     {
         var world = Formed(hasBmcs: true);
