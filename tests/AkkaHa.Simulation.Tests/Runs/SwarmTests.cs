@@ -41,6 +41,10 @@ public sealed class SwarmTests(ITestOutputHelper output)
     }
 
     [SimulatedFact]
+    public void A_recovery_leaves_room_for_a_guest_that_somebody_is_migrating_to_the_same_node() =>
+        Assert.Null(Run.Of(Swarm.Draw(8399, new SwarmOptions { SafetySeconds = 60 })).Violation);
+
+    [SimulatedFact]
     public void The_same_plan_gives_the_same_run_step_by_step()
     {
         var plan = Swarm.Draw(5, new SwarmOptions { SafetySeconds = 60 });

@@ -18,7 +18,7 @@ public sealed partial class PlacementRound
     private readonly int _startsPerNode;
     private readonly Drill? _drill;
 
-    /// <summary>Takes up the load of the projected state: a resource counts where it is owned, and where an order lets it be alive.</summary>
+    /// <summary>Takes up the load of the projected state: a resource counts where it is owned, where an order lets it be alive, and where a copy of it is known.</summary>
     public PlacementRound(ClusterState state, Observations seen, PlacementSettings settings)
     {
         _state = state;
@@ -43,7 +43,7 @@ public sealed partial class PlacementRound
                 continue;
             foreach (var boot in resource.MayRun)
             {
-                if (boot != resource.Owner?.Boot && !resource.Unheard.Contains(boot) && _byName.TryGetValue(boot.Node, out var other))
+                if (boot != resource.Owner?.Boot && _byName.TryGetValue(boot.Node, out var other) && (!resource.Unheard.Contains(boot) || HasSecondCopy(other, resource)))
                     other.Add(resource.Definition);
             }
         }
@@ -158,6 +158,9 @@ public sealed partial class PlacementRound
             slot.AddStart();
         _placed[resource.Id] = slot;
     }
+
+    // As the destination of a migration by hand has.
+    private static bool HasSecondCopy(NodeSlot slot, ResourceRecord resource) => resource.Owner is not null && slot.Report?.Of(resource.Id) is { IsReleased: false };
 
     private void ReserveWhereItLives(ResourceRecord resource)
     {

@@ -182,6 +182,17 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
+    public void A_guest_that_arrives_somewhere_has_its_room_there_while_it_still_runs_on_its_owner()
+    {
+        var cluster = new Cluster(2, memoryMib: 64).Add(1, on: 1).Run();
+        cluster.AwaitByHand(1, node: 2);
+
+        cluster.Run().Add(2).Run();
+
+        Assert.Equal(("pve1", null), (cluster.Where(1), cluster.Where(2)));
+    }
+
+    [Fact]
     public void A_guest_that_is_moved_on_before_HA_took_it_over_is_started_nowhere_before_every_node_has_looked_again()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
