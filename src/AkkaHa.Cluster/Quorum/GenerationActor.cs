@@ -103,7 +103,8 @@ public sealed class GenerationActor : ReceiveActor, IWithTimers
 
     private void ReadPower()
     {
-        var unknown = NewGeneration.UnknownNodes(_node.Nodes.Keys.Except(_node.Arbiters), _replica!.Configuration!, _replica.Committed).Except(_command.Dead).Remove(_node.Self);
+        var admitted = _replica!.Committed.Nodes.Values.Where(node => node.Admitted is not null).Select(node => node.Name);
+        var unknown = NewGeneration.UnknownNodes(_node.Nodes.Keys.Except(_node.Arbiters), _replica.Configuration!, admitted).Except(_command.Dead).Remove(_node.Self);
         var levels = _command.Dead.Union(unknown).ToDictionary(dead => dead, dead => _node.ProvingLevels(dead, ClusterState.Empty));
         var doubted = DeviceDoubts.Of(_replica.Committed);
         _left = LeftOutVoters.Of(levels.ToDictionary(l => l.Key, l => l.Value.Count)).AskHosts() with { Unknown = unknown };

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
-using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Membership;
 
@@ -65,8 +64,8 @@ public static class NewGeneration
     }
 
     /// <summary>The hosts of which a log knows nothing: they have no vote in it, and were never admitted.</summary>
-    public static ImmutableSortedSet<NodeName> UnknownNodes(IEnumerable<NodeName> hosts, Configuration voters, ClusterState state) =>
-        [.. hosts.Where(host => voters.VoterOn(host) is null && state.Nodes.GetValueOrDefault(host)?.Admitted is null)];
+    public static ImmutableSortedSet<NodeName> UnknownNodes(IEnumerable<NodeName> hosts, Configuration voters, IEnumerable<NodeName> admitted) =>
+        [.. hosts.Except(voters.Voters.Keys).Except(admitted)];
 
     /// <summary>
     /// The number of the generation. Two survivors that know nothing of each other may each begin one: they must never be the same, and what was begun last counts.
