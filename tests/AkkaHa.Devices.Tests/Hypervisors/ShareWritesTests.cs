@@ -151,6 +151,9 @@ public sealed class ShareWritesTests : IAsyncLifetime
         using var copy = ChildProcess.Start(new ChildOptions("qemu-system-x86_64", ["-S", "-nodefaults", "-display", "none", "-uuid", Uuid.ToString(), "-drive", $"file={Share}/new.raw,format=raw,file.locking=off"]));
         await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the guest");
 
+        // A real move opens the new file before it closes the old one. A look before that would take the file for the target of a backup.
+        await Real.EventuallyAsync(() => OpenDisks.WrittenBy(copy.Process.Id).ToList(), files => files.Contains(Share + "/new.raw"), "the open file");
+
         await Real.EventuallyAsync(() => WrittenAfterLookAsync(host), files => files.SequenceEqual([Share + "/new.raw"]), "the new file alone");
         Assert.True((await host.ListAsync()).Single().HasMovedDisk);
         await copy.Process.KillAndWaitAsync(Real.Patience, Real.Time);
