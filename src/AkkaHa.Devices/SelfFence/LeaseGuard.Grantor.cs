@@ -17,7 +17,7 @@ public sealed partial class LeaseGuard
             var next = grantedBy.ClusterId == Guid.Empty ? null : new LeaseGrantor(grantedBy.ClusterId, [.. grantedBy.Voters.Keys]);
             // A cluster that is disarmed counts on no lease.
             _whyOtherClusterWaits = next is not null && LeaseFreeSince is null && _grantor?.LeftBehind(Boot.Node, next) is { IsEmpty: false } left
-                ? $"{Boot.Node} takes no lease from this cluster before that of its cluster before has ended, and its guests with it: {string.Join(", ", left)} may start them elsewhere."
+                ? $"{Boot.Node} was in another cluster. It takes no new lease until the old one and its guests have ended: {string.Join(", ", left)} may start them elsewhere."
                 : null;
             if (_whyOtherClusterWaits is { } why && (_bootTime() < Until || !(await CloseAsync("this node is in another cluster now").ConfigureAwait(false)).AllDead))
                 return why;

@@ -54,7 +54,7 @@ public sealed record QuorumSettings(string Resolver, string LeaseClass)
             + "Such a side commits nothing: it starts, moves and fences nothing.",
         "static-quorum" => "akkaha.quorum.resolver is static-quorum: one cut link between two nodes downs both, and the quorum is that of the settings, "
             + "not of the log's configuration.",
-        "down-all" => "akkaha.quorum.resolver is down-all: any cut link ends the whole cluster, and all nodes form it anew. No guest may be recovered for as long as the link is cut.",
+        "down-all" => "akkaha.quorum.resolver is down-all: any cut link ends the whole cluster, and all nodes form it anew. A guest that is down can stay down until the link is back.",
         _ => null,
     };
 }
