@@ -1,3 +1,4 @@
+using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.SelfFence;
 
@@ -18,9 +19,11 @@ internal sealed class FakeLeaseGuard : ILeaseGuard
 
     public bool IsTakenOver { get; private set; }
 
-    public Task<string?> HoldAsync(TimeSpan until)
+    public Configuration? GrantedBy { get; private set; }
+
+    public Task<string?> HoldAsync(TimeSpan until, Configuration? grantedBy = null)
     {
-        Until = until;
+        (GrantedBy, Until) = (grantedBy, until);
         return Task.FromResult(Problem);
     }
 

@@ -18,15 +18,13 @@ public interface ILeaseGuard
     /// <summary>When what runs here must be dead, on CLOCK_BOOTTIME.</summary>
     TimeSpan Until { get; }
 
-    /// <summary>A lease is held: the watchdog may be fed and guests may be started until it ends.</summary>
-    /// <param name="until">Its end on CLOCK_BOOTTIME.</param>
-    /// <returns>Null if the gate is open now; else why it is not, as a sentence.</returns>
-    Task<string?> HoldAsync(TimeSpan until);
-
-    /// <summary>The same for a lease that voters have granted. One of another cluster keeps no guest alive that the cluster before may start elsewhere.</summary>
+    /// <summary>
+    /// A lease is held: the watchdog may be fed and guests may be started until it ends. One of another cluster keeps no guest alive that the cluster before may start elsewhere.
+    /// </summary>
     /// <param name="until">Its end on CLOCK_BOOTTIME.</param>
     /// <param name="grantedBy">The voters.</param>
-    Task<string?> HoldAsync(TimeSpan until, Configuration grantedBy) => HoldAsync(until);
+    /// <returns>Null if the gate is open now; else why it is not, as a sentence.</returns>
+    Task<string?> HoldAsync(TimeSpan until, Configuration grantedBy);
 
     /// <summary>The disarming under which guests live here without a lease; null where they go by it.</summary>
     long? LeaseFreeSince { get; }

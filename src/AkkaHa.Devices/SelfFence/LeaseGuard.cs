@@ -55,6 +55,8 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         _tell = tell;
         _time = time;
         (_until, _leaseFree, _grantor) = file.Read(boot.Id);
+        // Only a grant shows which cluster this daemon is in.
+        _whyOtherClusterWaits = _grantor is not null && _leaseFree is null ? $"{Boot.Node} follows a disarming after its first lease from the voters." : null;
         _endedBefore = _until <= bootTime() ? _until : null;
         _timer = time.CreateTimer(_ => Look(), null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);
     }
@@ -82,7 +84,9 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         }
     }
 
-    /// <inheritdoc />
+    /// <summary>Holds a lease that no voters have granted, as this node does while the cluster is disarmed.</summary>
+    /// <param name="until">Its end on CLOCK_BOOTTIME.</param>
+    /// <returns>Null if the gate is open now; else why it is not, as a sentence.</returns>
     public async Task<string?> HoldAsync(TimeSpan until)
     {
         await _turn.WaitAsync().ConfigureAwait(false);

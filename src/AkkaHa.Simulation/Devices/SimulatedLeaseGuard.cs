@@ -1,3 +1,4 @@
+using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.SelfFence;
@@ -44,6 +45,9 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
     public TimeSpan Until => _machine.LeaseUntil;
 
     private TimeSpan Now => _machine.BootTime;
+
+    // All simulated nodes have the same settings, so none founds a second cluster.
+    Task<string?> ILeaseGuard.HoldAsync(TimeSpan until, Configuration grantedBy) => HoldAsync(until);
 
     public Task<string?> HoldAsync(TimeSpan until)
     {

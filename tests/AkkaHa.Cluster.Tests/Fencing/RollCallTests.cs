@@ -194,7 +194,7 @@ public sealed class RollCallTests : ActorTests
     private IActorRef Relay()
     {
         var node = TestNode.Context(null, [new FakeFenceDevice("bmc2", _calls)]);
-        node.LeaseGuard.HoldAsync(node.BootTime() + node.Lease.NodeTtl);
+        ((FakeLeaseGuard)node.LeaseGuard).HoldAsync(node.BootTime() + node.Lease.NodeTtl);
         return Sys.ActorOf(Props.Create(() => new FenceRelayActor(node)), ActorNames.FenceRelay);
     }
 

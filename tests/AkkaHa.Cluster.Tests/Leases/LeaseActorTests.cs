@@ -35,6 +35,7 @@ public sealed class LeaseActorTests : ActorTests
         Grant(lease, request);
 
         AwaitAssert(() => Assert.Equal(TimeSpan.FromSeconds(1000) + LeaseSettings.Default.NodeTtl, _guard.Until));
+        Assert.Equal(_configuration, _guard.GrantedBy);
     }
 
     [Fact]

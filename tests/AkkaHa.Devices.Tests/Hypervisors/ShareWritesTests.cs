@@ -15,6 +15,7 @@ public sealed class ShareWritesTests : IAsyncLifetime
 
     private readonly TempFolder _folder = new();
     private ChildProcess? _client;
+    private ChildProcess? _qemu;
 
     private string Share => _folder["the share"];
 
@@ -24,6 +25,13 @@ public sealed class ShareWritesTests : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
+        // The next test would take what a failed one has left for its own guest.
+        if (_qemu is not null)
+        {
+            await _qemu.Process.KillAndWaitAsync(Real.Patience, Real.Time);
+            _qemu.Dispose();
+        }
+
         if (_client is not null)
         {
             await AnswerAsync();
@@ -40,7 +48,7 @@ public sealed class ShareWritesTests : IAsyncLifetime
         await MountAsync();
         await using var host = Host();
         host.Know([new GuestTraits(Id, Uuid, [Guest.Disks[0].Path])]);
-        using var copy = ChildProcess.Start(new ChildOptions("qemu-system-x86_64", ["-S", "-nodefaults", "-display", "none", "-uuid", Uuid.ToString()]));
+        var copy = StartQemu("-uuid", Uuid.ToString());
         await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the guest");
 
         Assert.False((await host.CloseGateAsync("lease ended", TimeSpan.Zero)).AllDead);
@@ -98,7 +106,7 @@ public sealed class ShareWritesTests : IAsyncLifetime
         await using var host = Host();
         await host.SearchAsync(Guest, isPlaced: false);
         await AnswerAsync();
-        using var copy = ChildProcess.Start(new ChildOptions("qemu-system-x86_64", ["-S", "-nodefaults", "-display", "none", "-uuid", Uuid.ToString()]));
+        StartQemu("-uuid", Uuid.ToString());
         await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the guest");
         Assert.NotEmpty(new TraitFile(_folder["run"]).Read().Single().WrittenOnShares);
 
@@ -148,7 +156,7 @@ public sealed class ShareWritesTests : IAsyncLifetime
         await using var share = await ServeAsync();
         await using var host = Host();
         await host.SearchAsync(Guest, isPlaced: false);
-        using var copy = ChildProcess.Start(new ChildOptions("qemu-system-x86_64", ["-S", "-nodefaults", "-display", "none", "-uuid", Uuid.ToString(), "-drive", $"file={Share}/new.raw,format=raw,file.locking=off"]));
+        var copy = StartQemu("-uuid", Uuid.ToString(), "-drive", $"file={Share}/new.raw,format=raw,file.locking=off");
         await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the guest");
 
         // A real move opens the new file before it closes the old one. A look before that would take the file for the target of a backup.
@@ -166,13 +174,12 @@ public sealed class ShareWritesTests : IAsyncLifetime
     {
         await using var host = Host();
         host.Know([GuestTraits.Of(Guest)]);
-        using var copy = ChildProcess.Start(new ChildOptions("qemu-system-x86_64", ["-S", "-nodefaults", "-display", "none", "-uuid", Uuid.ToString()]));
+        StartQemu("-uuid", Uuid.ToString());
         await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the guest");
 
         await host.FindStrangersAsync();
 
         Assert.True((await host.ListAsync()).Single().HasMovedDisk);
-        await copy.Process.KillAndWaitAsync(Real.Patience, Real.Time);
     }
 
     [NamespacesFact]
@@ -181,8 +188,7 @@ public sealed class ShareWritesTests : IAsyncLifetime
         await using var share = await ServeAsync();
         await using var host = Host();
         host.Know([GuestTraits.Of(Guest)]);
-        using var copy = ChildProcess.Start(new ChildOptions("qemu-system-x86_64", [
-            "-S", "-nodefaults", "-display", "none", "-drive", $"file={Share}/new.raw,format=raw,file.locking=off", "-drive", $"file={Share}/d.raw,format=raw,file.locking=off"]));
+        var copy = StartQemu("-drive", $"file={Share}/new.raw,format=raw,file.locking=off", "-drive", $"file={Share}/d.raw,format=raw,file.locking=off");
         await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the guest");
 
         Assert.Equal([Share + "/d.raw"], await WrittenAfterLookAsync(host));
@@ -221,6 +227,9 @@ public sealed class ShareWritesTests : IAsyncLifetime
         await host.KillAsync(Id);
         Assert.Empty(written);
     }
+
+    private ChildProcess StartQemu(params string[] options) =>
+        _qemu = ChildProcess.Start(new ChildOptions("qemu-system-x86_64", ["-S", "-nodefaults", "-display", "none", .. options]));
 
     private async Task<IReadOnlyList<string>> WrittenAfterLookAsync(VmHost host)
     {

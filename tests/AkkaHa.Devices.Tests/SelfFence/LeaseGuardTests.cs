@@ -349,6 +349,20 @@ public sealed class LeaseGuardTests : IDisposable
     }
 
     [Fact]
+    public async Task A_later_daemon_follows_no_disarming_before_a_grant_has_shown_that_it_is_in_the_same_cluster()
+    {
+        using (var before = Guard())
+            await before.HoldAsync(At(1010), Cluster(1, "pve1", "pve2", "pve3"));
+        using var guard = Guard();
+
+        Assert.NotNull(await guard.GoLeaseFreeAsync(7));
+        Assert.Null(guard.LeaseFreeSince);
+
+        await guard.HoldAsync(At(1011), Cluster(1, "pve1", "pve2", "pve3"));
+        Assert.Null(await guard.GoLeaseFreeAsync(7));
+    }
+
+    [Fact]
     public async Task A_node_of_a_disarmed_cluster_takes_its_guests_into_another_one()
     {
         using var guard = Guard();
