@@ -44,6 +44,9 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     /// <summary>Whether libvirt keeps it paused since the client of a migration by hand has died: the destination may run.</summary>
     public bool IsLeftPaused { get; set; }
 
+    /// <summary>Whether it changes its memory as fast as a migration copies it.</summary>
+    public bool IsCopyHeldUp { get; set; }
+
     /// <summary>Whether it is only the source of a migration, and may run on the other host.</summary>
     public bool HasLeft => IsLeftPaused || (State, Stage) is (RunState.Stopped, MigrationStage.Completed);
 

@@ -133,7 +133,7 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, ILiveMigration
 
     private async Task Copy(Guest guest, TimeSpan length, bool fails)
     {
-        for (var end = World.Elapsed + length; World.Elapsed < end;)
+        for (var end = World.Elapsed + length; World.Elapsed < end || guest.IsCopyHeldUp;)
         {
             await World.Loop.Delay(Poll);
             if (!IsStill(guest) || guest.Stage != MigrationStage.Copying)

@@ -4,13 +4,13 @@ using AkkaHa.Simulation.Tests.Processes;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>A migration is given up while processes hang on its destination, as on a storage that does not answer.</summary>
+/// <summary>A migration is given up because its destination fails.</summary>
 public sealed class AbortedMigrationTests
 {
     [SimulatedTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public void It_ends_when_the_copy_there_has_ended(bool isLibvirt)
+    public void Where_processes_hang_there_it_ends_when_the_copy_has_ended(bool isLibvirt)
     {
         var cluster = new OneGuestCluster(hasBmcs: true, shape: settings => settings with { SourcesEndEarly = isLibvirt });
         var target = cluster.World.Machine(cluster.Other);
@@ -25,5 +25,27 @@ public sealed class AbortedMigrationTests
 
         Assert.True(cluster.World.RunUntil(() => cluster.Resource.Actual == ActualState.Started, TimeSpan.FromSeconds(20)));
         Assert.Same(cluster.Guest, cluster.Home.Guests[OneGuestCluster.Vm]);
+    }
+
+    [SimulatedFact]
+    public void The_guest_is_not_handed_over_to_a_node_that_is_out_of_reach()
+    {
+        var cluster = new OneGuestCluster(hasBmcs: true);
+        var target = cluster.World.Machines.Values.Last(machine => machine != cluster.Home);
+        cluster.Client.Submit(cluster.Home.Name, new MoveResource(OneGuestCluster.Vm, target.Name, MoveKind.Migrate, "an operator wants it"));
+        Assert.True(cluster.World.RunUntil(() => cluster.Guest.Stage == MigrationStage.Copying, TimeSpan.FromSeconds(10)));
+        var crm = cluster.World.Machine(cluster.Resource.Token.Epoch.Node);
+        Assert.NotSame(target, crm);
+        cluster.Guest.IsCopyHeldUp = true;
+        cluster.World.RunFor(TimeSpan.FromSeconds(10));
+        target.Daemon!.Freeze();
+        // Long enough to be missed, and not to be given up.
+        cluster.World.RunFor(TimeSpan.FromSeconds(3.2));
+
+        cluster.Guest.IsCopyHeldUp = false;
+
+        Assert.True(cluster.World.RunUntil(() => cluster.Guest.Stage == MigrationStage.AtSwitchOver, TimeSpan.FromSeconds(1)));
+        Assert.True(cluster.World.RunUntil(() => cluster.Resource.Actual == ActualState.Started, TimeSpan.FromSeconds(60)));
+        Assert.Same(cluster.Guest, cluster.Home.Guests.GetValueOrDefault(OneGuestCluster.Vm));
     }
 }
