@@ -80,6 +80,9 @@ internal static class Evacuation
             return new ForgetReturn(resource.Id);
         if (!back.IsOnline || back.IsEvacuated || moving.GetValueOrDefault(node.Name) >= MovesPerNode || seen.PausedMoves.Contains(resource.Id))
             return null;
+        // A drill that is stopped early cannot take its fault back at once, and the node is online until it is missed.
+        if (state.OpenDrill is { EmptiesNode: true, Phase: DrillPhase.Struck or DrillPhase.Healing } drill && drill.Node == home && !drill.IsAtStake(resource))
+            return null;
         // What belongs together returns together: one that goes alone would be drawn back.
         if (!state.Affinity.UnitOf(resource.Id).All(id => !state.Resources.TryGetValue(id, out var other) || other.Owner is null || other.ReturnTo == home || IsOn(other, home)))
             return null;
