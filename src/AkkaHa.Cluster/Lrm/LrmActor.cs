@@ -137,7 +137,11 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
         Receive<GuestChecks>(m =>
         {
             if (_manager.Heeds(m.Session))
-                (_node.VmHost as IGuestRepair)?.LeaveAlone(id => m.LeftAlone.Contains(id) || !IsArmed);
+            {
+                var told = _manager = _manager with { LeftAlone = m.LeftAlone };
+                (_node.VmHost as IGuestRepair)?.LeaveAlone(id => told.LeavesAlone(id, IsArmed));
+            }
+
             foreach (var id in _manager.Checked(m.Session))
                 Resource(id).Tell(new SetHealthCheck(m.Checks.GetValueOrDefault(id)));
         });
@@ -253,7 +257,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
     private void List()
     {
         _manager = _manager.Looking();
-        Then(_node.VmHost.ListAsync(_stopped.Token), guests => Take(_manager.EndSecondCopies(guests, IsArmed).Then(m => m.Looked(guests))), why => Take(_manager.LookFailed(why)));
+        Then(_node.VmHost.ListAsync(_stopped.Token), guests => Take(_manager.EndSecondCopies(guests, IsArmed).Then(m => m.Looked(guests, IsArmed))), why => Take(_manager.LookFailed(why)));
     }
 
     /// <summary>Goes on with what a device has answered, on this actor's own thread of control.</summary>

@@ -109,12 +109,20 @@ public sealed partial record LocalManager
         .Do(new LocalEffect.Say($"what runs on this node could not be found out ({why}); the CRM's question stays open", IsWarning: true));
 
     /// <summary>The hypervisor has told what runs.</summary>
-    public LocalStep Looked(IReadOnlyList<RunningGuest> guests)
+    /// <param name="guests">What lives here.</param>
+    /// <param name="isArmed">Whether the cluster is armed.</param>
+    public LocalStep Looked(IReadOnlyList<RunningGuest> guests, bool isArmed = true)
     {
         var next = this with { IsLooking = false, AsOf = Math.Max(AsOf, Before.AsOf), AuditRound = Before.AuditRound, Foreign = ForeignOf(guests) };
-        var step = guests.Where(g => g.Id is not null).Aggregate(next.Do(), (step, guest) => step.Then(m => m.See(guest.Id!.Value, guest)));
+        var step = guests.Where(g => g.Id is not null).Aggregate(next.Do(), (step, guest) => step.Then(m => m.See(guest.Id!.Value, m.Spared(guest.Id.Value, guest, isArmed))));
         return step.Then(m => m.ForgetArrivals(guests)).Then(m => m.Do(new LocalEffect.Report())).Then(m => m.Look());
     }
+
+    // Somebody has sent its memory away, perhaps only to a file, and may continue it. It counts as a paused source until HA is in charge again.
+    private RunningGuest Spared(ResourceId id, RunningGuest guest, bool isArmed) =>
+        guest is { State: RunState.Stopped, Standstill: Standstill.MovedAway } && LeavesAlone(id, isArmed) && Guests.GetValueOrDefault(id)?.State == GuestState.Running
+            ? guest with { State = RunState.Paused, Standstill = Standstill.Leaving }
+            : guest;
 
     private LocalStep See(ResourceId id, RunningGuest guest)
     {

@@ -24,7 +24,13 @@ public sealed partial record LocalManager(Session Session)
     /// <summary>Whether the node leaves: nothing lives here, and nothing can be started any more.</summary>
     public bool IsLeaving { get; private init; }
 
+    /// <summary>The guests that are ignored, disabled or removed, as the CRM has said last.</summary>
+    public ImmutableSortedSet<ResourceId> LeftAlone { get; init; } = [];
+
     private long StruckFor { get; init; }
+
+    /// <summary>Whether HA is to keep its hands off a guest.</summary>
+    public bool LeavesAlone(ResourceId id, bool isArmed) => !isArmed || LeftAlone.Contains(id);
 
     /// <summary>Whether what the CRM says to a session is for this one, and the daemon is not about to end.</summary>
     public bool Heeds(Session session) => session == Session && !IsClosed;

@@ -253,7 +253,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     private RunningGuest Seen(Guest guest) => new(guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId, machine.IsHypervisorSilent ? RunState.Unknown : guest.State)
     {
         Token = guest.Token,
-        Standstill = guest.IsLeftPaused ? Standstill.Leaving : guest.IsSuspended ? Standstill.Paused : Standstill.None,
+        Standstill = guest.IsLeftPaused ? Standstill.Leaving : guest.HasLeft ? Standstill.MovedAway : guest.IsSuspended ? Standstill.Paused : Standstill.None,
         Uptime = World.Elapsed - guest.SpawnedAt,
     };
 
