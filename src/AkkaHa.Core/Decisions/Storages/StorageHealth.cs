@@ -57,7 +57,8 @@ public sealed record StorageHealth(NodeName Node, string Storage, bool IsShared)
             false => successes >= settings.Rise,
         };
         TimeSpan? downSince = isAvailable ? null : DownSince ?? now;
-        var backSince = !isAvailable ? null : IsAvailable == false ? now : BackSince;
+        // A daemon that has just started cannot tell whether it was away before.
+        var backSince = !isAvailable ? null : IsAvailable == true ? BackSince : now;
         var next = this with
         {
             IsAvailable = isAvailable,

@@ -52,6 +52,18 @@ public sealed class StorageHealthTests
         Assert.Equal(["0 s bad: down. pve1 does not reach the storage nfs; no guest that uses it is placed there: EIO"], Probe("bad"));
     }
 
+    [Theory]
+    [InlineData("good good good", true)]
+    [InlineData("good good good good", false)]
+    [InlineData("bad good good good good", true)]
+    [InlineData("bad good good good good good", false)]
+    public void A_storage_is_just_back_for_fifteen_seconds_also_after_the_start_of_the_daemon(string probes, bool isJustBack)
+    {
+        Probe(probes);
+
+        Assert.Equal(isJustBack, _health.Sight.IsJustBack);
+    }
+
     private List<string> Probe(string results)
     {
         List<string> lines = [];
