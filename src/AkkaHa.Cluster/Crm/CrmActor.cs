@@ -261,7 +261,7 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
             TellLrm(rule.Session.Node, rule);
         foreach (var session in Orders.Left(leadership.Committed, seen))
             TellLrm(session.Node, new LeaveAccepted(session));
-        foreach (var (session, checks, leftAlone) in _checks.Due(leadership.Committed, now))
+        foreach (var (session, checks, leftAlone) in _checks.Due(leadership.Committed, seen.Reports, now))
             TellLrm(session.Node, new GuestChecks(session, checks) { LeftAlone = leftAlone });
 
         var until = leadership.Leader.AuthorityUntil(_node.Times.AuthorityTtl)!.Value;

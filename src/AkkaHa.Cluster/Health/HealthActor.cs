@@ -16,7 +16,7 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
         public static Due Instance { get; } = new();
     }
 
-    private sealed record Looked(CheckOutcome Answer);
+    private sealed record Looked(CheckOutcome Answer, bool IsPaused);
 
     private readonly NodeContext _node;
     private readonly IGuestChecker _checker;
@@ -42,7 +42,7 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
         _health = new GuestHealth(Now);
         Receive<Due>(_ => Ask());
         Receive<CheckOutcome>(LookFirst);
-        Receive<Looked>(m => OnAnswer(m.Answer));
+        Receive<Looked>(m => OnAnswer(m.IsPaused ? m.Answer with { Detail = "it is paused" } : m.Answer, m.IsPaused));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -60,27 +60,26 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
     private void Ask() => _checker.CheckAsync(_id, _check, _stopped.Token).PipeTo(
         Self, Self, failure: cause => new CheckOutcome(CheckVerdict.Impossible, cause.Message));
 
-    // The hypervisor is asked only before a guest is taken for hung: that may cost a command for each of its guests.
     private void LookFirst(CheckOutcome answer)
     {
-        if (answer.Verdict != CheckVerdict.Failed || _health.After(_check, hasPassed: false, Now).Step is not (HealthStep.Reset or HealthStep.GiveUp))
+        if (answer.Verdict != CheckVerdict.Failed || !_health.IsPauseSought(_check, Now))
         {
-            OnAnswer(answer);
+            OnAnswer(answer, isPaused: false);
             return;
         }
 
         _node.VmHost.ListAsync(_stopped.Token).PipeTo(
             Self,
             Self,
-            guests => new Looked(guests.Any(guest => guest.Id == _id && GuestHealth.IsExcused(guest)) ? new CheckOutcome(CheckVerdict.Postponed, "somebody has paused it") : answer),
-            _ => new Looked(answer));
+            guests => new Looked(answer, guests.Any(guest => guest.Id == _id && GuestHealth.IsExcused(guest))),
+            _ => new Looked(answer, IsPaused: false));
     }
 
-    private void OnAnswer(CheckOutcome answer)
+    private void OnAnswer(CheckOutcome answer, bool isPaused)
     {
         Timers.StartSingleTimer("due", Due.Instance, _check.Interval);
-        (_health, HealthStep? step) = answer.Verdict is CheckVerdict.Postponed or CheckVerdict.Impossible
-            ? _health.Excused(mayPass: answer.Verdict == CheckVerdict.Postponed)
+        (_health, HealthStep? step) = isPaused ? _health.Paused(Now)
+            : answer.Verdict is CheckVerdict.Postponed or CheckVerdict.Impossible ? _health.Excused(mayPass: answer.Verdict == CheckVerdict.Postponed)
             : _health.After(_check, answer.Verdict == CheckVerdict.Passed, Now);
         switch (step)
         {

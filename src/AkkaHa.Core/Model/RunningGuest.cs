@@ -41,6 +41,9 @@ public sealed record RunningGuest(string Name, Guid Uuid, int ProcessId, RunStat
     /// <summary>Why it stands still, if it does.</summary>
     public Standstill Standstill { get; init; }
 
+    /// <summary>Whether libvirt's files say that a guest is paused which nobody can ask. It counts as running, since it can go on unseen.</summary>
+    public bool SeemsPaused { get; init; }
+
     /// <summary>Whether a start of HA's has spawned it and not let it run.</summary>
     public bool IsUnbegun => State == RunState.Prelaunch && Token is not null;
 

@@ -15,7 +15,7 @@ public enum HealthStep
     /// <summary>It passed again after it had failed.</summary>
     Recovered,
 
-    /// <summary>It failed, and the guest may still be booting.</summary>
+    /// <summary>It failed, and the guest may still be booting, or was paused when the check began.</summary>
     Booting,
 
     /// <summary>It failed for the first time in a row, which does not say that the guest hangs.</summary>
@@ -53,14 +53,24 @@ public sealed record GuestHealth(TimeSpan Since)
     // Why it could not be asked the last time: whether that may pass. Null where it was asked.
     private bool? Excuse { get; init; }
 
+    // Whether it was paused when the last check ended: the next one may begin before it is resumed.
+    private bool WasPaused { get; init; }
+
+    /// <summary>A check has failed while the guest is paused. The failures before it may have had the same cause, and a guest does not boot meanwhile.</summary>
+    /// <param name="now">The monotonic time.</param>
+    public (GuestHealth Next, HealthStep? Step) Paused(TimeSpan now) => (this with { Since = now, Failures = 0, WasPaused = true }).Excused(mayPass: true);
+
     /// <summary>The guest could not be asked for a reason that is not its own.</summary>
     /// <param name="mayPass">Whether the reason may pass by itself.</param>
     /// <returns>What follows; null where it was so before.</returns>
     public (GuestHealth Next, HealthStep? Step) Excused(bool mayPass) =>
         (this with { Excuse = mayPass }, Excuse == mayPass ? null : mayPass ? HealthStep.Postponed : HealthStep.Unchecked);
 
-    /// <summary>Whether a guest fails its check because somebody has paused it. It does not hang then.</summary>
-    public static bool IsExcused(RunningGuest guest) => guest is { State: RunState.Paused, Standstill: Standstill.Paused };
+    /// <summary>Whether the hypervisor is asked for a pause when a check fails now. Not while a guest boots: that may cost a command for each guest of the node.</summary>
+    public bool IsPauseSought(HealthCheck check, TimeSpan now) => WasPaused || After(check, hasPassed: false, now).Step != HealthStep.Booting;
+
+    /// <summary>Whether a guest fails its check because a person, a migration or its disk has paused it. It does not hang then.</summary>
+    public static bool IsExcused(RunningGuest guest) => guest is { SeemsPaused: true } or { State: RunState.Paused, Standstill: not (Standstill.Watchdog or Standstill.Asleep) };
 
     /// <summary>What a further answer leads to.</summary>
     /// <param name="check">How the guest is looked after.</param>
@@ -69,9 +79,9 @@ public sealed record GuestHealth(TimeSpan Since)
     public (GuestHealth Next, HealthStep Step) After(HealthCheck check, bool hasPassed, TimeSpan now)
     {
         if (hasPassed)
-            return (this with { HasPassed = true, Failures = 0, Excuse = null }, !HasPassed ? HealthStep.Ready : Failures > 0 ? HealthStep.Recovered : HealthStep.Well);
-        if (!HasPassed && now - Since < check.Grace)
-            return (this with { Excuse = null }, HealthStep.Booting);
+            return (this with { HasPassed = true, Failures = 0, Excuse = null, WasPaused = false }, !HasPassed ? HealthStep.Ready : Failures > 0 ? HealthStep.Recovered : HealthStep.Well);
+        if (WasPaused || (!HasPassed && now - Since < check.Grace))
+            return (this with { Excuse = null, WasPaused = false }, HealthStep.Booting);
         var failures = Failures + 1;
         if (failures < check.Failures)
             return (this with { Failures = failures, Excuse = null }, Failures == 0 ? HealthStep.Failing : HealthStep.StillFailing);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Processes;
@@ -123,6 +124,11 @@ public sealed class GuestChecker(
         catch (Exception e) when ((e as SocketException ?? e.InnerException as SocketException)?.SocketErrorCode is SocketError.NetworkDown or SocketError.NetworkUnreachable)
         {
             return new CheckOutcome(CheckVerdict.Postponed, $"this node reaches no network on the way to {check.Target}: {e.Message}");
+        }
+        catch (HttpRequestException e) when (e.InnerException is AuthenticationException refusal)
+        {
+            // A guest that has answered the handshake does not hang, and no reset mends a certificate.
+            return new CheckOutcome(CheckVerdict.Impossible, $"{check.Target} answers, but this node refuses its TLS: {refusal.Message.TrimEnd('.')}. Let the nodes trust its certificate, or use a tcp: or command: check");
         }
         catch (Exception e) when (e is SocketException or HttpRequestException or IOException && !FileShortage.IsBehind(e))
         {

@@ -53,6 +53,36 @@ public sealed class GuestHealthTests
         Assert.Equal(HealthStep.GiveUp, step);
     }
 
+    [Theory]
+    [InlineData(Standstill.Paused, true)]
+    [InlineData(Standstill.Leaving, true)]
+    [InlineData(Standstill.DiskError, true)]
+    [InlineData(Standstill.Unsaid, true)]
+    [InlineData(Standstill.Watchdog, false)]
+    [InlineData(Standstill.Asleep, false)]
+    public void A_pause_excuses_a_guest_unless_the_guest_itself_has_caused_it(Standstill standstill, bool isExcused) =>
+        Assert.Equal(isExcused, GuestHealth.IsExcused(new RunningGuest("vm-101", Guid.Empty, 77, RunState.Paused) { Standstill = standstill }));
+
+    [Fact]
+    public void After_a_pause_failures_count_anew_and_not_that_of_a_check_which_may_have_begun_in_it()
+    {
+        var resumed = (new GuestHealth(TimeSpan.Zero) { HasPassed = true, Failures = 2 }).Paused(TimeSpan.FromSeconds(100)).Next;
+
+        var (next, step) = resumed.After(Check, false, TimeSpan.FromSeconds(101));
+
+        Assert.True(resumed.IsPauseSought(Check, TimeSpan.FromSeconds(101)));
+        Assert.Equal(HealthStep.Booting, step);
+        Assert.Equal(HealthStep.Failing, next.After(Check, false, TimeSpan.FromSeconds(102)).Step);
+    }
+
+    [Fact]
+    public void A_guest_that_was_paused_while_it_booted_gets_its_grace_again()
+    {
+        var resumed = new GuestHealth(TimeSpan.Zero).Paused(TimeSpan.FromSeconds(100)).Next.After(Check, false, TimeSpan.FromSeconds(101)).Next;
+
+        Assert.Equal(HealthStep.Booting, resumed.After(Check, false, TimeSpan.FromSeconds(159)).Step);
+    }
+
     [Fact]
     public void That_a_guest_cannot_be_asked_is_news_once_and_again_after_an_answer()
     {

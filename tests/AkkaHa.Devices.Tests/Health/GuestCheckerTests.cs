@@ -1,5 +1,8 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Health;
@@ -63,6 +66,24 @@ public sealed class GuestCheckerTests : IDisposable
 
         Assert.True(outcome.Verdict == expected, outcome.Detail);
         await serving;
+    }
+
+    [Fact]
+    public async Task A_guest_whose_certificate_is_not_trusted_does_not_hang()
+    {
+        using var key = ECDsa.Create();
+        using var certificate = new CertificateRequest("CN=web01", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(100));
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var asking = AskAsync(HealthKind.Http, $"https://{listener.LocalEndpoint}/health");
+        using var client = await listener.AcceptTcpClientAsync();
+        await using var tls = new SslStream(client.GetStream());
+        await tls.AuthenticateAsServerAsync(certificate).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+
+        var outcome = await asking;
+
+        Assert.Equal(CheckVerdict.Impossible, outcome.Verdict);
+        Assert.Contains("The remote certificate is invalid", outcome.Detail, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -1,5 +1,7 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Node;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Processes;
 
@@ -177,6 +179,29 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
         Assert.Empty(await hypervisor.ListAsync());
     }
 
+    [Fact]
+    public async Task A_guest_that_somebody_has_suspended_is_excused_from_its_health_check()
+    {
+        await HoldStartsUpAsync();
+        File.Delete(_folder["slow"]);
+        try
+        {
+            await using var host = new VmHost(Make(Real.Patience), Real.Time);
+            host.Know([GuestTraits.Of(Definition)]);
+            host.OpenGate(TimeSpan.MaxValue);
+            Assert.Equal(StartVerdict.Started, (await host.StartAsync(Definition, Real.Token(5))).Verdict);
+            Assert.False(GuestHealth.IsExcused(Assert.Single(await host.ListAsync())));
+
+            await Real.RunAsync("virsh", "-c", daemons.UriOf("pve1"), "suspend", "vm-107");
+
+            Assert.True(GuestHealth.IsExcused(Assert.Single(await host.ListAsync())));
+        }
+        finally
+        {
+            await daemons.EmptyAsync("pve1", "vm-107");
+        }
+    }
+
     private async Task HoldStartsUpAsync()
     {
         await daemons.ReadyAsync("pve1");
@@ -189,6 +214,7 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
         _folder.Write("vm-107.xml", $"""
             <domain type='qemu'>
               <name>vm-107</name>
+              <uuid>{Definition.Uuid}</uuid>
               <memory>16384</memory><os><type arch='x86_64'>hvm</type></os><devices><emulator>{qemu}</emulator></devices>
             </domain>
             """);

@@ -25,6 +25,12 @@ public static class HealthDuties
         return duties.ToImmutableSortedDictionary(d => d.Key, d => d.Value.ToImmutable());
     }
 
+    /// <summary>A node's checks without those of guests whose storage it does not reach. A reset cannot help them: <c>on-storage-failure</c> says what follows.</summary>
+    public static ImmutableSortedDictionary<ResourceId, HealthCheck> WithStorage(ImmutableSortedDictionary<ResourceId, HealthCheck> checks, ClusterState state, NodeReport? report) =>
+        report?.Storages.Where(storage => !storage.Value.IsUp).Select(storage => storage.Key).ToList() is { Count: > 0 } down
+            ? checks.RemoveRange(checks.Keys.Where(id => state.Resources[id].Running.Storages.Any(down.Contains)))
+            : checks;
+
     /// <summary>The guests that HA is to leave alone, on whichever node somebody has moved them to. That the cluster is disarmed, each node knows by itself.</summary>
     public static ImmutableSortedSet<ResourceId> LeftAlone(ClusterState state) =>
         [.. from resource in state.Resources.Values where resource is { Removed: true } or { Requested: RequestedState.Ignored or RequestedState.Disabled } select resource.Id];

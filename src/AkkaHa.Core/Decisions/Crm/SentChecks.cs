@@ -17,7 +17,7 @@ internal sealed class SentChecks
     private ClusterState? _lookedAt;
 
     /// <summary>What is to be told now; it counts as told.</summary>
-    public IEnumerable<Duty> Due(ClusterState committed, TimeSpan now)
+    public IEnumerable<Duty> Due(ClusterState committed, IReadOnlyDictionary<NodeName, NodeReport> reports, TimeSpan now)
     {
         if (_lookedAt is null || !ReferenceEquals(_lookedAt.Resources, committed.Resources) || !ReferenceEquals(_lookedAt.Nodes, committed.Nodes)
             || _lookedAt.IsArmed != committed.IsArmed)
@@ -27,8 +27,9 @@ internal sealed class SentChecks
         }
 
         _lookedAt = committed;
-        foreach (var duty in _duties)
+        foreach (var all in _duties)
         {
+            var duty = all.Checks.IsEmpty ? all : all with { Checks = HealthDuties.WithStorage(all.Checks, committed, reports.GetValueOrDefault(all.Session.Node)) };
             var isKnown = _sent.TryGetValue(duty.Session.Node, out var sent) && sent.Duty.Session == duty.Session;
             var hadAny = (isKnown && sent.HadAny) || !duty.Checks.IsEmpty || !duty.LeftAlone.IsEmpty;
             // A node that never had a duty need not be reminded. The word that one has ended may be lost like any other.

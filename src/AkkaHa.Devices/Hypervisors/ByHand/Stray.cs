@@ -72,6 +72,7 @@ internal sealed class Stray : IDisposable
         {
             Uptime = stat?.Uptime() ?? TimeSpan.Zero,
             Standstill = isStill && _isLeaving ? Standstill.Leaving : Standstill.None,
+            SeemsPaused = _status?.IsPaused() == true,
         };
     }
 

@@ -154,7 +154,8 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
         if (looks is not [var first, ..])
             return guest with { SeemsGone = guest.SeemsGone || (guest.State != RunState.Running && _seenAsQemu.ContainsKey(guest.Id!.Value)) };
         _seenAsQemu[guest.Id!.Value] = true;
-        return (looks.TrueForAll(look => look.State == RunState.Paused) ? guest with { State = first.State, Standstill = first.Standstill } : guest) with { SeemsGone = false };
+        var seen = looks.TrueForAll(look => look.State == RunState.Paused) ? guest with { State = first.State, Standstill = first.Standstill } : guest;
+        return seen with { SeemsGone = false, SeemsPaused = looks.TrueForAll(look => look.SeemsPaused) };
     }
 
     /// <summary>The command is about to end a guest.</summary>

@@ -26,6 +26,9 @@ internal sealed partial class DomainStatus : IDisposable
     /// <summary>Whether the domain is one end of a migration, and stands still for it; false also where the file cannot be read.</summary>
     public bool IsPausedByMigration() => Says(PausedByMigration().IsMatch);
 
+    /// <summary>Whether the domain is paused, and not for a failure of the guest itself.</summary>
+    public bool IsPaused() => Says(Paused().IsMatch);
+
     /// <summary>Whether libvirt has last written that the domain runs.</summary>
     public bool IsRunning() => Says(line => line.StartsWith("<domstatus state='running'", StringComparison.Ordinal));
 
@@ -46,4 +49,7 @@ internal sealed partial class DomainStatus : IDisposable
 
     [GeneratedRegex("^<domstatus state='paused' reason='(migration|post-copy)")]
     private static partial Regex PausedByMigration();
+
+    [GeneratedRegex("^<domstatus state='paused' reason='(?!watchdog|panicked)")]
+    private static partial Regex Paused();
 }

@@ -43,8 +43,22 @@ public sealed class HealthDecisionTests
         Assert.Equal("pve1: nothing; pve2: nothing", Told(22));
         Assert.Equal("pve1: nothing; pve2: nothing", Told(32));
 
-        string Told(int second) => string.Join("; ", sent.Due(cluster.State, TimeSpan.FromSeconds(second)).Select(
+        string Told(int second) => string.Join("; ", sent.Due(cluster.State, new Dictionary<NodeName, NodeReport>(), TimeSpan.FromSeconds(second)).Select(
             told => $"{told.Session.Node}: {(told.Checks.IsEmpty ? "nothing" : string.Join(", ", told.Checks.Keys))}{string.Concat(told.LeftAlone.Select(id => $", hands off {id}"))}"));
+    }
+
+    [Theory]
+    [InlineData("nas", true, true)]
+    [InlineData("nas", false, false)]
+    [InlineData("other", false, true)]
+    public void A_guest_is_not_checked_while_its_node_does_not_reach_its_storage(string storage, bool isUp, bool isChecked)
+    {
+        var cluster = new Cluster(1);
+        cluster.Add(1, With(1) with { Disks = [new DiskDefinition("nas", "/nas/vm-1.raw")] }, on: 1).Run();
+        var report = cluster.Seen().Reports[Cluster.Node(1)];
+        var reports = new Dictionary<NodeName, NodeReport> { [Cluster.Node(1)] = report with { Storages = report.Storages.SetItem(storage, new StorageSight(isUp)) } };
+
+        Assert.Equal(isChecked, new SentChecks().Due(cluster.State, reports, TimeSpan.Zero).Single().Checks.ContainsKey(Cluster.Vm(1)));
     }
 
     [Fact]
