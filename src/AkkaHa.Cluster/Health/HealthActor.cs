@@ -16,7 +16,7 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
         public static Due Instance { get; } = new();
     }
 
-    private sealed record Looked(CheckOutcome Answer, bool IsPaused);
+    private sealed record Looked(CheckOutcome Answer, RunningGuest? Guest);
 
     private readonly NodeContext _node;
     private readonly IGuestChecker _checker;
@@ -42,7 +42,7 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
         _health = new GuestHealth(Now);
         Receive<Due>(_ => Ask());
         Receive<CheckOutcome>(LookFirst);
-        Receive<Looked>(m => OnAnswer(m.IsPaused ? m.Answer with { Detail = "it is paused" } : m.Answer, m.IsPaused));
+        Receive<Looked>(m => Take(_health.Failed(_check, m.Guest, Now), m.Answer));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -62,25 +62,29 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
 
     private void LookFirst(CheckOutcome answer)
     {
-        if (answer.Verdict != CheckVerdict.Failed || !_health.IsPauseSought(_check, Now))
+        if (answer.Verdict != CheckVerdict.Failed || !_health.AsksHypervisor(_check, Now))
         {
-            OnAnswer(answer, isPaused: false);
+            OnAnswer(answer);
             return;
         }
 
         _node.VmHost.ListAsync(_stopped.Token).PipeTo(
             Self,
             Self,
-            guests => new Looked(answer, guests.Any(guest => guest.Id == _id && GuestHealth.IsExcused(guest))),
-            _ => new Looked(answer, IsPaused: false));
+            guests => new Looked(answer, guests.FirstOrDefault(guest => guest.Id == _id)),
+            _ => new Looked(answer, null));
     }
 
-    private void OnAnswer(CheckOutcome answer, bool isPaused)
+    private void OnAnswer(CheckOutcome answer) => Take(
+        answer.Verdict is CheckVerdict.Postponed or CheckVerdict.Impossible
+            ? _health.Excused(mayPass: answer.Verdict == CheckVerdict.Postponed)
+            : _health.After(_check, answer.Verdict == CheckVerdict.Passed, Now),
+        answer);
+
+    private void Take((GuestHealth Next, HealthStep? Step) judged, CheckOutcome answer)
     {
         Timers.StartSingleTimer("due", Due.Instance, _check.Interval);
-        (_health, HealthStep? step) = isPaused ? _health.Paused(Now)
-            : answer.Verdict is CheckVerdict.Postponed or CheckVerdict.Impossible ? _health.Excused(mayPass: answer.Verdict == CheckVerdict.Postponed)
-            : _health.After(_check, answer.Verdict == CheckVerdict.Passed, Now);
+        (_health, var step) = judged;
         switch (step)
         {
             case HealthStep.Ready:
@@ -104,7 +108,7 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
                 Context.Parent.Tell(new GuestHangs(_process, GivesUp: true, answer.Detail));
                 break;
             case HealthStep.Postponed:
-                _log.Warning("{0}: the health of {1} cannot be checked now: {2}", _node.Self, _id, answer.Detail);
+                _log.Warning("{0}: the health of {1} cannot be checked now: {2}", _node.Self, _id, answer.Verdict == CheckVerdict.Failed ? "it is paused" : answer.Detail);
                 break;
             case HealthStep.Unchecked:
                 Tell(EventKinds.GuestUnchecked, $"the health of {_id} on {_node.Self} cannot be checked ({_check.Describe()}): {answer.Detail}");

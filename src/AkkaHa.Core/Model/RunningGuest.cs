@@ -59,6 +59,9 @@ public sealed record RunningGuest(string Name, Guid Uuid, int ProcessId, RunStat
     /// <summary>Another process on this node that is a copy of it and writes its disks; null where there is none.</summary>
     public int? SecondCopy { get; init; }
 
+    /// <summary>How long ago it has rebooted within its process; null where none was heard of.</summary>
+    public TimeSpan? SinceReboot { get; init; }
+
     /// <summary>How long its process has lived.</summary>
     public TimeSpan Uptime { get; init; }
 }

@@ -66,8 +66,17 @@ public sealed record GuestHealth(TimeSpan Since)
     public (GuestHealth Next, HealthStep? Step) Excused(bool mayPass) =>
         (this with { Excuse = mayPass }, Excuse == mayPass ? null : mayPass ? HealthStep.Postponed : HealthStep.Unchecked);
 
-    /// <summary>Whether the hypervisor is asked for a pause when a check fails now. Not while a guest boots: that may cost a command for each guest of the node.</summary>
-    public bool IsPauseSought(HealthCheck check, TimeSpan now) => WasPaused || After(check, hasPassed: false, now).Step != HealthStep.Booting;
+    /// <summary>A check has failed, and the hypervisor was asked. A guest that was well and reboots has its grace again; one that reboots in a loop has it once.</summary>
+    /// <param name="check">How the guest is looked after.</param>
+    /// <param name="guest">What the hypervisor says of it; null where it says nothing.</param>
+    /// <param name="now">The monotonic time.</param>
+    public (GuestHealth Next, HealthStep? Step) Failed(HealthCheck check, RunningGuest? guest, TimeSpan now) =>
+        guest is not null && IsExcused(guest) ? Paused(now)
+        : HasPassed && guest?.SinceReboot is { } since && since < check.Grace ? (new GuestHealth(now - since) { Resets = Resets }, HealthStep.Booting)
+        : After(check, hasPassed: false, now);
+
+    /// <summary>Whether the hypervisor is asked when a check fails now. Not while a guest boots: that may cost a command for each guest of the node.</summary>
+    public bool AsksHypervisor(HealthCheck check, TimeSpan now) => WasPaused || After(check, hasPassed: false, now).Step != HealthStep.Booting;
 
     /// <summary>Whether a guest fails its check because a person, a migration or its disk has paused it. It does not hang then.</summary>
     public static bool IsExcused(RunningGuest guest) => guest is { SeemsPaused: true } or { State: RunState.Paused, Standstill: not (Standstill.Watchdog or Standstill.Asleep) };

@@ -22,10 +22,14 @@ internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess proc
     /// <summary>Why it stood still when it was asked last; none if it did not.</summary>
     public Standstill Standstill { get; set; }
 
+    /// <inheritdoc cref="RunningGuest.SinceReboot" />
+    protected virtual TimeSpan? SinceReboot => null;
+
     public RunningGuest Report(RunState state) => new(name, uuid, process.Id, state)
     {
         Token = GuestToken.OfProcess(process.Id),
         Standstill = state is RunState.Paused or RunState.Stopped ? Standstill : Standstill.None,
+        SinceReboot = SinceReboot,
         Uptime = ProcessStat.Read(process.Id)?.Uptime() ?? TimeSpan.Zero,
     };
 

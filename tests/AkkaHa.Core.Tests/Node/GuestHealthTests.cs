@@ -63,6 +63,17 @@ public sealed class GuestHealthTests
     public void A_pause_excuses_a_guest_unless_the_guest_itself_has_caused_it(Standstill standstill, bool isExcused) =>
         Assert.Equal(isExcused, GuestHealth.IsExcused(new RunningGuest("vm-101", Guid.Empty, 77, RunState.Paused) { Standstill = standstill }));
 
+    [Theory]
+    [InlineData(true, 5, HealthStep.Booting)]
+    [InlineData(true, 60, HealthStep.Reset)]
+    [InlineData(false, 5, HealthStep.Reset)]
+    public void A_guest_that_was_well_and_reboots_has_its_grace_again(bool wasWell, int secondsAgo, HealthStep step)
+    {
+        var rebooted = new RunningGuest("vm-101", Guid.Empty, 77, RunState.Running) { SinceReboot = TimeSpan.FromSeconds(secondsAgo) };
+
+        Assert.Equal(step, (new GuestHealth(TimeSpan.Zero) { HasPassed = wasWell, Failures = 2 }).Failed(Check, rebooted, TimeSpan.FromSeconds(1000)).Step);
+    }
+
     [Fact]
     public void After_a_pause_failures_count_anew_and_not_that_of_a_check_which_may_have_begun_in_it()
     {
@@ -70,7 +81,7 @@ public sealed class GuestHealthTests
 
         var (next, step) = resumed.After(Check, false, TimeSpan.FromSeconds(101));
 
-        Assert.True(resumed.IsPauseSought(Check, TimeSpan.FromSeconds(101)));
+        Assert.True(resumed.AsksHypervisor(Check, TimeSpan.FromSeconds(101)));
         Assert.Equal(HealthStep.Booting, step);
         Assert.Equal(HealthStep.Failing, next.After(Check, false, TimeSpan.FromSeconds(102)).Step);
     }

@@ -222,7 +222,9 @@ public abstract class HypervisorContract : IAsyncLifetime
         Assert.Null(await control.ResetAsync(Id));
 
         await Real.EventuallyAsync(() => CanaryDisk.Read(_folder["d.raw"]), report => report.State?.Boots > boots, "the second boot");
-        Assert.Equal(process, Assert.Single(await _hypervisor.ListAsync()).ProcessId);
+        var guest = Assert.Single(await _hypervisor.ListAsync());
+        Assert.Equal(process, guest.ProcessId);
+        Assert.True(_hypervisor is not Devices.Hypervisors.Qemu.QemuHypervisor || guest.SinceReboot < guest.Uptime);
         Assert.Empty(_exits.Seen);
         Assert.Equal(AgentAnswer.NoChannel, await control.PingAgentAsync(Id, Real.Patience));
         Assert.Contains("does not live on this node", await control.ResetAsync(ResourceId.Vm(999)));

@@ -25,6 +25,7 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     private volatile bool _isMigrationHeard;
     private volatile bool _isStopUnexplained;
     private volatile int _stopsAndResumes;
+    private long _rebootedAt;
 
     public GuestFiles Files => files;
 
@@ -65,6 +66,8 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
         // It ended before it could say why it had stopped, and a migration is one of the reasons.
         : _isStopUnexplained ? GuestExitReason.MigratedAway
         : GuestExitReason.Crashed;
+
+    protected override TimeSpan? SinceReboot => Volatile.Read(ref _rebootedAt) is not 0 and var at ? time.GetElapsedTime(at) : null;
 
     /// <summary>Raised for each event that has no meaning here, for migration to follow.</summary>
     public event Action<QmpEvent>? Happened;
@@ -186,6 +189,8 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
         // It may go on after that, where it was told to: only a shutdown for it is an end.
         if (happening.Name == "SHUTDOWN" && happening.Data["reason"]?.GetValue<string>() == "guest-panic")
             _guestPanicked = true;
+        if (happening.Name == "RESET")
+            Volatile.Write(ref _rebootedAt, time.GetTimestamp());
         // A migration also completes where a guest arrives, but only its source stops for it.
         if (happening.Name is "STOP" or "RESUME")
         {
