@@ -151,6 +151,11 @@ public sealed record Drill(long Index, DrillKind Kind, NodeName Node, DateTimeOf
     /// <summary>Whether a guest of the node is let run into the fault.</summary>
     public bool IsAtStake(ResourceRecord resource) => RisksAll || resource.Definition.IsCanary;
 
+    /// <summary>Whether a guest's node may only feign the loss of its storages, and the guest is no part of that. Probes take a moment to find a storage again.</summary>
+    public bool FeignsLossBeside(ResourceRecord resource, DateTimeOffset clock) =>
+        Kind == DrillKind.Storage && resource.Owner?.Node == Node && clock - StruckAt < Lasts + TimeSpan.FromSeconds(30)
+        && !IsAtStake(resource) && !Guests.Exists(hit => hit.Id == resource.Id);
+
     /// <summary>Whether a resource is not to run on a node, or to leave it, because of this drill.</summary>
     public bool KeepsOff(ResourceRecord resource, NodeName node) => IsOpen && Interrupted is null && node == Node && Kind switch
     {

@@ -17,6 +17,8 @@ public static class StorageFailures
         PlacementRound? round = null;
         foreach (var (resource, storage) in Stranded(state, seen))
         {
+            if (state.OpenDrill?.FeignsLossBeside(resource, seen.Clock) == true)
+                continue;
             if (resource.Definition.OnStorageFailure == StorageFailurePolicy.Stop)
             {
                 yield return new LeaveStorage(resource.Id, storage, null);

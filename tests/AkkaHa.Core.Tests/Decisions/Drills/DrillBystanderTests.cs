@@ -1,3 +1,4 @@
+using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;
@@ -28,5 +29,23 @@ public class DrillBystanderTests
         var drill = cluster.State.Drills[^1];
         Assert.Equal(isStruck, drill.StruckAt is not null);
         Assert.Equal(!isStruck, drill.Interrupted?.Contains("would go down there", StringComparison.Ordinal) == true);
+    }
+
+    [Theory]
+    [InlineData(25, false)]
+    [InlineData(121, true)]
+    public void A_guest_that_is_handed_to_HA_during_a_storage_drill_is_killed_only_for_a_loss_that_outlasts_the_feigned_one(int seconds, bool isKilled)
+    {
+        var cluster = new Cluster(2);
+        cluster.Storages(1, ("nfs", true));
+        cluster.Storages(2, ("nfs", true));
+        cluster.Add(1, on: 2).Run();
+        cluster.Submit(new BeginDrill(DrillKind.Storage, Cluster.Node(2)) { IsForced = true, RisksAll = true });
+        var drill = cluster.State.OpenDrill! with { RisksAll = false, Phase = DrillPhase.Struck, StruckAt = cluster.Clock };
+
+        cluster.Clock += TimeSpan.FromSeconds(seconds);
+        cluster.See(2, "nfs", new StorageSight(IsUp: false, HasFailed: true));
+
+        Assert.Equal(isKilled, StorageFailures.Decide(cluster.State with { Drills = [drill] }, cluster.Seen(), cluster.Settings).Any());
     }
 }
