@@ -41,7 +41,7 @@ public sealed record RunningGuest(string Name, Guid Uuid, int ProcessId, RunStat
     /// <summary>Why it stands still, if it does.</summary>
     public Standstill Standstill { get; init; }
 
-    /// <summary>Whether libvirt's files say that a guest is paused which nobody can ask. It counts as running, since it can go on unseen.</summary>
+    /// <summary>Whether libvirt's status file says that it is paused. It still counts as running, since it can go on unseen.</summary>
     public bool SeemsPaused { get; init; }
 
     /// <summary>Whether a start of HA's has spawned it and not let it run.</summary>

@@ -79,7 +79,7 @@ internal sealed class MigrationSteps
         // Not at the switch-over: libvirt has ended the source by then.
         if (_source.Guest is not { State: GuestState.AtSwitchOver } && StorageLostOnTarget() is { } storage)
             return Abort($"{_target.Session.Node} does not reach its storage {storage}");
-        // The hand-over kills the source. Until then it can go on if the destination is lost.
+        // The hand-over kills the source. Waiting lets the source go on if the destination is lost.
         if (_seen.Unreachable.Contains(_target.Session.Node))
             return null;
         return _source.Answer?.State == GuestState.AtSwitchOver && _target.Answer?.State == GuestState.Incoming ? new HandOver(_resource.Id) : null;
