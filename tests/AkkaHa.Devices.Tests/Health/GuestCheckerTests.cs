@@ -136,12 +136,12 @@ public sealed class GuestCheckerTests : IDisposable
     }
 
     [Fact]
+    [Requires("qemu-ga")]
     public async Task A_real_guest_agent_answers_and_its_silence_or_absence_is_told_apart()
     {
         var socket = _folder["vm-101.qga"];
         Assert.Equal(AgentAnswer.NoChannel, await PingAsync(socket, Real.Patience));
-        if (ToolPath.Find("qemu-ga") is not { } agent)
-            return;
+        var agent = ToolPath.Require("qemu-ga");
         var running = Real.Tools.RunAsync(new ToolCommand(agent, ["-m", "unix-listen", "-p", socket, "-t", _folder.Path], TimeSpan.FromMinutes(2)), _stop.Token);
         try
         {

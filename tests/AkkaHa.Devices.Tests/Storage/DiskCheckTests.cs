@@ -6,6 +6,7 @@ using AkkaHa.Devices.Tests.Hypervisors;
 
 namespace AkkaHa.Devices.Tests.Storage;
 
+[Requires("qemu-system-x86_64", "qemu-img")]
 public sealed class DiskCheckTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akkaha-disks").FullName;

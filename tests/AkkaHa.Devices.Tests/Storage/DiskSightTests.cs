@@ -5,6 +5,7 @@ using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Tests.Storage;
 
+[Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc", "qemu-img")]
 public sealed class DiskSightTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -133,10 +134,9 @@ public sealed class DiskSightTests : IDisposable
     }
 
     [Fact]
+    [Requires("/dev/loop0", "/sys/dev/block/7:0")]
     public async Task A_device_is_known_by_its_numbers()
     {
-        if (!Directory.Exists("/sys/dev/block/7:0") || !File.Exists("/dev/loop0"))
-            return;
         File.CreateSymbolicLink(_folder["disk"], "/dev/loop0");
 
         Assert.True(await AreOne("/dev/loop0", _folder["disk"]));

@@ -4,6 +4,7 @@ using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Tests.Storage;
 
+[Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc")]
 public sealed class OwnershipTests : IDisposable
 {
     private static readonly ResourceId Id = ResourceId.Vm(101);

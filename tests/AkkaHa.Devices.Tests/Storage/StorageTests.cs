@@ -4,6 +4,7 @@ using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Tests.Storage;
 
+[Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc")]
 public sealed class StorageTests : IAsyncLifetime
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(1);
