@@ -1,16 +1,48 @@
 using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Canary;
 
 public sealed class CanaryDiskTests
 {
     [Fact]
+    [Requires("nasm")]
     public async Task The_embedded_boot_sector_is_what_nasm_makes_of_the_source()
     {
         using var folder = new TempFolder();
         var source = Path.Combine(SourceRoot(), "src/AkkaHa.Devices/Canary/canary.asm");
         await Real.RunAsync("nasm", "-f", "bin", source, "-o", folder["canary.bin"]);
         Assert.Equal(File.ReadAllBytes(folder["canary.bin"]), CanaryDisk.BootSector());
+    }
+
+    [Theory]
+    [InlineData("write_aio", 1)]
+    [InlineData("write_aio", 10)]
+    [InlineData("read_aio", 1)]
+    [Requires("qemu-system-x86_64")]
+    public async Task The_canary_keeps_writing_after_an_IO_error_and_counts_no_conflict(string operation, int sector)
+    {
+        using var folder = new TempFolder();
+        CanaryDisk.Create(folder["d.raw"]);
+        var rules = folder.Write(
+            "rules", $"[inject-error]\nevent = \"{operation}\"\nsector = \"{sector}\"\nonce = \"on\"\n");
+        using var qemu = ChildProcess.Start(new ChildOptions("qemu-system-x86_64",
+        [
+            "-accel", "tcg", "-m", "16", "-nodefaults", "-display", "none", "-serial", $"file:{folder["serial"]}",
+            "-drive", $"file=blkdebug:{rules}:{folder["d.raw"]},format=raw,if=ide",
+        ]));
+        try
+        {
+            var state = await Real.EventuallyAsync(
+                () => CanaryDisk.Read(folder["d.raw"]).State, seen => seen?.Counter > 5, "writes after the error");
+
+            Assert.Equal(0u, state!.Conflicts);
+            Assert.Contains("IOERR", File.ReadAllText(folder["serial"]));
+        }
+        finally
+        {
+            await qemu.Process.KillAndWaitAsync(Real.Patience, Real.Time);
+        }
     }
 
     [Fact]
