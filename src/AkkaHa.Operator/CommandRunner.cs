@@ -35,6 +35,22 @@ internal static class CommandRunner
             await Error.WriteLineAsync(e.Message).ConfigureAwait(false);
             return ifFailed ?? ExitCodes.Failed;
         }
+        catch (Exception e) when (e is not DotNetNeededException)
+        {
+            await Error.WriteLineAsync(Unexpected(e)).ConfigureAwait(false);
+            return ifFailed ?? ExitCodes.Failed;
+        }
+    }
+
+    private static string Unexpected(Exception error)
+    {
+        // Under systemd nobody can repeat the run, so the journal gets the details at once.
+        var wantsDetails = Environment.GetEnvironmentVariable("AKKAHA_DEBUG") == "1"
+            || Environment.GetEnvironmentVariable("SYSTEMD_EXEC_PID") == $"{Environment.ProcessId}";
+        return wantsDetails
+            ? error.ToString()
+            : $"Unexpected error: {error.GetBaseException().Message}{Environment.NewLine}"
+                + "Run the command again with AKKAHA_DEBUG=1 to get details for a bug report.";
     }
 
     /// <summary>A table as wide as the terminal at most: the longest cells go on in further lines.</summary>

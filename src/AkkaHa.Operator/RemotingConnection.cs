@@ -14,6 +14,8 @@ internal sealed class RemotingConnection : IGatewayConnection
 
     public RemotingConnection(NodeEndpoint node)
     {
+        // Akka.Remote would wrap the reason in several layers of its own exceptions.
+        node.Tls?.Files.Verify();
         var config = ConfigurationFactory.ParseString("""
             akka {
               loglevel = OFF

@@ -9,7 +9,11 @@ namespace AkkaHa.Cli.Commands;
 internal static class CommandLine
 {
     /// <summary>What is told to stop puts things back first: a node leaves its cluster. The default of 2 s would cut that off.</summary>
-    public static InvocationConfiguration Invocation { get; } = new() { ProcessTerminationTimeout = TimeSpan.FromMinutes(1) };
+    public static InvocationConfiguration Invocation { get; } = new()
+    {
+        ProcessTerminationTimeout = TimeSpan.FromMinutes(1),
+        EnableDefaultExceptionHandler = false,
+    };
 
     // A daemon whose host is shut down sees to its guests first: HostShutdown.Limit, and what a clean leave takes.
     private static readonly TimeSpan NodePatience = TimeSpan.FromMinutes(13);

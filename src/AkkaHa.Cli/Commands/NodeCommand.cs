@@ -1,8 +1,10 @@
 using System.CommandLine;
+using System.Runtime.CompilerServices;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node;
 using AkkaHa.Node.Checks;
 using AkkaHa.Node.Settings;
+using AkkaHa.Node.State;
 using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Commands;
@@ -26,6 +28,9 @@ internal static class NodeCommand
     public static async Task<int> Check(FileInfo config)
     {
         var settings = SettingsReader.ReadFile(config.FullName);
+        // Reading the journal takes an actor system. A child process does it, because 'setup' continues afterwards.
+        if (!RuntimeFeature.IsDynamicCodeSupported && File.Exists(StateStore.JournalIn(settings.DataDirectory)))
+            return await DotNetProgram.RunAsync("node", "check", "--config", config.FullName).ConfigureAwait(false);
         var time = SystemClock.Instance;
         var tools = new ToolRunner(time);
         var check = new NodeCheck(settings, new DeviceFactory(time, tools), tools, time);

@@ -37,9 +37,10 @@ public sealed class CertificateAuthority(string folder, TimeProvider time)
     {
         if (File.Exists(CertificateFile) || File.Exists(KeyFile))
             throw new InvalidOperationException($"{folder} holds a certificate authority already; nothing was changed.");
+        var subject = CertificateNames.Subject(name, role: null);
         Directory.CreateDirectory(folder);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest(new X500DistinguishedName($"CN={name}"), key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, true, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
@@ -63,20 +64,63 @@ public sealed class CertificateAuthority(string folder, TimeProvider time)
             throw new InvalidOperationException($"{folder} holds no certificate authority; make one with 'akkaha certificate authority --folder {folder}'.");
         if (File.Exists(file))
             throw new InvalidOperationException($"{file} is there already; nothing was changed.");
-        using var authority = X509Certificate2.CreateFromPemFile(CertificateFile, KeyFile);
+        using var authority = Load();
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest(role is null ? new X500DistinguishedName($"CN={name}") : CertificateNames.Subject(name, role), key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest(CertificateNames.Subject(name, role), key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerUse), new Oid(ClientUse)], false));
         request.CertificateExtensions.Add(Names(hosts.Count > 0 ? hosts : [name]));
+        // Strict clients, such as Python 3.13, reject a chain without key identifiers.
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
+        request.CertificateExtensions.Add(KeyIdentifierOf(authority));
         var now = time.GetUtcNow();
+        if (now >= authority.NotAfter)
+        {
+            throw new InvalidOperationException(
+                $"{CertificateFile} has expired. Create a new authority with 'akkaha certificate authority'.");
+        }
+
         var end = now + validity;
         if (end > authority.NotAfter)
             end = authority.NotAfter;
-        using var issued = request.Create(authority, now - Backdated, end, RandomNumberGenerator.GetBytes(SerialBytes));
+        var start = now - Backdated < authority.NotBefore ? authority.NotBefore : now - Backdated;
+        using var issued = request.Create(authority, start, end, RandomNumberGenerator.GetBytes(SerialBytes));
         using var own = issued.CopyWithPrivateKey(key);
         SecretFile.Write(file, own.Export(X509ContentType.Pkcs12, password));
+    }
+
+    private X509Certificate2 Load()
+    {
+        try
+        {
+            return X509Certificate2.CreateFromPemFile(CertificateFile, KeyFile);
+        }
+        catch (Exception e) when (e is CryptographicException or ArgumentException)
+        {
+            throw new InvalidOperationException(
+                $"The certificate authority in {folder} cannot be used: {e.Message} "
+                + "Restore ca.pem and ca-key.pem from a backup.", e);
+        }
+    }
+
+    private static X509AuthorityKeyIdentifierExtension KeyIdentifierOf(X509Certificate2 authority)
+    {
+        var hasKeyId = authority.Extensions.OfType<X509SubjectKeyIdentifierExtension>().Any();
+        return X509AuthorityKeyIdentifierExtension.CreateFromCertificate(
+            authority, includeKeyIdentifier: hasKeyId, includeIssuerAndSerial: !hasKeyId);
+    }
+
+    private static void AddDnsName(SubjectAlternativeNameBuilder names, string host)
+    {
+        try
+        {
+            names.AddDnsName(host);
+        }
+        catch (ArgumentException e)
+        {
+            throw new FormatException($"'{host}' is not a host name or an IP address. Give one with --host.", e);
+        }
     }
 
     private static X509Extension Names(IEnumerable<string> hosts)
@@ -87,7 +131,7 @@ public sealed class CertificateAuthority(string folder, TimeProvider time)
             if (IPAddress.TryParse(host, out var address))
                 names.AddIpAddress(address);
             else
-                names.AddDnsName(host);
+                AddDnsName(names, host);
         }
 
         return names.Build();

@@ -10,6 +10,10 @@ namespace AkkaHa.Devices.Security;
 /// <param name="Authority">The certificates (PEM) that the other side's must chain to; null for those the machine trusts.</param>
 public sealed record CertificateFiles(string Certificate, string? PasswordFile, string? Authority)
 {
+    /// <summary>Checks that the files can be used.</summary>
+    /// <exception cref="InvalidOperationException">A file cannot be used; says which, and why.</exception>
+    public void Verify() => Read().Own.Dispose();
+
     /// <summary>Reads them.</summary>
     /// <exception cref="InvalidOperationException">A file cannot be used; says which, and why.</exception>
     internal CertificateContent Read()

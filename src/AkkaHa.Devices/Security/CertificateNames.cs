@@ -21,6 +21,8 @@ internal static class CertificateNames
     /// <summary>The distinguished name of somebody who may do only a part; null for the role where that is everything.</summary>
     public static X500DistinguishedName Subject(string name, string? role)
     {
+        if (string.IsNullOrWhiteSpace(name))
+            throw new FormatException("The certificate's name is empty. Give a name, such as that of a node or a person.");
         var subject = new X500DistinguishedNameBuilder();
         if (role is not null)
             subject.AddOrganizationalUnitName(RolePrefix + role);

@@ -1,10 +1,9 @@
-using AkkaHa.Cli.Commands;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Operator;
 
-namespace AkkaHa.Native;
+namespace AkkaHa.Cli.Commands;
 
-/// <summary>The .NET program beside this one: it has the same commands, and runs nodes, labs and simulations.</summary>
+/// <summary>The .NET program beside the native one: it has the same commands, and runs nodes, labs and simulations.</summary>
 internal static class DotNetProgram
 {
     private static string File => Path.Combine(AppContext.BaseDirectory, "akkaha-node");
@@ -16,10 +15,18 @@ internal static class DotNetProgram
     /// <returns>Only if that fails.</returns>
     public static int Become(string[] args)
     {
-        // A package brings its own runtime along.
-        var runtime = Path.Combine(AppContext.BaseDirectory, "dotnet");
-        var problem = ProcessImage.Replace(File, args, Directory.Exists(runtime) ? new Dictionary<string, string> { ["DOTNET_ROOT"] = runtime } : []);
+        var problem = ProcessImage.Replace(File, args, Variables());
         Console.Error.WriteLine($"{File}, the .NET part of AkkaHa, cannot be started: {problem}. Install AkkaHa anew, with all its files.");
         return ExitCodes.Failed;
+    }
+
+    /// <summary>Runs it as a child that shares this process's terminal, and returns its exit code.</summary>
+    public static Task<int> RunAsync(params string[] args) => TerminalTool.RunAsync(File, args, Variables());
+
+    // A package brings its own runtime along.
+    private static Dictionary<string, string> Variables()
+    {
+        var runtime = Path.Combine(AppContext.BaseDirectory, "dotnet");
+        return Directory.Exists(runtime) ? new() { ["DOTNET_ROOT"] = runtime } : [];
     }
 }
