@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Text.RegularExpressions;
 using AkkaHa.Cli.Commands;
+using AkkaHa.Lab;
 using AkkaHa.TestSupport;
 
 namespace AkkaHa.Cli.Tests;
@@ -35,6 +37,24 @@ public sealed class ReleasedCommandsTests : IDisposable
             else
                 Assert.Contains(value, read.Tokens.Select(token => token.Value));
         }
+    }
+
+    [Fact]
+    public async Task Every_command_and_option_of_03a21de_exists()
+    {
+        var released = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "released", "03a21de-commands.txt"));
+        // The simulation cannot be loaded into this process.
+        var help = await Akkaha.Run(_scratch.Folder, "simulate", "--help");
+        var simulate = Regex.Matches(help.Output, @"^  (--[a-z-]+)", RegexOptions.Multiline);
+
+        string[] current =
+        [
+            .. Spellings(_root),
+            .. Spellings(new Command("akkaha") { LabCommand.Create() }),
+            .. simulate.Select(option => $"simulate {option.Groups[1]}"),
+        ];
+
+        Assert.Empty(released.Except(current));
     }
 
     [Fact]
@@ -77,6 +97,13 @@ public sealed class ReleasedCommandsTests : IDisposable
             Assert.True(exitCode == result.ExitCode, $"akkaha {line} ended with {result.ExitCode}: {result.Output}{result.Error}");
         }
     }
+
+    private static IEnumerable<string> Spellings(Command command) =>
+        command.Options.SelectMany(option => option.Aliases.Append(option.Name)).Concat(
+            from child in command.Subcommands
+            from name in child.Aliases.Append(child.Name)
+            from rest in Spellings(child).Append("")
+            select $"{name} {rest}".TrimEnd());
 
     private static string PathOf(CommandResult result) =>
         result.Parent is CommandResult { Command: not RootCommand } parent ? $"{PathOf(parent)} {result.Command.Name}" : result.Command.Name;
