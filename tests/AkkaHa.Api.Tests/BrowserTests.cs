@@ -11,6 +11,7 @@ namespace AkkaHa.Api.Tests;
 /// The page in a real browser, served by the real server. AKKAHA_SCREENSHOTS names a folder for a picture of every page, at the width of a telephone and of a desk,
 /// dark and light.
 /// </summary>
+[Trait("Tier", "System")]
 public sealed class BrowserTests
 {
     private static readonly string[] _pages = ["", "nodes", "rules", "what-if", "drills", "drill/9", "history", "guest/vm:100", "edit/vm:100", "add"];

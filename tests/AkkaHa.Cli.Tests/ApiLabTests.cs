@@ -4,6 +4,7 @@ namespace AkkaHa.Cli.Tests;
 
 /// <summary>The API of real nodes.</summary>
 [Collection(LabCollection.Name)]
+[Trait("Tier", "System")]
 public sealed class ApiLabTests : IDisposable
 {
     private readonly Scratch _scratch = new();

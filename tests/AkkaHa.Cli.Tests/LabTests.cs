@@ -3,6 +3,7 @@ using System.Diagnostics;
 namespace AkkaHa.Cli.Tests;
 
 [Collection(LabCollection.Name)]
+[Trait("Tier", "System")]
 public sealed class LabTests : IDisposable
 {
     private readonly Scratch _scratch = new();

@@ -5,6 +5,8 @@ using AkkaHa.TestSupport;
 namespace AkkaHa.Cli.Tests;
 
 /// <summary>A cluster of one node whose guests the real libvirt runs.</summary>
+[Requires("root", "libvirtd", "virsh", "qemu-system-x86_64")]
+[Trait("Tier", "System")]
 public sealed class LibvirtNodeTests : IDisposable
 {
     private readonly Scratch _scratch = new();

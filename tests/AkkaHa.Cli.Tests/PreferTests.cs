@@ -1,6 +1,7 @@
 namespace AkkaHa.Cli.Tests;
 
 [Collection(LabCollection.Name)]
+[Trait("Tier", "System")]
 public sealed class PreferTests : IDisposable
 {
     private readonly Scratch _scratch = new();

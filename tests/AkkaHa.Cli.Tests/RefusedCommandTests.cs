@@ -4,6 +4,7 @@ namespace AkkaHa.Cli.Tests;
 
 /// <summary>What only a running cluster can know to be wrong.</summary>
 [Collection(LabCollection.Name)]
+[Trait("Tier", "System")]
 public sealed partial class RefusedCommandTests : IDisposable
 {
     private readonly Scratch _scratch = new();

@@ -3,6 +3,8 @@ using System.Diagnostics;
 namespace AkkaHa.Cli.Tests;
 
 [Collection(LabCollection.Name)]
+[Requires("root", "sbd", "/dev/loop-control")]
+[Trait("Tier", "System")]
 public sealed class SbdTests : IDisposable
 {
     private readonly Scratch _scratch = new();

@@ -3,6 +3,7 @@ using AkkaHa.TestSupport;
 namespace AkkaHa.Cli.Tests;
 
 [Collection(LabCollection.Name)]
+[Trait("Tier", "System")]
 public sealed class TlsTests : IDisposable
 {
     private readonly Scratch _scratch = new();

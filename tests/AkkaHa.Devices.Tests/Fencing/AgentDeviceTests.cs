@@ -6,6 +6,7 @@ using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Devices.Tests.Fencing;
 
+[Requires("ipmi_sim", "ipmitool", "fence_ipmilan", "snmpd")]
 public sealed class AgentDeviceTests
 {
     private static readonly FenceTiming Patient = new() { Deadline = TimeSpan.FromSeconds(40), CallTimeout = TimeSpan.FromSeconds(25) };

@@ -6,6 +6,7 @@ using AkkaHa.Devices.Tests.Machines;
 namespace AkkaHa.Devices.Tests.Fencing;
 
 /// <summary>The last test has found the node's own BMC at its address. A real one answers there now.</summary>
+[Requires("ipmi_sim", "ipmitool")]
 public sealed class IdentifiedDeviceTests : IAsyncLifetime
 {
     private static readonly SystemUuid _elsewhere = SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465131")!;

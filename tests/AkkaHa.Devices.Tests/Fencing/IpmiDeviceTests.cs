@@ -6,6 +6,7 @@ using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Devices.Tests.Fencing;
 
+[Requires("ipmi_sim", "ipmitool")]
 public sealed class IpmiDeviceTests : IAsyncLifetime
 {
     private LabPower _lab = null!;

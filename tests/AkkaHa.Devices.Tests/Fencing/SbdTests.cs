@@ -9,6 +9,7 @@ using AkkaHa.Devices.Tests.Watchdog;
 
 namespace AkkaHa.Devices.Tests.Fencing;
 
+[Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc", "sbd", "/dev/loop-control")]
 public sealed class SbdTests : IAsyncLifetime
 {
     private static readonly Guid Uuid = Guid.Parse("7a27e9d0-66d4-4e59-9547-01e8d8e1acfe");

@@ -7,6 +7,7 @@ using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Fencing;
 
+[Requires("root", "sshd", "ssh")]
 public sealed class SshDeviceTests : IAsyncLifetime
 {
     private readonly TempFolder _folder = new();

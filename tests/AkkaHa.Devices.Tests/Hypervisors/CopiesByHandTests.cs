@@ -12,6 +12,7 @@ using AkkaHa.Devices.Watchdog;
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
 /// <summary>Copies of HA's guests that somebody has started with QEMU itself, past the hypervisor's driver.</summary>
+[Requires("root", "qemu-system-x86_64", "qemu-img")]
 public sealed partial class CopiesByHandTests : IDisposable
 {
     private static readonly ResourceId Id = ResourceId.Vm(4711);

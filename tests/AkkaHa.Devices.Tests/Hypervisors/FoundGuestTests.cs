@@ -6,6 +6,7 @@ using AkkaHa.Devices.Hypervisors.Libvirt;
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
 /// <summary>What hypervisors tell of guests that HA does not care for.</summary>
+[Requires("qemu-system-x86_64")]
 public sealed class FoundGuestTests
 {
     // As 'virsh dumpxml' describes a guest that virt-manager has made.

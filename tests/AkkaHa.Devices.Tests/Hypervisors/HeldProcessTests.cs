@@ -10,6 +10,7 @@ namespace AkkaHa.Devices.Tests.Hypervisors;
 /// <summary>Processes that the kernel holds for a storage that hangs. To the feeders of other tests some of them are guests, so these run alone.</summary>
 [CollectionDefinition(nameof(HeldProcessTests), DisableParallelization = true)]
 [Collection(nameof(HeldProcessTests))]
+[Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc", "qemu-system-x86_64")]
 public sealed class HeldProcessTests : IAsyncLifetime
 {
     private static readonly ResourceId Id = ResourceId.Vm(4711);

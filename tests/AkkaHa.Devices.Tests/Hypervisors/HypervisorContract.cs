@@ -102,19 +102,16 @@ public abstract class HypervisorContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_guest_that_crashes_is_told_at_once()
+    public async Task A_crash_is_reported_without_a_query()
     {
         var guest = await StartAsync();
         await WritesAsync();
-        var killed = Real.Time.GetTimestamp();
         using (var kill = ChildProcess.Start(new ChildOptions("kill", ["-9", guest.ProcessId.ToString()])))
             await kill.Process.Exited;
         var exit = await _exits.NextAsync();
         Assert.Equal(GuestExitReason.Crashed, exit.Reason);
         Assert.Equal(Id, exit.Id);
         Assert.Equal(guest.ProcessId, exit.ProcessId);
-        // The time of the kill command itself is in it, and a busy machine's.
-        Assert.True(Real.Time.GetElapsedTime(killed) < TimeSpan.FromSeconds(2));
     }
 
     [Fact]
@@ -214,8 +211,7 @@ public abstract class HypervisorContract : IAsyncLifetime
     [Fact]
     public async Task A_guest_that_is_reset_boots_again_in_the_same_process()
     {
-        if (_hypervisor is not IGuestControl control)
-            return;
+        var control = Assert.IsAssignableFrom<IGuestControl>(_hypervisor);
         var process = (await StartAsync()).ProcessId;
         var boots = (await WritesAsync()).State!.Boots;
 

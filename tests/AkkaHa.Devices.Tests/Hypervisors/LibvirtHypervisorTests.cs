@@ -9,6 +9,7 @@ namespace AkkaHa.Devices.Tests.Hypervisors;
 
 /// <summary>Guests that the real libvirt runs with the real QEMU.</summary>
 [Collection(LibvirtCollection.Name)]
+[Requires("root", "libvirtd", "virsh", "qemu-system-x86_64")]
 public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorContract
 {
     private static readonly ResourceId Id = ResourceId.Vm(102);

@@ -12,6 +12,7 @@ namespace AkkaHa.Devices.Tests.Hypervisors;
 
 /// <summary>A guest that two real libvirts move between them, with its disk on a server that both reach.</summary>
 [Collection(LibvirtCollection.Name)]
+[Requires("root", "libvirtd", "virsh", "qemu-system-x86_64")]
 public sealed class LibvirtMigrationTests : IAsyncLifetime
 {
     private static readonly ResourceId Id = ResourceId.Vm(103);

@@ -6,6 +6,7 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
 /// <summary>Guests run by OCF agents: a real one, and a script that fails when it is told to.</summary>
+[Requires("/usr/lib/ocf")]
 public sealed class OcfHypervisorTests : IDisposable
 {
     private static readonly ResourceId Id = ResourceId.Vm(101);

@@ -7,6 +7,7 @@ using AkkaHa.Devices.Hypervisors.Qmp;
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
 /// <summary>Asks a real QEMU what a guest has.</summary>
+[Requires("qemu-system-x86_64")]
 public sealed class QemuGuestHardwareTests : IDisposable
 {
     private static readonly ResourceId _id = ResourceId.Vm(101);

@@ -6,6 +6,7 @@ using AkkaHa.Devices.Hypervisors.Qmp;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
+[Requires("qemu-system-x86_64")]
 public sealed class QemuHypervisorTests : HypervisorContract
 {
     private protected override IHypervisor Make(string runDirectory, string node) => new QemuHypervisor(Settings(runDirectory, node), Real.Tools, Real.Time);

@@ -7,6 +7,7 @@ using AkkaHa.Devices.Tests.Network;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
+[Requires("qemu-system-x86_64")]
 public sealed partial class QemuMigrationTests : IAsyncLifetime
 {
     private static readonly ResourceId Id = ResourceId.Vm(101);

@@ -9,6 +9,7 @@ using AkkaHa.Devices.Tests.Network;
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
 /// <summary>No process of a guest lives, and a write to its block device waits in the kernel. The device is a loop device on a file system that is frozen.</summary>
+[Requires("qemu-system-x86_64", "/dev/loop-control")]
 public sealed class QueuedWritesTests : IAsyncLifetime
 {
     private static readonly ResourceId Id = ResourceId.Vm(4714);

@@ -8,6 +8,7 @@ using AkkaHa.Devices.Tests.Network;
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
 /// <summary>A guest has its disk on a mounted share that does not answer. The share is a mount of FUSE whose client reads no request; when that ends, all of them fail.</summary>
+[Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc", "qemu-system-x86_64")]
 public sealed class ShareWritesTests : IAsyncLifetime
 {
     private static readonly ResourceId Id = ResourceId.Vm(4715);

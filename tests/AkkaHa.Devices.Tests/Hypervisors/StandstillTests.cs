@@ -10,6 +10,7 @@ using AkkaHa.TestSupport;
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
 /// <summary>Guests of a real QEMU that do nothing, and how it is told.</summary>
+[Requires("qemu-system-x86_64", "qemu-nbd")]
 public sealed class StandstillTests : IAsyncLifetime
 {
     // Each is a boot sector's first instructions: a value to a port, and then a halt for ever.

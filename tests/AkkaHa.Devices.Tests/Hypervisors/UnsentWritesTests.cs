@@ -11,6 +11,7 @@ using AkkaHa.Devices.Tests.Network;
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
 /// <summary>A guest has ended, and the kernel still holds what it wrote to its disk on the network.</summary>
+[Requires("qemu-system-x86_64")]
 public sealed class UnsentWritesTests : IDisposable
 {
     private static readonly ResourceId Id = ResourceId.Vm(4712);

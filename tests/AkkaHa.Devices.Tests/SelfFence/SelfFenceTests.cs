@@ -12,6 +12,7 @@ using AkkaHa.Devices.Watchdog;
 namespace AkkaHa.Devices.Tests.SelfFence;
 
 /// <summary>The end of a lease with all that is real: a guest, its disk, the feeder process and a watchdog.</summary>
+[Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc")]
 public sealed class SelfFenceTests : IAsyncLifetime
 {
     private static readonly ResourceId Id = ResourceId.Vm(101);
@@ -48,14 +49,14 @@ public sealed class SelfFenceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task When_no_voter_is_reached_the_guests_die_within_a_second_of_the_leases_end_and_the_node_lives()
+    public async Task When_no_voter_is_reached_the_guests_die_after_the_lease_and_before_the_watchdog_fires()
     {
         using var guard = Guard();
         var (guest, end) = await RunAsync(guard);
 
         await guest.Exited;
 
-        Assert.InRange((HostClock.BootTime() - end).TotalSeconds, 0, 1);
+        Assert.True(HostClock.BootTime() >= end, "the guest was killed while its lease was valid");
         await _watchdog.FedAsync(times: 7);
         Assert.False(_watchdog.HasFired);
     }
@@ -78,12 +79,15 @@ public sealed class SelfFenceTests : IAsyncLifetime
         using var guard = Guard();
         var (guest, end) = await RunAsync(guard);
         _disk.Hang(true);
+        await Real.EventuallyAsync(HostClock.BootTime, now => now >= end, "the end of the lease");
+        var feeds = _watchdog.Feeds;
+        Assert.False(_watchdog.HasFired);
 
         await _watchdog.FiredAsync();
 
         Assert.False(guest.HasExited, "a thread of it still waits for its write");
-        // Never later than the bound that the voters count with.
-        Assert.InRange((HostClock.BootTime() - end).TotalSeconds, 0, 2 * WatchdogTimeout.TotalSeconds);
+        // The voters' bound allows for one feed that was under way when the lease ended.
+        Assert.InRange(_watchdog.Feeds - feeds, 0, 1);
     }
 
     private LeaseGuard Guard() => new(

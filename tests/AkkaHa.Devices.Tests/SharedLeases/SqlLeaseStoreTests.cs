@@ -5,6 +5,7 @@ using Npgsql;
 namespace AkkaHa.Devices.Tests.SharedLeases;
 
 /// <summary>What every database must do.</summary>
+[Requires("/usr/lib/postgresql")]
 public abstract class SqlLeaseStoreTests
 {
     private static readonly TimeSpan _long = TimeSpan.FromMinutes(10);

@@ -2,6 +2,7 @@ using AkkaHa.Devices.Watchdog;
 
 namespace AkkaHa.Devices.Tests.Watchdog;
 
+[Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc")]
 public sealed class LinuxWatchdogTests
 {
     [Fact]

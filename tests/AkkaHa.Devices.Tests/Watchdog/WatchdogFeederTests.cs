@@ -9,6 +9,7 @@ using AkkaHa.Devices.Watchdog;
 
 namespace AkkaHa.Devices.Tests.Watchdog;
 
+[Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc")]
 public sealed class WatchdogFeederTests : IAsyncLifetime
 {
     private FuseWatchdog _fuse = null!;

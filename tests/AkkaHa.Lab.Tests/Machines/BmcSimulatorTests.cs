@@ -4,6 +4,7 @@ using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Lab.Tests.Machines;
 
+[Requires("ipmi_sim", "ipmitool")]
 public sealed class BmcSimulatorTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Lab.Tests.Machines;
 
+[Requires("qemu-system-x86_64")]
 public sealed class LabMachineTests : IAsyncLifetime
 {
     private readonly TempFolder _folder = new();

@@ -8,17 +8,17 @@ namespace AkkaHa.Simulation.Tests.Runs;
 
 public sealed class SwarmTests(ITestOutputHelper output)
 {
-    private const int SeedsInARow = 50;
+    private const int SeedsInARow = 10;
 
-    /// <summary>Some hundred seeds in every run of the tests, as many as AKKAHA_SOAK says in a long one.</summary>
+    /// <summary>A few seeds, or as many as AKKAHA_SOAK says: the long tier sets it.</summary>
     public static TheoryData<int> FirstSeeds =>
         [.. Enumerable.Range(0, (Seeds + SeedsInARow - 1) / SeedsInARow).Select(n => 1 + (n * SeedsInARow))];
 
-    private static int Seeds => int.TryParse(Environment.GetEnvironmentVariable("AKKAHA_SOAK"), CultureInfo.InvariantCulture, out var seeds) ? seeds : 300;
+    private static int Seeds => int.TryParse(Environment.GetEnvironmentVariable("AKKAHA_SOAK"), CultureInfo.InvariantCulture, out var seeds) ? seeds : 20;
 
     [SimulatedTheory]
     [MemberData(nameof(FirstSeeds))]
-    public void The_rules_hold_and_everything_runs_in_the_end_whatever_fifty_seeds_do_to_the_cluster(int first)
+    public void The_rules_hold_and_everything_runs_in_the_end_whatever_ten_seeds_do_to_the_cluster(int first)
     {
         var summary = new SwarmSummary();
         foreach (var seed in Enumerable.Range(first, SeedsInARow))

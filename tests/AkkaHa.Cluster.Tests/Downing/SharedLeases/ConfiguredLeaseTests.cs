@@ -9,6 +9,8 @@ namespace AkkaHa.Cluster.Tests.Downing.SharedLeases;
 
 /// <summary>Leases as an application gets them: named in its configuration, in real time.</summary>
 [Collection(PostgreSqlCollection.Name)]
+[Trait("Tier", "System")]
+[Requires("/usr/lib/postgresql")]
 public sealed class ConfiguredLeaseTests(PostgreSqlCluster server) : IAsyncLifetime
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
