@@ -90,29 +90,9 @@ internal static class AkkaConfiguration
             }
             """)
             .WithFallback(RemotingConfiguration.Of(settings.Self.Host, settings.Self.Port, settings.Tls, settings.Nodes.Values.SelectMany(n => n.Names)))
-            .WithFallback(Persistence(StateStore.JournalIn(settings.DataDirectory)))
+            .WithFallback(ConfigurationFactory.ParseString(StateJournal.Plugins))
             .WithFallback(ConfigurationFactory.ParseString(AkkaHaSerializer.Configuration));
     }
-
-    /// <summary>Journal and snapshots in one SQLite file.</summary>
-    public static Config Persistence(string file) => ConfigurationFactory.ParseString($$"""
-        akka.persistence {
-          journal {
-            plugin = "akka.persistence.journal.sqlite"
-            sqlite {
-              class = {{Quoted(SqliteJournal.ClassName)}}
-              file = {{Quoted(file)}}
-            }
-          }
-          snapshot-store {
-            plugin = "akka.persistence.snapshot-store.sqlite"
-            sqlite {
-              class = {{Quoted(SqliteSnapshotStore.ClassName)}}
-              file = {{Quoted(file)}}
-            }
-          }
-        }
-        """);
 
     // By their short names, or by those of the classes that the first version had.
     private static string LeaseClass(string name) => name switch

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
+using Akka.Persistence.Sql.Config;
 using AkkaHa.Cluster;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Lrm;
@@ -41,6 +42,9 @@ public sealed class NodeDaemon
     private readonly DeviceFactory _devices;
     private readonly TimeProvider _time;
 
+    // Shared by all incarnations, so that a new one waits for a write that hangs in the previous one.
+    private readonly Lazy<DataOptionsSetup> _journal;
+
     /// <summary>Makes a node; nothing is started before <see cref="RunAsync"/>.</summary>
     /// <param name="settings">Its checked configuration.</param>
     /// <param name="devices">Makes its devices.</param>
@@ -50,6 +54,7 @@ public sealed class NodeDaemon
         _settings = settings;
         _devices = devices;
         _time = time;
+        _journal = new(() => StateJournal.Setup(StateStore.JournalIn(settings.DataDirectory)));
     }
 
     /// <summary>The way to the node for what runs beside it in this process.</summary>
@@ -64,6 +69,7 @@ public sealed class NodeDaemon
         // First of all: by its answers the others know that a node whose daemon crashed is there again, and fence it no more.
         await using var links = await _devices.LinksAsync(_settings, stop).ConfigureAwait(false);
         await using var probe = links is null ? _devices.Probe(_settings) : null;
+        _ = JournalWarmUp.Start();
         var journal = StateStore.JournalIn(_settings.DataDirectory);
         if (StateFile.LogAhead(journal) is { } problem)
             await Console.Error.WriteLineAsync($"{journal} has no write-ahead log, so a power cut can take back what {_settings.Node} has just written; start the daemon again once this is mended: {problem}").ConfigureAwait(false);
@@ -178,7 +184,8 @@ public sealed class NodeDaemon
         try
         {
             system = ActorSystem.Create(
-                AkkaConfiguration.SystemName, BootstrapSetup.Create().WithConfig(AkkaConfiguration.Of(_settings)).And(new NodeSetup(context)).And(QuietRemoting.Setup));
+                AkkaConfiguration.SystemName, BootstrapSetup.Create().WithConfig(AkkaConfiguration.Of(_settings)).And(new NodeSetup(context)).And(QuietRemoting.Setup)
+                    .And(_journal.Value));
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

@@ -1,14 +1,13 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
-using Akka.Configuration;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Host;
-using AkkaHa.Protocol;
 
 namespace AkkaHa.Node.State;
 
@@ -105,16 +104,10 @@ public static class StateStore
 
     private static async Task<StateContent> Read(string copy, string file, NodeName node, Func<Replica, ImmutableArray<JournalEvent>> then)
     {
-        var config = ConfigurationFactory.ParseString($$"""
-            akka {
-              loglevel = OFF
-              stdout-loglevel = OFF
-              coordinated-shutdown { exit-clr = off, run-by-clr-shutdown-hook = off }
-            }
-            """)
-            .WithFallback(AkkaConfiguration.Persistence(copy))
-            .WithFallback(ConfigurationFactory.ParseString(AkkaHaSerializer.Configuration));
-        using var system = ActorSystem.Create("akkaha-state", config);
+        // The condition is a constant for the Native AOT compiler, which therefore leaves the journal's libraries out.
+        using var system = RuntimeFeature.IsDynamicCodeSupported
+            ? StateJournal.StartLocalSystem(copy)
+            : throw new PlatformNotSupportedException("Reading a journal requires the .NET runtime.");
         try
         {
             var reader = system.ActorOf(Props.Create(() => new Asking(node, then)));

@@ -11,20 +11,22 @@ using Microsoft.Data.Sqlite;
 namespace AkkaHa.Node.Tests.State;
 
 /// <summary>
-/// The data directories of a cluster that an earlier version left (<c>released</c>, by commit), held against what that version said of them. pve3 lost its power.
+/// The data directories of a cluster that an earlier version left (<c>released</c>, by commit), held against what that version said of them.
+/// In the cluster of 48c1a5b, pve3 lost its power.
 /// </summary>
 // One after the other: each closes the connections of all when it ends.
 [Collection("SQLite connections")]
 public sealed class ReleasedDataTests : IDisposable
 {
-    private const long LastEntry = 56;
+    private const string First = "48c1a5b";
+    private const string Second = "03a21de";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akkaha-released").FullName;
     private readonly Transcript _said;
 
     public ReleasedDataTests()
     {
-        var released = Path.Combine(AppContext.BaseDirectory, "released", "48c1a5b");
+        var released = Path.Combine(AppContext.BaseDirectory, "released");
         foreach (var file in Directory.EnumerateFiles(released, "*", SearchOption.AllDirectories))
         {
             var copy = Path.Combine(_folder, Path.GetRelativePath(released, file));
@@ -32,7 +34,7 @@ public sealed class ReleasedDataTests : IDisposable
             File.Copy(file, copy);
         }
 
-        _said = new Transcript(File.ReadAllText(Path.Combine(_folder, "said.txt")));
+        _said = Said(First);
     }
 
     public void Dispose()
@@ -84,33 +86,72 @@ public sealed class ReleasedDataTests : IDisposable
 
         Assert.NotEmpty(torn.Replica.Log.Entries);
         Assert.Equal(whole.Replica.Log.Entries.Take(torn.Replica.Log.Entries.Count()).Select(e => e.Describe()), torn.Replica.Log.Entries.Select(e => e.Describe()));
-        var boot = File.ReadLines(Path.Combine(_folder, "pve3", "guests")).First();
+        var boot = File.ReadLines(Path.Combine(_folder, First, "pve3", "guests")).First();
         Assert.Equal([new Boot(new NodeName("pve3"), new BootId(boot))], torn.State.Resources[ResourceId.Vm(102)].MayRun);
     }
 
     [Theory]
-    [InlineData("pve1")]
-    [InlineData("pve2")]
-    public async Task A_journal_that_is_written_further_holds_the_old_and_the_new(string node)
+    [InlineData("pve1", First)]
+    [InlineData("pve2", First)]
+    [InlineData("pve1", Second)]
+    public async Task A_journal_that_is_written_further_holds_the_old_and_the_new(string node, string release)
     {
         var self = new NodeName(node);
-        var before = await Follow(node);
-        var first = (await StateStore.Verify(Journal(node), self)).Replica;
+        var before = await Follow(node, release);
+        var first = (await StateStore.Verify(Journal(node, release), self)).Replica;
         long last;
-        await using (var replica = RunningReplica.On(Journal(node), self, LogSettings.Default with { SnapshotEvery = 1 }))
+        await using (var replica = RunningReplica.On(Journal(node, release), self, LogSettings.Default with { SnapshotEvery = 1 }))
         {
             // A second snapshot is begun only when the first is on disk, in the place of all that the earlier version wrote.
             var crm = await NewCrm.Of(replica, self);
             do
                 last = await crm.Append(new NoOp());
-            while ((await replica.Ask<Fetched>(new Fetch(crm.Header, 0, 1))).Snapshot is not { Index: > LastEntry });
+            while ((await replica.Ask<Fetched>(new Fetch(crm.Header, 0, 1))).Snapshot is not { } snapshot
+                || snapshot.Index <= LastEntry(release));
         }
 
-        var after = await StateStore.Verify(Journal(node), self);
+        var after = await StateStore.Verify(Journal(node, release), self);
 
         Assert.Equal((first.Id, first.StartCounter + 1, last), (after.Replica.Id, after.Replica.StartCounter, after.Replica.Log.LastIndex));
         Assert.NotNull(after.Replica.Log.Snapshot);
         Assert.All(before.Resources.Values, r => Assert.Equal(Show(r, before), Show(after.State.Resources[r.Id], after.State)));
+    }
+
+    [Theory]
+    [InlineData("pve1")]
+    [InlineData("pve2")]
+    [InlineData("pve3")]
+    public async Task The_second_release_opens_with_its_resources_rules_and_hardware(string node)
+    {
+        var said = Said(Second);
+
+        var state = await Follow(node, Second);
+
+        Assert.Equal(said.Rows("akkaha status", "resource"), state.Resources.Values.Select(r => Row(r)[..5]));
+        Assert.Equal(said.Rows("akkaha group list", "group"), state.Groups.Values.Select(g => Row(g, state)));
+        Assert.Equal(said.Rows("akkaha affinity list", "rule"), state.Affinity.Select(Row));
+        Assert.Equal(["pve1", "pve2", "pve3"], state.Configuration!.Voters.Keys.Select(n => n.Value));
+        var web = Answers.Guests.Shown(state.Resources[ResourceId.Vm(200)].Definition);
+        var json = System.Text.Json.JsonSerializer.Serialize(web, Client.ApiJson.Options);
+        Assert.All(
+            ["41cecc11-7001", "web.qcow2", "DATA01", "vmbr0", "52:54:00:00:00:01", "pc-i440fx-7.2", "x86-64-v3"],
+            value => Assert.Contains(value, json, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(First)]
+    [InlineData(Second)]
+    public async Task A_backup_with_the_tables_of_a_release_can_be_restored(string release)
+    {
+        var (self, backup) = (new NodeName("pve1"), Path.Combine(_folder, "backup.db"));
+        var data = Directory.CreateDirectory(Path.Combine(_folder, "restored")).FullName;
+        var saved = await StateStore.BackUp(Path.Combine(_folder, release, "pve1"), backup, self);
+
+        await StateStore.Restore(backup, data, self, DateTimeOffset.UnixEpoch);
+
+        var restored = await StateStore.Verify(StateStore.JournalIn(data), self);
+        Assert.Equal(LastEntry(release), saved.Replica.Log.LastIndex);
+        Assert.Equal(saved.State.Describe(), restored.State.Describe());
     }
 
     [Fact]
@@ -118,19 +159,19 @@ public sealed class ReleasedDataTests : IDisposable
     {
         var said = _said.Lines("akkaha events");
 
-        var events = await new SqliteEventStore(Path.Combine(_folder, "pve1", "events.db"), 1000, TimeProvider.System).AfterAsync(0, said.Count);
+        var events = await new SqliteEventStore(Path.Combine(_folder, First, "pve1", "events.db"), 1000, TimeProvider.System).AfterAsync(0, said.Count);
 
         Assert.Equal(said, events.Select(e => string.Create(
             CultureInfo.InvariantCulture, $"{e.At:yyyy-MM-dd HH:mm:ss.fff} pve1 {e.Kind,-18} {e.Subject,-8} {e.Text}{(e.By.Length > 0 ? $" [{e.By}]" : "")}")));
     }
 
     /// <summary>Starts the replica of a node, which then hears from a new CRM that all it has is committed.</summary>
-    private async Task<ClusterState> Follow(string node)
+    private async Task<ClusterState> Follow(string node, string release = First)
     {
         var self = new NodeName(node);
-        await using var replica = RunningReplica.On(Journal(node), self);
+        await using var replica = RunningReplica.On(Journal(node, release), self);
         var crm = await NewCrm.Of(replica, self);
-        Assert.Equal(LastEntry, await crm.Append());
+        Assert.Equal(LastEntry(release), await crm.Append());
         return (await replica.Ask<ReplicaStatus>(ReplicaStatusRequest.Instance)).Committed;
     }
 
@@ -172,7 +213,12 @@ public sealed class ReleasedDataTests : IDisposable
 
     private static string Seconds(TimeSpan time) => FormattableString.Invariant($"{time.TotalSeconds:0.###} s");
 
-    private string Journal(string node) => StateStore.JournalIn(Path.Combine(_folder, node));
+    private static long LastEntry(string release) => release == First ? 56 : 51;
+
+    private Transcript Said(string release) => new(File.ReadAllText(Path.Combine(_folder, release, "said.txt")));
+
+    private string Journal(string node, string release = First) =>
+        StateStore.JournalIn(Path.Combine(_folder, release, node));
 
     /// <summary>The CRM of the next epoch, as one replica meets it: what that one has is committed.</summary>
     private sealed class NewCrm(RunningReplica replica, RequestHeader header, long lastIndex, Epoch lastEpoch)

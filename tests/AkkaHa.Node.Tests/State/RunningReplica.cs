@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Akka.Configuration;
 using AkkaHa.Cluster;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Log;
@@ -9,7 +8,7 @@ using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.SelfFence;
-using AkkaHa.Protocol;
+using AkkaHa.Node.State;
 using Microsoft.Data.Sqlite;
 
 namespace AkkaHa.Node.Tests.State;
@@ -28,10 +27,7 @@ internal sealed class RunningReplica : IAsyncDisposable
     public static RunningReplica On(string file, NodeName self, LogSettings? log = null)
     {
         Assert.Null(StateFile.LogAhead(file));
-        var config = ConfigurationFactory.ParseString("akka { loglevel = OFF, stdout-loglevel = OFF, coordinated-shutdown { exit-clr = off, run-by-clr-shutdown-hook = off } }")
-            .WithFallback(AkkaConfiguration.Persistence(file))
-            .WithFallback(ConfigurationFactory.ParseString(AkkaHaSerializer.Configuration));
-        var system = ActorSystem.Create("replica", config);
+        var system = StateJournal.StartLocalSystem(file);
         var node = Context(self, log ?? LogSettings.Default);
         return new RunningReplica(system, system.ActorOf(Props.Create(() => new ReplicaActor(node, ActorRefs.Nobody))), file);
     }

@@ -7,7 +7,7 @@ internal sealed class Transcript(string text)
 {
     private readonly ImmutableDictionary<string, ImmutableList<string>> _answers = text.Split("$ ", StringSplitOptions.RemoveEmptyEntries)
         .Select(part => part.Split('\n'))
-        .ToImmutableDictionary(lines => lines[0], lines => lines.Skip(1).Where(line => line.Length > 0).ToImmutableList());
+        .ToImmutableDictionary(lines => lines[0], lines => lines.Skip(1).Where(line => line.Trim().Length > 0).ToImmutableList());
 
     public ImmutableList<string> Lines(string command) => _answers[command];
 

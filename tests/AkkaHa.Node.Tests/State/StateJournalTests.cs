@@ -1,14 +1,14 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Persistence;
 using AkkaHa.Core.Log;
-using AkkaHa.Protocol;
+using AkkaHa.Node.State;
 using Microsoft.Data.Sqlite;
 
 namespace AkkaHa.Node.Tests.State;
 
 /// <summary>What Akka.NET asks of a journal and of a snapshot store, on a real file.</summary>
-public sealed class SqliteJournalTests : IDisposable
+[Collection("SQLite connections")]
+public sealed class StateJournalTests : IDisposable
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
 
@@ -76,14 +76,103 @@ public sealed class SqliteJournalTests : IDisposable
         Assert.Equal("1", await WithKeeper(Read));
     }
 
+    [Fact]
+    public async Task Every_write_runs_with_full_durability()
+    {
+        await WithKeeper(Read);
+        Execute("""
+            CREATE TRIGGER durable BEFORE INSERT ON journal WHEN (SELECT synchronous FROM pragma_synchronous) <> 3
+            BEGIN SELECT RAISE(ABORT, 'not durable'); END;
+            PRAGMA synchronous = OFF;
+            """);
+
+        Assert.Equal(1L, await WithKeeper(keeper => keeper.Ask(new Keep(1), _patience)));
+    }
+
+    [Theory]
+    [InlineData("event")]
+    [InlineData("batch")]
+    [InlineData("snapshot")]
+    [InlineData("deletion")]
+    public async Task A_hung_commit_is_not_acknowledged_and_blocks_neither_the_pool_nor_a_restart(string write)
+    {
+        using var system = StateJournal.StartLocalSystem(File);
+        var keeper = system.ActorOf(Props.Create(() => new Keeper()));
+        await keeper.Ask(new Keep(1), _patience);
+        var hangsOnPool = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var disk = new ManualResetEventSlim();
+        // The pool has one connection, so the journal gets this one with its hook.
+        using (var connection = Connect())
+        {
+            connection.Open();
+            SQLitePCL.raw.sqlite3_commit_hook(connection.Handle, _ =>
+            {
+                hangsOnPool.TrySetResult(Thread.CurrentThread.IsThreadPoolThread);
+                disk.Wait();
+                return 1;
+            }, null);
+        }
+
+        try
+        {
+            var reply = keeper.Ask(write switch
+            {
+                "event" => new Keep(2),
+                "batch" => new Keep(2, 3),
+                "snapshot" => new Condense(7),
+                _ => (object)new Forget(1),
+            });
+
+            Assert.False(await hangsOnPool.Task.WaitAsync(_patience));
+            _ = system.Terminate();
+            await system.WhenTerminated.WaitAsync(_patience);
+            Assert.False(reply.IsCompletedSuccessfully);
+        }
+        finally
+        {
+            disk.Set();
+            // Waits for the rollback.
+            Execute("BEGIN IMMEDIATE; ROLLBACK");
+        }
+    }
+
+    [Fact]
+    public async Task The_journal_works_again_after_a_failed_write()
+    {
+        using var system = StateJournal.StartLocalSystem(File);
+        var first = system.ActorOf(Props.Create(() => new Keeper()));
+        await first.Ask(new Keep(1), _patience);
+        Execute("CREATE TRIGGER full BEFORE INSERT ON journal BEGIN SELECT RAISE(ROLLBACK, 'no space left'); END");
+        first.Tell(new Keep(2));
+        await first.WatchAsync().WaitAsync(_patience);
+        Execute("DROP TRIGGER full");
+
+        Assert.Equal(2L, await system.ActorOf(Props.Create(() => new Keeper())).Ask(new Keep(3), _patience));
+    }
+
+    [Fact]
+    public async Task A_late_write_of_a_previous_replica_cannot_reuse_a_sequence_number()
+    {
+        using var system = StateJournal.StartLocalSystem(File);
+        var previous = system.ActorOf(Props.Create(() => new Keeper()));
+        await Read(previous);
+        await WithKeeper(keeper => keeper.Ask(new Keep(1), _patience));
+
+        previous.Tell(new Keep(2));
+        await previous.WatchAsync().WaitAsync(_patience);
+
+        Assert.Equal("1", await WithKeeper(Read));
+    }
+
+    [Fact]
+    public async Task The_warm_up_completes_every_operation() =>
+        Assert.True(await JournalWarmUp.Start().WaitAsync(_patience));
+
     private static Task<string> Read(IActorRef keeper) => keeper.Ask<string>(new Recall(), _patience);
 
     private async Task<T> WithKeeper<T>(Func<IActorRef, Task<T>> use)
     {
-        var config = ConfigurationFactory.ParseString("akka { loglevel = OFF, stdout-loglevel = OFF, coordinated-shutdown { exit-clr = off, run-by-clr-shutdown-hook = off } }")
-            .WithFallback(AkkaConfiguration.Persistence(File))
-            .WithFallback(ConfigurationFactory.ParseString(AkkaHaSerializer.Configuration));
-        using var system = ActorSystem.Create("journal", config);
+        using var system = StateJournal.StartLocalSystem(File);
         var result = await use(system.ActorOf(Props.Create(() => new Keeper())));
         await system.Terminate();
         return result;
