@@ -68,8 +68,8 @@ public sealed class DeviceFactory(
         {
             LeaseLimit = settings.Lease.NodeTtl + settings.Lease.NodeTtl,
             SecondDirectory = BootFolderOf(settings),
-            LibvirtNode = settings.Hypervisor.Type == "libvirt" ? settings.Node : null,
-            Cgroups = settings.Hypervisor.Type == "qemu" ? GuestGroup.Places : [],
+            LibvirtNode = settings.Hypervisor.Has("libvirt") ? settings.Node : null,
+            Cgroups = settings.Hypervisor.Has("qemu") ? GuestGroup.Places : [],
         },
         watchdogFeeder ?? [],
         time);
@@ -111,12 +111,20 @@ public sealed class DeviceFactory(
          select (node.Name, Place: new ProbeAddress(host, node.Port))).ToLookup(each => each.Name, each => each.Place),
         time);
 
-    /// <summary>The node's hypervisor.</summary>
-    public IHypervisor Hypervisor(NodeSettings settings)
+    /// <summary>Makes the drivers that the node runs in addition to those of its settings.</summary>
+    public IReadOnlyList<Func<NodeSettings, IHypervisor>> AdditionalDrivers { get; init; } = [];
+
+    /// <summary>The node's drivers, as one.</summary>
+    public IHypervisor Hypervisor(NodeSettings settings) => settings.Self.IsArbiter
+        ? new NoHypervisor(settings.Node)
+        : DriverSet.Of(
+        [
+            .. settings.Hypervisor.Types.Select(type => Driver(settings, settings.Hypervisor with { Type = type })),
+            .. AdditionalDrivers.Select(make => make(settings)),
+        ]);
+
+    private IHypervisor Driver(NodeSettings settings, HypervisorSettings hypervisor)
     {
-        if (settings.Self.IsArbiter)
-            return new NoHypervisor(settings.Node);
-        var hypervisor = settings.Hypervisor;
         if (hypervisor.Type == "embedded")
         {
             return embeddedGuest is { } command

@@ -85,7 +85,7 @@ public sealed class NodeDaemon
         var fences = IdentifiedDevice.InLevels(_devices.FenceLevels(_settings), owners, _time);
         var place = new GuestPlace(_settings.DataDirectory);
         if (!_settings.Self.IsArbiter)
-            place.Enter(boot.Id, _settings.Hypervisor.Type, _settings.Hypervisor.RunDirectory, boot.Node);
+            place.Enter(boot.Id, string.Join('+', _settings.Hypervisor.Types), _settings.Hypervisor.RunDirectory, boot.Node);
         else if (place.ArbiterProblem(boot.Id, _settings.Hypervisor.RunDirectory, boot.Node) is { } guests)
             throw new InvalidOperationException(guests);
         var sight = _devices.DiskSight(_settings);
@@ -124,7 +124,7 @@ public sealed class NodeDaemon
         var systemUuid = HostFacts.ReadSystemUuid(_settings.SystemUuidFile);
         var concerns = new Concerns(_settings.Tls is null ? () => [] : new CertificateCheck(_settings, _time).All)
         {
-            OfGuests = () => (hypervisor as CommandHypervisor)?.Doubts(_settings.Node) ?? [],
+            OfGuests = () => DriverSet.Find<CommandHypervisor>(hypervisor)?.Doubts(_settings.Node) ?? [],
         };
         var isFirst = true;
         while (!stop.IsCancellationRequested)

@@ -479,6 +479,7 @@ internal static class Samples
         _found,
         new HandOverRequest(_uuid, HandOverStep.GiveBack),
         new HandOverReply(_uuid, HandOverStep.Take, new HandOverOutcome("libvirt refused it", WasAutomatic: true)),
+        .. DriverSamples.All,
         StorageStatusRequest.Instance,
         new StorageStatusReport(_pve1, [_storage, new StorageStatus(_pve2, "local", "dir", false)], [_pve2]),
         OwnStoragesRequest.Instance,

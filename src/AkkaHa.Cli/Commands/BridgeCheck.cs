@@ -11,7 +11,7 @@ internal static class BridgeCheck
 {
     public static async Task<IReadOnlyList<Finding>> Look(NodeSettings settings)
     {
-        if (settings.Self.IsArbiter || settings.Hypervisor.Type != "qemu")
+        if (settings.Self.IsArbiter || !settings.Hypervisor.Has("qemu"))
             return [];
         var endpoint = NodeEndpoint.Of(settings);
         await using var client = OperatorClient.Start(endpoint);

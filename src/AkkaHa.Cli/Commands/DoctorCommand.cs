@@ -72,9 +72,9 @@ internal static class DoctorCommand
 
     private static IEnumerable<Finding> Tools(NodeSettings settings)
     {
-        if (!settings.Self.IsArbiter && settings.Hypervisor.Type == "qemu")
+        if (!settings.Self.IsArbiter && settings.Hypervisor.Has("qemu"))
             yield return Tool(settings.Hypervisor.Program, "runs the guests");
-        if (!settings.Self.IsArbiter && settings.Hypervisor.Type == "libvirt")
+        if (!settings.Self.IsArbiter && settings.Hypervisor.Has("libvirt"))
             yield return Tool("virsh", "gives libvirt its orders");
         if (settings.Self.SecondAddress is not null)
             yield return Tool("ip", "leads traffic over the second link");
@@ -91,7 +91,7 @@ internal static class DoctorCommand
 
     private static async Task<IEnumerable<Finding>> Agent(NodeSettings settings)
     {
-        if (settings.Self.IsArbiter || settings.Hypervisor.Type != "ocf")
+        if (settings.Self.IsArbiter || !settings.Hypervisor.Has("ocf"))
             return [];
         var agent = settings.Hypervisor.Command[0];
         var problems = await OcfAgentCheck.ProblemsAsync(agent, [.. settings.Hypervisor.Parameters.Keys], new ToolRunner(SystemClock.Instance)).ConfigureAwait(false);

@@ -282,6 +282,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
             SystemUuid = _node.SystemUuid,
             Cpus = _node.Cpus,
             MigratesLive = _node.MigratesLive,
+            Drivers = [.. _node.VmHost.Drivers],
             SearchesGuests = _node.VmHost is IGuestSearch,
             HidesStrangers = _node.VmHost is IGuestSearch { HidesStrangers: true },
             FindsCopies = true,

@@ -179,6 +179,7 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
         {
             MemoryMib = resource.MemoryMib,
             Cpus = resource.Cpus,
+            Driver = resource.Driver,
             Nics = resource.Hardware.Nics,
             Firmware = resource.Hardware.Firmware is { } firmware ? (firmware.Code, firmware.Variables?.Path) : null,
             VariablesLayout = resource.Hardware.Firmware?.Variables is { } variables ? (variables.Format, variables.Options) : (DiskFormat.Raw, ""),

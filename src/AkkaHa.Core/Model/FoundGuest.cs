@@ -13,6 +13,12 @@ public sealed record FoundGuest(string Name, ResourceDefinition Definition)
     /// <summary>Whether its hypervisor tells only a part of what it is.</summary>
     public bool IsPartial { get; init; }
 
+    /// <summary>Whether it is defined and does not run.</summary>
+    public bool IsOff { get; init; }
+
+    /// <summary>What adding it changes on its platform, one sentence each.</summary>
+    public ImmutableList<string> Changes { get; init; } = [];
+
     /// <summary>What it has now and would not have any more after its next start, a few words each.</summary>
     public ImmutableList<string> Losses { get; init; } = [];
 
@@ -29,7 +35,7 @@ public enum HandOverStep
     /// <summary>Before HA has it: its hypervisor must not start it by itself any more.</summary>
     Hold,
 
-    /// <summary>HA has it: its hypervisor forgets how to start it.</summary>
+    /// <summary>The cluster has committed it.</summary>
     Take,
 
     /// <summary>HA was refused it: what <see cref="Hold"/> has changed is put back.</summary>
@@ -39,4 +45,8 @@ public enum HandOverStep
 /// <summary>How a step of a guest's handing over has ended.</summary>
 /// <param name="Problem">Why it failed, as a sentence; null if it did not.</param>
 /// <param name="WasAutomatic">Whether its hypervisor would have started it by itself.</param>
-public sealed record HandOverOutcome(string? Problem, bool WasAutomatic = false);
+public sealed record HandOverOutcome(string? Problem, bool WasAutomatic = false)
+{
+    /// <summary>The guest with its complete definition, where its driver owns one.</summary>
+    public ResourceDefinition? Guest { get; init; }
+}

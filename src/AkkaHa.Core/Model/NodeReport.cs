@@ -154,6 +154,13 @@ public sealed record NodeReport(
     /// <summary>Whether the node's hypervisor moves running guests to and from other nodes.</summary>
     public bool MigratesLive { get; init; }
 
+    /// <summary>The node's drivers, the default one first. Empty from a version without driver definitions.</summary>
+    public ImmutableList<string> Drivers { get; init; } = [];
+
+    /// <summary>The guests that the node has checked and could not start, each with the reason.</summary>
+    public ImmutableSortedDictionary<ResourceId, string> CannotRun { get; init; } =
+        ImmutableSortedDictionary<ResourceId, string>.Empty;
+
     /// <summary>Whether somebody can move a running guest there by hand. Only nodes of earlier versions say no.</summary>
     public bool TakesMovedGuests { get; init; }
 
@@ -190,7 +197,8 @@ public sealed record NodeReport(
 
     /// <summary>Whether the other report of the node says the same, whatever number it has.</summary>
     public bool SaysTheSameAs(NodeReport other) =>
-        this with { Sequence = other.Sequence, Storages = other.Storages, Guests = other.Guests, Concerns = other.Concerns, SecondCopies = other.SecondCopies, KilledUnjoined = other.KilledUnjoined, MovedByHand = other.MovedByHand } == other
+        this with { Drivers = other.Drivers, CannotRun = other.CannotRun, Sequence = other.Sequence, Storages = other.Storages, Guests = other.Guests, Concerns = other.Concerns, SecondCopies = other.SecondCopies, KilledUnjoined = other.KilledUnjoined, MovedByHand = other.MovedByHand } == other
+        && Drivers.SequenceEqual(other.Drivers) && CannotRun.SequenceEqual(other.CannotRun)
         && KilledUnjoined.SequenceEqual(other.KilledUnjoined) && MovedByHand.SequenceEqual(other.MovedByHand)
         && SecondCopies.SequenceEqual(other.SecondCopies) && Concerns.SequenceEqual(other.Concerns) && Storages.SequenceEqual(other.Storages) && Guests.Values.SequenceEqual(other.Guests.Values);
 

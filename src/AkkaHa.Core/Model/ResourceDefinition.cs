@@ -122,6 +122,24 @@ public sealed record ResourceDefinition(
     /// <summary>What it has beside memory, processors and disks.</summary>
     public GuestHardware Hardware { get; init; } = GuestHardware.None;
 
+    /// <summary>Its driver and that driver's definition; null for the node's default driver.</summary>
+    public DriverDefinition? Driver { get; init; }
+
+    /// <summary>This resource's id, name and policies, with the guest that a driver has described.</summary>
+    public ResourceDefinition WithGuest(ResourceDefinition described) => this with
+    {
+        MemoryMib = described.MemoryMib,
+        Cpus = described.Cpus,
+        Disks = described.Disks,
+        Hardware = described.Hardware,
+        Driver = described.Driver,
+    };
+
+    /// <summary>Whether both have the same memory, CPUs, disks and hardware record.</summary>
+    public bool HasHardwareOf(ResourceDefinition other) =>
+        (MemoryMib, Cpus, Hardware) == (other.MemoryMib, other.Cpus, other.Hardware)
+        && Disks.SequenceEqual(other.Disks);
+
     /// <summary>All that it writes: its disks, and the variables of its firmware.</summary>
     public IEnumerable<DiskDefinition> AllDisks => Disks.Append(Hardware.Firmware?.Variables).OfType<DiskDefinition>();
 

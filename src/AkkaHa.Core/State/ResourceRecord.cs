@@ -153,7 +153,8 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     /// What the copies that may be alive were started as, where the definition has changed since: they keep their disks and hardware until they end, and
     /// so does the order that stands. Null where that is the definition.
     /// </summary>
-    public ResourceDefinition? StartedAs { get; init; }
+    /// <remarks>A followed definition already describes the running guest. An older one would name stale disks.</remarks>
+    public ResourceDefinition? StartedAs { get => Definition.Driver is { IsFollowed: true } ? null : field; init; }
 
     /// <summary>What is ordered to run: the definition, with the disks and the hardware that living copies were started with.</summary>
     public ResourceDefinition Running => StartedAs is not { } started ? Definition : Definition with

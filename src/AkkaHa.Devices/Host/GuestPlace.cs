@@ -18,7 +18,7 @@ public sealed class GuestPlace(string dataDirectory)
 
     /// <summary>Takes note of the place, unless guests still live in another one.</summary>
     /// <param name="boot">This boot: nothing lives of an earlier one.</param>
-    /// <param name="hypervisor">The hypervisor's type.</param>
+    /// <param name="hypervisor">The driver types, joined by '+', the default one first.</param>
     /// <param name="runDirectory">The run directory.</param>
     /// <param name="node">The node, by which processes tell of guests where the data directory is new; null to go by the note alone.</param>
     /// <exception cref="InvalidOperationException">Guests live in another place.</exception>
@@ -41,7 +41,7 @@ public sealed class GuestPlace(string dataDirectory)
 
     /// <summary>Why a daemon with this configuration may not start now; null if it may.</summary>
     public string? Problem(BootId boot, string hypervisor, string runDirectory, NodeName? node = null) =>
-        NotedIn(boot, runDirectory) is (var type, var folder) && (type, folder) != (hypervisor, runDirectory) && MayAnyLive(boot, type, folder, hypervisor, node)
+        NotedIn(boot, runDirectory) is (var type, var folder) && (folder != runDirectory || !Keeps(hypervisor, type)) && MayAnyLive(boot, type, folder, hypervisor, node)
             ? $"Guests of an earlier daemon still live with akkaha.hypervisor.type = {type} and run-directory = {folder}, but {hypervisor} and {runDirectory} are configured now: "
                 + "this daemon would not find them, and they would run twice. Set both back, move or stop the guests, and change them then."
         : node is { } own && (GuestProcess.OtherDirectory(runDirectory, own) ?? OtherDirectoryOfCommands(boot, runDirectory, own)) is { } other
@@ -55,6 +55,10 @@ public sealed class GuestPlace(string dataDirectory)
             ? $"Guests of an earlier daemon still live here, but {node} has role = arbiter now: nobody would watch them, and they would run twice. "
                 + $"Set the role back, move them away (akkaha maintenance {node} --enable --wait), and change it then."
             : null;
+
+    // Appending a driver hides no guest.
+    private static bool Keeps(string types, string earlier) =>
+        $"{types}+".StartsWith($"{earlier}+", StringComparison.Ordinal);
 
     private (string Hypervisor, string RunDirectory)? NotedIn(BootId boot, string runDirectory) =>
         (Noted(dataDirectory) is [var noted, ..] kept && noted == boot.Value ? kept : Noted(runDirectory)) is [var earlier, var type, var folder, ..] && earlier == boot.Value ? (type, folder) : null;
@@ -76,7 +80,7 @@ public sealed class GuestPlace(string dataDirectory)
 
     // The run directory may have been emptied since: what commands run is recorded in the boot's folder as well, and libvirt's guests are processes.
     private bool MayAnyLive(BootId boot, string type, string folder, string hypervisor, NodeName? node) =>
-        LivingGuests.AnyIn(folder, type == "libvirt" ? node : null)
+        LivingGuests.AnyIn(folder, type.Split('+').Contains("libvirt") ? node : null)
         || (type != hypervisor && LivingGuests.AnyRecorded(BootFolder.Of(dataDirectory, boot)))
         || AnyAdoptedLives(folder);
 

@@ -24,11 +24,18 @@ public sealed record HypervisorCapabilities(bool LiveMigration, bool AcpiShutdow
 /// </remarks>
 public interface IHypervisor : IAsyncDisposable
 {
-    /// <summary>The type in the configuration: <c>qemu</c>, <c>embedded</c>.</summary>
+    /// <summary>The driver's name in the configuration and in <see cref="DriverDefinition.Name"/>.</summary>
     string Kind { get; }
 
     /// <summary>What it can do; asks the installed program.</summary>
     Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default);
+
+    /// <summary>Checks whether this node could start these guests, without starting them.</summary>
+    /// <returns>Those that it could not start, each with what is missing and the remedy.</returns>
+    /// <exception cref="IOException">The platform does not answer, so nothing is known.</exception>
+    Task<IReadOnlyDictionary<ResourceId, string>> CheckAsync(
+        IReadOnlyList<VmDefinition> guests, CancellationToken cancellationToken = default) =>
+        Task.FromResult<IReadOnlyDictionary<ResourceId, string>>(new Dictionary<ResourceId, string>());
 
     /// <summary>
     /// Spawns the guest paused: its disks are open and locked, nothing of it has run. The process is created before the first await,

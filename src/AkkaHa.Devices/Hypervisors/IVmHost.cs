@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors;
@@ -25,6 +26,14 @@ public interface IVmHost
 
     /// <summary>The guests that somebody has migrated away from this boot: <see cref="ByHand.Departures"/>.</summary>
     IEnumerable<ResourceId> MovedByHand => [];
+
+    /// <summary>The names of its drivers, the default one first.</summary>
+    IEnumerable<string> Drivers => [];
+
+    /// <inheritdoc cref="IHypervisor.CheckAsync" />
+    Task<ImmutableSortedDictionary<ResourceId, string>> CheckAsync(
+        IReadOnlyList<VmDefinition> guests, CancellationToken cancellationToken = default) =>
+        Task.FromResult(ImmutableSortedDictionary<ResourceId, string>.Empty);
 
     /// <summary>What the hypervisor can do.</summary>
     Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default);

@@ -15,6 +15,9 @@ public sealed record VmDefinition(ResourceId Id, Guid Uuid, IReadOnlyList<VmDisk
     /// <summary>Virtual CPUs.</summary>
     public int Cpus { get; init; } = 1;
 
+    /// <inheritdoc cref="ResourceDefinition.Driver" />
+    public DriverDefinition? Driver { get; init; }
+
     /// <summary>Whether it gets a channel to an agent inside it (<c>qemu</c> only).</summary>
     public bool HasAgent { get; init; }
 

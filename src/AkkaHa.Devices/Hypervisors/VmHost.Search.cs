@@ -26,7 +26,7 @@ public sealed partial class VmHost
     private volatile bool _isUntold;
 
     private StrayGuests Strays =>
-        LazyInitializer.EnsureInitialized(ref field, () => new StrayGuests(time, (hypervisor as LibvirtHypervisor)?.Uri ?? "qemu:///system", _departures, TellTraits));
+        LazyInitializer.EnsureInitialized(ref field, () => new StrayGuests(time, DriverSet.Find<LibvirtHypervisor>(hypervisor)?.Uri ?? "qemu:///system", _departures, TellTraits));
 
     /// <inheritdoc />
     /// <remarks>
@@ -285,5 +285,8 @@ public sealed partial class VmHost
         hypervisor is IGuestFinder finder ? finder.HandOverAsync(guest, step, cancellationToken) : Task.FromResult(new HandOverOutcome(null));
 
     // As much as a command needs to find a guest and to end it.
-    private static VmDefinition DefinitionOf(GuestTraits guest) => new(guest.Id, guest.Uuid, [.. guest.AllDisks.Select(path => new VmDisk(path))]);
+    private static VmDefinition DefinitionOf(GuestTraits guest) => new(guest.Id, guest.Uuid, [.. guest.AllDisks.Select(path => new VmDisk(path))])
+    {
+        Driver = guest.Driver is { } driver ? new DriverDefinition(driver) : null,
+    };
 }

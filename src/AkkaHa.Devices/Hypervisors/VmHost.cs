@@ -41,6 +41,25 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     public IEnumerable<ResourceId> MovedByHand => _departures.ByHand;
 
     /// <inheritdoc />
+    public IEnumerable<string> Drivers => DriverSet.Members(hypervisor).Select(driver => driver.Kind);
+
+    /// <inheritdoc />
+    public async Task<ImmutableSortedDictionary<ResourceId, string>> CheckAsync(
+        IReadOnlyList<VmDefinition> guests, CancellationToken cancellationToken = default)
+    {
+        var problems = guests.Where(LacksDriverOf).ToImmutableSortedDictionary(
+            guest => guest.Id, guest => $"it does not have the driver {guest.Driver!.Name}");
+        var byDriver = guests.ToLookup(guest => guest.Driver?.Name ?? hypervisor.Kind);
+        foreach (var driver in DriverSet.Members(hypervisor).Where(driver => byDriver.Contains(driver.Kind)))
+        {
+            var found = await driver.CheckAsync([.. byDriver[driver.Kind]], cancellationToken).ConfigureAwait(false);
+            problems = problems.SetItems(found);
+        }
+
+        return problems;
+    }
+
+    /// <inheritdoc />
     public Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default) =>
         hypervisor.CapabilitiesAsync(cancellationToken);
 
@@ -94,6 +113,8 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     /// <inheritdoc />
     public async Task<StartOutcome> StartAsync(VmDefinition definition, Token token, CancellationToken cancellationToken = default)
     {
+        if (LacksDriverOf(definition))
+            return DriverSet.Missing(definition);
         using var admission = Admit(cancellationToken);
         if (admission is null)
             return new StartOutcome(StartVerdict.GateClosed, $"{definition.Id} was not started: the gate of this node's VM host is closed.");
@@ -128,6 +149,8 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     public async Task<IncomingOutcome> PrepareIncomingAsync(
         VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default)
     {
+        if (LacksDriverOf(definition))
+            return new IncomingOutcome(DriverSet.Missing(definition));
         if (Migration is not { } migration)
             return new IncomingOutcome(new StartOutcome(StartVerdict.Failed, $"{definition.Id} cannot be received: the hypervisor '{hypervisor.Kind}' does not migrate."));
         using var admission = Admit(cancellationToken);
@@ -222,6 +245,9 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
 
     /// <summary>Lets go of the driver; the guests live on.</summary>
     public ValueTask DisposeAsync() => hypervisor.DisposeAsync();
+
+    // Another driver would build a different machine from the summary.
+    private bool LacksDriverOf(VmDefinition guest) => guest.Driver is { } driver && !Drivers.Contains(driver.Name);
 
     // The watch ends with the driver.
     private static Departures Watched(IHypervisor hypervisor, Departures departures)

@@ -58,7 +58,7 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
         [.. new CertificateCheck(settings, time).Problems(), .. new TlsMemory(settings.DataDirectory).Problem(settings) is { } missing ? [missing] : Array.Empty<string>()];
 
     private string? Guests() => RunsGuests
-        ? new GuestPlace(settings.DataDirectory).Problem(HostFacts.ReadBootId(settings.BootIdFile), settings.Hypervisor.Type, settings.Hypervisor.RunDirectory, settings.Node)
+        ? new GuestPlace(settings.DataDirectory).Problem(HostFacts.ReadBootId(settings.BootIdFile), string.Join('+', settings.Hypervisor.Types), settings.Hypervisor.RunDirectory, settings.Node)
         : new GuestPlace(settings.DataDirectory).ArbiterProblem(HostFacts.ReadBootId(settings.BootIdFile), settings.Hypervisor.RunDirectory, settings.Node);
 
     private async Task<string?> RenamingAsync()
@@ -116,7 +116,7 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
 
     private async Task<string?> LibvirtAsync()
     {
-        if (settings.Hypervisor.Type != "libvirt" || ToolPath.Find("virsh") is null)
+        if (!settings.Hypervisor.Has("libvirt") || ToolPath.Find("virsh") is null)
             return null;
         var uri = settings.Hypervisor.LibvirtUri;
         var answer = await tools.RunAsync(new ToolCommand("virsh", ["--quiet", "--connect", uri, "uri"], LibvirtPatience)).ConfigureAwait(false);

@@ -68,6 +68,15 @@ public sealed record QuorumSettings(string Resolver, string LeaseClass)
 /// <param name="AllowHostCache">For labs on a file system without O_DIRECT.</param>
 public sealed record HypervisorSettings(string Type, string RunDirectory, string Program, string Accelerator, string Machine, bool AllowHostCache)
 {
+    /// <summary>The drivers that run beside the default one.</summary>
+    public ImmutableList<string> AdditionalTypes { get; init; } = [];
+
+    /// <summary>All configured drivers, the default one first.</summary>
+    public IEnumerable<string> Types => AdditionalTypes.Prepend(Type);
+
+    /// <summary>Whether a driver is configured.</summary>
+    public bool Has(string type) => Types.Contains(type);
+
     /// <summary>The processor model of new guests; null for the highest level that the host has.</summary>
     public string? Cpu { get; init; }
 

@@ -163,12 +163,15 @@ public static class SettingsReader
         var qemu = section.Child("qemu");
         section.Child("ocf").Allow("agent");
         var type = section.Choice("type", "qemu", "libvirt", "exec", "ocf", "embedded");
+        var additional = AdditionalTypes(section, type);
+        var commandType = additional.Add(type).Find(each => each is "exec" or "ocf");
         return new HypervisorSettings(
             type, RunDirectory(section), qemu.Text("program"),
             qemu.Choice("accelerator", "tcg", "kvm"), qemu.Text("machine"), qemu.Flag("allow-host-cache"))
         {
             Cpu = qemu.Text("cpu") is var cpu and not "auto" ? cpu : null,
-            Command = type switch { "exec" => Command(section.Child("exec")), "ocf" => [section.Child("ocf").Text("agent")], _ => [] },
+            AdditionalTypes = additional,
+            Command = commandType switch { "exec" => Command(section.Child("exec")), "ocf" => [section.Child("ocf").Text("agent")], _ => [] },
             LibvirtUri = LibvirtUri(section.Child("libvirt")),
             LibvirtMigrationUri = LibvirtMigrationUri(section.Child("libvirt")),
             Parameters = section.Child("ocf").TextsByKey("parameters"),
@@ -178,6 +181,21 @@ public static class SettingsReader
             MemoryOverheadBytes = qemu.Choice("cgroup", "auto", "off") == "auto" ? qemu.Bytes("memory-overhead") : null,
             MonitorInterval = section.Duration("monitor-interval", TimeSpan.FromMilliseconds(100), Hour),
         };
+    }
+
+    private static ImmutableList<string> AdditionalTypes(Section section, string type)
+    {
+        const string Key = "additional-types";
+        var types = section.Texts(Key);
+        if (types.Find(each => each is not ("qemu" or "libvirt" or "exec" or "ocf")) is { } unknown)
+            throw section.Wrong(Key, $"names '{unknown}'; expected qemu, libvirt, exec or ocf");
+
+        // The drivers of each pair keep the same files in the run directory.
+        var clash = types.Prepend(type).GroupBy(each => each switch { "ocf" => "exec", "embedded" => "qemu", _ => each })
+            .FirstOrDefault(family => family.Count() > 1);
+        return clash is null
+            ? types
+            : throw section.Wrong(Key, $"gives this node {string.Join(" and ", clash)}; expected only one of them");
     }
 
     private static string LibvirtUri(Section section)

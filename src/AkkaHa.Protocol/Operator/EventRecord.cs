@@ -177,6 +177,12 @@ public static class EventKinds
     /// <summary>A certificate ends, or has ended.</summary>
     public const string CertificateEnds = "certificate-ends";
 
+    /// <summary>No other node can run a guest, or a change of its definition could not be replicated.</summary>
+    public const string NoFailover = "no-failover";
+
+    /// <summary>A node has defined a guest on its platform, undefined it, or handed it back.</summary>
+    public const string GuestDefinition = "guest-definition";
+
     /// <summary>A drill begins, comes to its next phase, or has passed.</summary>
     public const string Drill = "drill";
 
@@ -247,6 +253,8 @@ public static class EventKinds
             RoundSlow,
             VoteSilent,
             CertificateEnds,
+            NoFailover,
+            GuestDefinition,
             Drill,
             DrillFailed,
             Incident,

@@ -25,7 +25,11 @@ public sealed record OwnGuestsRequest
 /// <summary>The guests that run on one node and that HA does not care for.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Guests">The guests.</param>
-public sealed record OwnGuests(NodeName Node, ImmutableList<FoundGuest> Guests);
+public sealed record OwnGuests(NodeName Node, ImmutableList<FoundGuest> Guests)
+{
+    /// <summary>Whether the node's version understands a <see cref="DriverDefinition"/>.</summary>
+    public bool KnowsDrivers { get; init; }
+}
 
 /// <summary>Asks a node for a step in which its hypervisor hands a guest over to HA.</summary>
 /// <param name="Guest">The guest's UUID.</param>

@@ -6,7 +6,14 @@ namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks the CRM for the committed record of a resource, or of all, with the groups and rules.</summary>
 /// <param name="Id">The resource; null for all.</param>
-public sealed record ResourceQuery(ResourceId? Id);
+public sealed record ResourceQuery(ResourceId? Id)
+{
+    /// <summary>
+    /// Asks only for the guests that name a driver. None is sent while their <see cref="ResourceReply.Digest"/> is
+    /// still this one. An earlier version sends all guests.
+    /// </summary>
+    public long? DriverDigest { get; init; }
+}
 
 /// <summary>The records asked for.</summary>
 /// <param name="Resources">The resources.</param>
@@ -16,6 +23,9 @@ public sealed record ResourceReply(ImmutableList<ResourceRecord> Resources, Immu
 {
     /// <summary>Whether they are what a node without a majority remembers.</summary>
     public bool IsStale { get; init; }
+
+    /// <summary>Answers <see cref="ResourceQuery.DriverDigest"/>; 0 if that was not given or not understood.</summary>
+    public long Digest { get; init; }
 }
 
 /// <summary>Asks the CRM why a resource runs where it does.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Operator;
 
@@ -18,16 +19,42 @@ internal static class FoundGuestMapping
             "lrm.hand-over?", m => new HandOverRequestPb { Guest = m.Guest.ToWire(), Step = (int)m.Step }, HandOverRequestPb.Parser,
             w => new HandOverRequest(ModelMapping.Uuid(w.Guest), ModelMapping.Enum<HandOverStep>(w.Step))),
         Codec.Of<HandOverReply, HandOverReplyPb>("lrm.hand-over", ToWire, HandOverReplyPb.Parser, w => new HandOverReply(
-            ModelMapping.Uuid(w.Guest), ModelMapping.Enum<HandOverStep>(w.Step), new HandOverOutcome(w.HasProblem ? w.Problem : null, w.WasAutomatic))),
+            ModelMapping.Uuid(w.Guest), ModelMapping.Enum<HandOverStep>(w.Step), new HandOverOutcome(w.HasProblem ? w.Problem : null, w.WasAutomatic)
+            {
+                Guest = w.Definition?.FromWire(),
+            })),
+        Codec.Of<ReadinessRequest, ReadinessRequestPb>(
+            "op.readiness?", m => new ReadinessRequestPb { Guests = { m.Guests.Select(g => g.ToWire()) } },
+            ReadinessRequestPb.Parser, w => new ReadinessRequest([.. w.Guests.Select(g => g.FromWire())])),
+        Codec.Of<NodeReadiness, NodeReadinessPb>("lrm.readiness", ToWire, NodeReadinessPb.Parser, FromWire),
+        Codec.Of<ReadinessReport, ReadinessReportPb>(
+            "op.readiness",
+            m => new() { Nodes = { m.Nodes.Select(ToWire) }, Silent = { m.Silent.Select(n => n.Value) } },
+            ReadinessReportPb.Parser,
+            w => new ReadinessReport([.. w.Nodes.Select(FromWire)], [.. w.Silent.Select(ModelMapping.Node)])),
     ];
 
-    private static OwnGuestsPb ToWire(OwnGuests guests) => new() { Node = guests.Node.Value, Guests = { guests.Guests.Select(ToWire) } };
+    private static NodeReadinessPb ToWire(NodeReadiness answer) => new()
+    {
+        Node = answer.Node.Value,
+        CannotRun = { answer.CannotRun.ToDictionary(guest => guest.Key.ToString(), guest => guest.Value) },
+    };
 
-    private static OwnGuests FromWire(OwnGuestsPb wire) => new(ModelMapping.Node(wire.Node), [.. wire.Guests.Select(FromWire)]);
+    private static NodeReadiness FromWire(NodeReadinessPb wire) => new(
+        ModelMapping.Node(wire.Node),
+        wire.CannotRun.ToImmutableSortedDictionary(guest => ResourceId.Parse(guest.Key), guest => guest.Value));
+
+    private static OwnGuestsPb ToWire(OwnGuests guests) =>
+        new() { Node = guests.Node.Value, Guests = { guests.Guests.Select(ToWire) }, KnowsDrivers = guests.KnowsDrivers };
+
+    private static OwnGuests FromWire(OwnGuestsPb wire) =>
+        new(ModelMapping.Node(wire.Node), [.. wire.Guests.Select(FromWire)]) { KnowsDrivers = wire.KnowsDrivers };
 
     private static FoundGuestPb ToWire(FoundGuest guest)
     {
         var wire = new FoundGuestPb { Name = guest.Name, Definition = guest.Definition.ToWire(), HasId = guest.HasId, Partial = guest.IsPartial, Losses = { guest.Losses } };
+        wire.Off = guest.IsOff;
+        wire.Changes.AddRange(guest.Changes);
         if (guest.Obstacle is { } obstacle)
             wire.Obstacle = obstacle;
         return wire;
@@ -37,6 +64,8 @@ internal static class FoundGuestMapping
     {
         HasId = wire.HasId,
         IsPartial = wire.Partial,
+        IsOff = wire.Off,
+        Changes = [.. wire.Changes],
         Losses = [.. wire.Losses],
         Obstacle = wire.HasObstacle ? wire.Obstacle : null,
     };
@@ -44,6 +73,7 @@ internal static class FoundGuestMapping
     private static HandOverReplyPb ToWire(HandOverReply reply)
     {
         var wire = new HandOverReplyPb { Guest = reply.Guest.ToWire(), Step = (int)reply.Step, WasAutomatic = reply.Outcome.WasAutomatic };
+        wire.Definition = reply.Outcome.Guest?.ToWire();
         if (reply.Outcome.Problem is { } problem)
             wire.Problem = problem;
         return wire;

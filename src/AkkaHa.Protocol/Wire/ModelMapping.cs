@@ -82,6 +82,7 @@ internal static class ModelMapping
         wire.Disks.AddRange(definition.Disks.Select(d => d.ToWire()));
         wire.Hardware = definition.Hardware.ToWire();
         HardwareDetails.Add(wire, definition);
+        DriverMapping.Add(wire, definition.Driver);
         return wire;
     }
 
@@ -105,7 +106,7 @@ internal static class ModelMapping
                 OnStorageFailure = Enum<StorageFailurePolicy>(wire.OnStorageFailure),
                 Health = wire.Health.FromWire(),
                 IsCanary = wire.Canary,
-            });
+            }).WithCarriedDriver();
 
     public static NodeReportPb ToWire(this NodeReport report)
     {
@@ -121,6 +122,8 @@ internal static class ModelMapping
             Leaving = report.IsLeaving,
             Foreign = new ForeignLoadPb { Guests = report.Foreign.Guests, MemoryMib = report.Foreign.MemoryMib, Cpus = report.Foreign.Cpus },
             MigratesLive = report.MigratesLive,
+            Drivers = { report.Drivers },
+            CannotRun = { report.CannotRun.ToDictionary(guest => guest.Key.ToString(), guest => guest.Value) },
             SearchesGuests = report.SearchesGuests,
             HidesStrangers = report.HidesStrangers,
             ArmedAt = report.ArmedAt,
@@ -191,6 +194,8 @@ internal static class ModelMapping
                 Storages = wire.Storages.ToImmutableSortedDictionary(s => s.Name, s => new StorageSight(s.Up, !s.Local, s.Failed) { IsJustBack = s.JustBack }, StringComparer.Ordinal),
                 Foreign = wire.Foreign is { } foreign ? new ForeignLoad(foreign.Guests, foreign.MemoryMib, foreign.Cpus) : ForeignLoad.None,
                 MigratesLive = wire.MigratesLive,
+                Drivers = [.. wire.Drivers],
+                CannotRun = wire.CannotRun.ToImmutableSortedDictionary(g => ResourceId.Parse(g.Key), g => g.Value),
                 SearchesGuests = wire.SearchesGuests,
                 HidesStrangers = wire.HidesStrangers,
                 LeaseFreeSince = wire.HasLeaseFreeSince ? wire.LeaseFreeSince : null,

@@ -6,13 +6,22 @@ namespace AkkaHa.Protocol.Wire;
 /// <summary>Questions about placement, and their answers, between records and the wire.</summary>
 internal static class PlacementQueryMapping
 {
-    public static ResourceQueryPb ToWire(this ResourceQuery query) => new() { Id = query.Id?.ToString() ?? "" };
+    public static ResourceQueryPb ToWire(this ResourceQuery query)
+    {
+        var wire = new ResourceQueryPb { Id = query.Id?.ToString() ?? "" };
+        if (query.DriverDigest is { } digest)
+            wire.DriverDigest = digest;
+        return wire;
+    }
 
-    public static ResourceQuery FromWire(this ResourceQueryPb wire) => new(wire.Id.Length == 0 ? null : ResourceId.Parse(wire.Id));
+    public static ResourceQuery FromWire(this ResourceQueryPb wire) => new(wire.Id.Length == 0 ? null : ResourceId.Parse(wire.Id))
+    {
+        DriverDigest = wire.HasDriverDigest ? wire.DriverDigest : null,
+    };
 
     public static ResourceReplyPb ToWire(this ResourceReply reply)
     {
-        var wire = new ResourceReplyPb { Stale = reply.IsStale };
+        var wire = new ResourceReplyPb { Stale = reply.IsStale, Digest = reply.Digest };
         wire.Resources.AddRange(reply.Resources.Select(r => r.ToWire()));
         wire.Groups.AddRange(reply.Groups.Select(g => g.ToWire()));
         wire.Rules.AddRange(reply.Rules.Select(r => r.ToWire()));
@@ -20,7 +29,7 @@ internal static class PlacementQueryMapping
     }
 
     public static ResourceReply FromWire(this ResourceReplyPb wire) =>
-        new([.. wire.Resources.Select(r => r.FromWire())], [.. wire.Groups.Select(g => g.FromWire())], [.. wire.Rules.Select(r => r.FromWire())]) { IsStale = wire.Stale };
+        new([.. wire.Resources.Select(r => r.FromWire())], [.. wire.Groups.Select(g => g.FromWire())], [.. wire.Rules.Select(r => r.FromWire())]) { IsStale = wire.Stale, Digest = wire.Digest };
 
     public static ExplainReplyPb ToWire(this ExplainReply reply)
     {

@@ -79,7 +79,7 @@ public static class Submissions
     /// </summary>
     public static LogCommand Pinned(ClusterState projected, LogCommand command, Observations seen)
     {
-        if (command is not AddResource add)
+        if (command is not AddResource add || add.Definition.Driver is { IsFollowed: true })
             return command;
         var definition = add.Definition;
         var known = projected.Resources.TryGetValue(definition.Id, out var resource) && !resource.Removed ? resource.Definition.Hardware : null;
@@ -115,8 +115,11 @@ public static class Submissions
             SwitchPower order => order with { At = seen.Clock },
             ScheduleDrill drill => new ScheduleDrill(drill.Schedule with { After = seen.Clock, Skipped = null }),
             AddResource add => Pinned(projected, add with { AsksTwice = true }, seen),
+            SetResource set => DriverRefusals.KeepDriver(projected, set),
             _ => given,
         };
+        if (DriverRefusals.Of(projected, command, seen) is { } ofDriver)
+            return ([], ofDriver);
         return (Refusal(projected, command, seen, settings) ?? LostNodeRefusal(projected, command)) is { } refusal ? ([], refusal) : ([.. Adoption(projected, command, seen), .. Whole(projected, command)], null);
     }
 

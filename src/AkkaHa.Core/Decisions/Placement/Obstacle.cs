@@ -59,4 +59,7 @@ public enum Obstacle
 
     /// <summary>Too few processors are free.</summary>
     Cpus,
+
+    /// <summary>The node lacks its driver, or something that the driver needs to start it.</summary>
+    Driver,
 }

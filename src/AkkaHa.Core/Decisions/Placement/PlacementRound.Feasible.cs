@@ -35,6 +35,8 @@ public sealed partial class PlacementRound
     {
         if (group is { Restricted: true } && !group.Nodes.ContainsKey(slot.Name))
             return Obstacle.Restricted;
+        if (slot.Report is not null && DriverFit.Refusal(resource, slot.Report) is not null)
+            return Obstacle.Driver;
         if (slot.Report is not { Storages.IsEmpty: false } report)
             return Obstacle.None;
         foreach (var disk in resource.Definition.Disks)

@@ -55,6 +55,7 @@ public sealed partial class PlacementRound
         Obstacle.Together => $"{resource.Id} belongs together with {string.Join(", ", view.Unit.Where(m => !Occupies(m, slot)).Take(3).Select(m => m.Id))}, on {string.Join(", ", view.UnitOn.Keys.Order().Select(i => _slots[i].Name))}",
         Obstacle.Memory => FormattableString.Invariant($"it has {Math.Max(slot.FreeMemoryMib, 0)} MiB of memory free and {resource.Definition.MemoryMib} MiB are needed"),
         Obstacle.Cpus => FormattableString.Invariant($"it has room for {Math.Max(slot.FreeCpus, 0)} virtual processors and {resource.Definition.Cpus} are needed"),
+        Obstacle.Driver => DriverFit.Refusal(resource, slot.Report!)!,
         Obstacle.None => "",
         _ => throw new InvariantViolation($"{resource.Id} meets the unknown obstacle {obstacle} on {slot.Name}"),
     };

@@ -13,6 +13,9 @@ public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string>
     /// <summary>All its disks, also those that it only reads.</summary>
     public IReadOnlyList<string> AllDisks { get => field ?? Disks; init; }
 
+    /// <summary>The name of its driver; null for the node's default driver.</summary>
+    public string? Driver { get; init; }
+
     /// <summary>Other paths of the disks that it writes on this node.</summary>
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
@@ -44,6 +47,7 @@ public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string>
         return new(definition.Id, definition.Uuid, [.. definition.Disks.Where(disk => disk.IsWritten).Select(PathOf), .. others])
         {
             AllDisks = [.. definition.Disks.Select(PathOf), .. others],
+            Driver = definition.Driver?.Name,
         };
     }
 

@@ -20,7 +20,8 @@ public sealed partial class TraitFile(string runDirectory, (string Folder, TimeP
     public void Write(IEnumerable<GuestTraits> guests) => _file.Write(
         JsonSerializer.Serialize(
             [.. guests.Select(guest => new Entry(
-                guest.Id.ToString(), guest.Uuid, guest.Disks, guest.Aliases, guest.Processes, guest.WrittenOnShares, guest.IsRemoved, guest.MayRespawn, guest.AllDisks, guest.MovedToPorts, guest.ShareServers))],
+                guest.Id.ToString(), guest.Uuid, guest.Disks, guest.Aliases, guest.Processes, guest.WrittenOnShares, guest.IsRemoved, guest.MayRespawn, guest.AllDisks, guest.MovedToPorts, guest.ShareServers,
+                guest.Driver))],
             Json.Default.EntryArray));
 
     /// <summary>Reads it.</summary>
@@ -44,6 +45,7 @@ public sealed partial class TraitFile(string runDirectory, (string Folder, TimeP
                     MayRespawn = entry.MayRespawn ?? [],
                     WrittenOnShares = entry.WrittenOnShares ?? [],
                     IsRemoved = entry.IsRemoved,
+                    Driver = entry.Driver,
                     ShareServers = entry.ShareServers ?? new Dictionary<string, string?>(),
                     MovedToPorts = entry.MovedToPorts ?? [],
                 })];
@@ -69,7 +71,8 @@ public sealed partial class TraitFile(string runDirectory, (string Folder, TimeP
 
     internal sealed record Entry(
         string Id, Guid Uuid, IReadOnlyList<string> Disks, IReadOnlyList<string>? Aliases, IReadOnlyList<KnownProcess>? Processes, IReadOnlyList<string>? WrittenOnShares, bool IsRemoved,
-        IReadOnlyList<KnownProcess>? MayRespawn, IReadOnlyList<string>? AllDisks, IReadOnlyList<int>? MovedToPorts, IReadOnlyDictionary<string, string?>? ShareServers);
+        IReadOnlyList<KnownProcess>? MayRespawn, IReadOnlyList<string>? AllDisks, IReadOnlyList<int>? MovedToPorts, IReadOnlyDictionary<string, string?>? ShareServers,
+        string? Driver);
 
     // Written ahead of time: the native program has no other way.
     [JsonSerializable(typeof(Entry[]))]

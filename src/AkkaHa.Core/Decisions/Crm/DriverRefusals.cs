@@ -1,0 +1,68 @@
+using AkkaHa.Core.Log;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Core.Decisions.Crm;
+
+/// <summary>
+/// Decides who may change a driver's definition. These rules are checked before a proposal and not by the state
+/// machine, so that replicas of earlier versions apply the same entries.
+/// </summary>
+internal static class DriverRefusals
+{
+    /// <summary>Why the command is refused; null if it is not.</summary>
+    public static string? Of(ClusterState state, LogCommand command, Observations seen) => command switch
+    {
+        AddResource { Definition: { Driver: { } driver } added } => OfSize(added) ?? OfNodes(added.Id, driver, seen),
+        SetResource { Definition: var next } when state.Resources.GetValueOrDefault(next.Id) is { Removed: false } known
+            => OfSize(next) ?? OfChange(known, next),
+        _ => null,
+    };
+
+    /// <summary>Keeps the driver when a client that does not know about drivers changes a guest.</summary>
+    public static SetResource KeepDriver(ClusterState state, SetResource command) =>
+        command.Definition.Driver is null
+        && state.Resources.GetValueOrDefault(command.Definition.Id)?.Definition.Driver is { } driver
+            ? command with { Definition = command.Definition with { Driver = driver } }
+            : command;
+
+    private static string? OfSize(ResourceDefinition definition) =>
+        definition.Driver?.Content.Length > DriverDefinition.MaxContentLength
+            ? $"{definition.Id}: its definition exceeds the limit of {DriverDefinition.MaxContentLength / 1024} KiB."
+            : null;
+
+    private static string? OfNodes(ResourceId id, DriverDefinition driver, Observations seen)
+    {
+        // An older node would show the content to viewers, and could not run the guest.
+        var older = seen.Reports.Where(report => report.Value.Drivers.IsEmpty).Select(report => report.Key).ToList();
+        if (older.Count > 0)
+            return $"{id}: upgrade AkkaHa on {string.Join(", ", older)} before adding a {driver.Name} guest.";
+        var drivers = seen.Reports.Values.SelectMany(report => report.Drivers).Distinct().ToList();
+        return drivers.Count == 0 || drivers.Contains(driver.Name)
+            ? null
+            : $"{id}: no node has the driver '{driver.Name}'; expected one of {string.Join(", ", drivers)}.";
+    }
+
+    private static string? OfChange(ResourceRecord known, ResourceDefinition next)
+    {
+        var before = known.Definition.Driver;
+        if (before?.Name != next.Driver?.Name)
+            return $"{known.Id}: its driver cannot be changed. Remove the guest and add it again.";
+        if (before is not { IsFollowed: true })
+            return null;
+        if (next.Driver is { Source: { } source } update && update.Revision == before.Revision + 1)
+            return MayUpdate(known, source) ? null : $"{known.Id}: {source} no longer owns it.";
+        return next.Driver == before && next.HasHardwareOf(known.Definition)
+            ? null
+            : $"{known.Id}: {before.Name} owns its hardware. Change it with the tools of {before.Name} "
+                + $"on {known.LastNode}; the cluster follows.";
+    }
+
+    /// <summary>
+    /// The home node may update a definition. So may the previous home of a guest that was moved while it was off,
+    /// until the new home has taken over.
+    /// </summary>
+    public static bool MayUpdate(ResourceRecord resource, NodeName node) =>
+        resource.LastNode == node
+        || (resource is { Owner: null, Actual: ActualState.Stopped } && resource.Definition.Driver?.Source == node);
+}

@@ -1,0 +1,46 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Core.Decisions.Placement;
+
+/// <summary>Decides from the nodes' own checks where a guest's driver could start it.</summary>
+internal static class DriverFit
+{
+    /// <summary>Why the node cannot start the guest; null if it can, or has not checked yet.</summary>
+    public static string? Refusal(ResourceRecord resource, NodeReport report)
+    {
+        var node = report.Session.Node;
+        if (resource.Definition.Driver is not { } driver || resource.Owner?.Node == node)
+            return null;
+        if (report.Drivers.IsEmpty)
+            return "it runs an older version of AkkaHa; upgrade it";
+        if (!report.Drivers.Contains(driver.Name))
+            return $"it does not have the driver {driver.Name}";
+        return driver.BoundBecause is { } reason && driver.Source != node
+            ? $"{resource.Id} is bound to {driver.Source}. {reason.TrimEnd('.')}"
+            : report.CannotRun.GetValueOrDefault(resource.Id);
+    }
+
+    /// <summary>The guests that none of the other reporting nodes could start, each with a message.</summary>
+    public static ImmutableSortedDictionary<ResourceId, string> WithoutFailover(ClusterState state, Observations seen)
+    {
+        var found = ImmutableSortedDictionary<ResourceId, string>.Empty;
+        foreach (var (id, resource) in state.Resources)
+        {
+            if (resource.Definition.Driver is not { } driver || resource.Removed)
+                continue;
+            var others = seen.Reports.Where(report => report.Key != resource.LastNode)
+                .Select(report => (Node: report.Key, Refusal: Refusal(resource, report.Value))).ToList();
+            if (others.Count == 0 || others.Exists(other => other.Refusal is null))
+                continue;
+            var reasons = others.GroupBy(other => other.Refusal, other => other.Node)
+                .Select(nodes => $"{string.Join(", ", nodes)}: {nodes.Key}.");
+            var guest = resource.Definition.Name is { Length: > 0 } name ? $"{id} ({name})" : id.ToString();
+            var why = driver.BoundBecause ?? string.Join(' ', reasons);
+            found = found.Add(id, $"{guest} cannot fail over: no other node can run it. {why}");
+        }
+
+        return found;
+    }
+}

@@ -1,0 +1,30 @@
+namespace AkkaHa.Core.Model;
+
+/// <summary>The driver that runs a guest, and that driver's own definition of it. The core does not read it.</summary>
+/// <param name="Name">The driver, such as <c>libvirt</c>.</param>
+public sealed record DriverDefinition(string Name)
+{
+    /// <summary>The longest <see cref="Content"/> that the cluster accepts, in characters.</summary>
+    public const int MaxContentLength = 512 * 1024;
+
+    /// <summary>The format of <see cref="Content"/>. A driver refuses a version that it does not know.</summary>
+    public int Version { get; init; }
+
+    /// <summary>The definition. It can hold passwords and keys.</summary>
+    public string Content { get; init; } = "";
+
+    /// <summary>Grows by one with each update that a node reads from its platform.</summary>
+    public long Revision { get; init; }
+
+    /// <summary>The node whose platform this revision was read from; null if an operator supplied it.</summary>
+    public NodeName? Source { get; init; }
+
+    /// <summary>Why only <see cref="Source"/> can run the guest, with the remedy; null if it can move.</summary>
+    public string? BoundBecause { get; init; }
+
+    /// <summary>Whether the guest is edited with the platform's tools, and the cluster follows.</summary>
+    public bool IsFollowed => Source is not null;
+
+    /// <summary>Leaves the content out, so that it cannot reach a log file.</summary>
+    public override string ToString() => FormattableString.Invariant($"{Name}, revision {Revision}");
+}

@@ -1,0 +1,194 @@
+using System.Collections.Concurrent;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.ByHand;
+
+namespace AkkaHa.Devices.Hypervisors;
+
+/// <summary>Several drivers behind one gate. A guest goes to the driver that it names, or else to the first.</summary>
+public sealed class DriverSet
+    : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, IGuestRepair, ICopyFinder
+{
+    private readonly IReadOnlyList<IHypervisor> _drivers;
+    private readonly ConcurrentDictionary<ResourceId, IHypervisor> _running = new();
+    private readonly ExitWatchers _watchers = new();
+
+    private DriverSet(IReadOnlyList<IHypervisor> drivers)
+    {
+        _drivers = drivers;
+        foreach (var driver in drivers)
+            _ = driver.Watch(_watchers.Tell);
+    }
+
+    /// <inheritdoc />
+    public string Kind => _drivers[0].Kind;
+
+    /// <inheritdoc />
+    public bool HidesStrangers => _drivers.Any(driver => driver is IGuestSearch { HidesStrangers: true });
+
+    /// <summary>Combines drivers. The first is the default; a single one is returned as it is.</summary>
+    /// <exception cref="InvalidOperationException">Two have the same name.</exception>
+    public static IHypervisor Of(IReadOnlyList<IHypervisor> drivers)
+    {
+        if (drivers.GroupBy(driver => driver.Kind).FirstOrDefault(same => same.Count() > 1) is { } twice)
+            throw new InvalidOperationException($"Two drivers are named '{twice.Key}'. Give each its own name.");
+        return drivers is [var only] ? only : new DriverSet(drivers);
+    }
+
+    /// <summary>The drivers that <see cref="Of"/> has combined.</summary>
+    public static IReadOnlyList<IHypervisor> Members(IHypervisor drivers) =>
+        drivers is DriverSet set ? set._drivers : [drivers];
+
+    /// <summary>The first of those drivers that has a type or role; null if none has.</summary>
+    public static T? Find<T>(IHypervisor drivers)
+        where T : class => Members(drivers).OfType<T>().FirstOrDefault();
+
+    /// <inheritdoc />
+    public async Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default)
+    {
+        var all = await AllAsync(driver => driver.CapabilitiesAsync(cancellationToken)).ConfigureAwait(false);
+        return all[0] with { Description = string.Join("; ", all.Select(each => each.Description)) };
+    }
+
+    /// <inheritdoc />
+    public Task<StartOutcome> SpawnPausedAsync(
+        VmDefinition definition, Token token, CancellationToken cancellationToken = default) =>
+        Assign(definition)?.SpawnPausedAsync(definition, token, cancellationToken)
+        ?? Task.FromResult(Missing(definition));
+
+    /// <inheritdoc />
+    public Task<StartOutcome> ContinueAsync(ResourceId id, CancellationToken cancellationToken = default) =>
+        Running(id).ContinueAsync(id, cancellationToken);
+
+    /// <inheritdoc />
+    public Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        StopEverywhereAsync(driver => driver.StopAsync(id, timeout, cancellationToken));
+
+    /// <inheritdoc />
+    public Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default) =>
+        StopEverywhereAsync(driver => driver.KillAsync(id, cancellationToken));
+
+    /// <inheritdoc />
+    public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default)
+    {
+        var lists = await AllAsync(driver => driver.ListAsync(cancellationToken)).ConfigureAwait(false);
+        var found = _drivers.Zip(lists).SelectMany(each => each.Second, (each, guest) => (each.First, Guest: guest))
+            .DistinctBy(each => each.Guest.Name).ToList();
+        foreach (var (driver, guest) in found)
+        {
+            if (guest.Id is { } id)
+                _running[id] = driver;
+        }
+
+        return found.ConvertAll(each => each.Guest);
+    }
+
+    /// <inheritdoc />
+    public IDisposable Watch(Action<GuestExit> onExit) => _watchers.Add(onExit);
+
+    /// <inheritdoc />
+    public Task<IncomingOutcome> PrepareIncomingAsync(
+        VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default) =>
+        (Assign(definition) as ILiveMigration)?.PrepareIncomingAsync(definition, token, listen, cancellationToken)
+        ?? Task.FromResult(new IncomingOutcome(new StartOutcome(StartVerdict.Failed, NoMigration(definition.Id))));
+
+    /// <inheritdoc />
+    public Task<MigrationOutcome> CopyToSwitchOverAsync(
+        ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress,
+        CancellationToken cancellationToken = default) =>
+        MigrateAsync(id, driver => driver.CopyToSwitchOverAsync(id, address, limits, onProgress, cancellationToken));
+
+    /// <inheritdoc />
+    public Task<MigrationOutcome> CompleteAsync(ResourceId id, CancellationToken cancellationToken = default) =>
+        MigrateAsync(id, driver => driver.CompleteAsync(id, cancellationToken));
+
+    /// <inheritdoc />
+    public Task<MigrationOutcome> CancelMigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
+        MigrateAsync(id, driver => driver.CancelMigrationAsync(id, cancellationToken));
+
+    /// <inheritdoc />
+    public Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
+        MigrateAsync(id, driver => driver.MigrationAsync(id, cancellationToken), MigrationStage.None);
+
+    /// <inheritdoc />
+    public Task<string?> ResetAsync(ResourceId id, CancellationToken cancellationToken = default) =>
+        (Running(id) as IGuestControl)?.ResetAsync(id, cancellationToken)
+        ?? Task.FromResult<string?>($"the driver {Running(id).Kind} cannot reset {id}");
+
+    /// <inheritdoc />
+    public Task<AgentAnswer> PingAgentAsync(
+        ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        (Running(id) as IGuestControl)?.PingAgentAsync(id, timeout, cancellationToken)
+        ?? Task.FromResult(AgentAnswer.NoChannel);
+
+    /// <inheritdoc />
+    public Task<RunningGuest?> SearchAsync(
+        VmDefinition definition, bool isPlaced, CancellationToken cancellationToken = default) =>
+        (Named(definition.Driver?.Name) as IGuestSearch)?.SearchAsync(definition, isPlaced, cancellationToken)
+        ?? Task.FromResult<RunningGuest?>(null);
+
+    /// <inheritdoc />
+    public bool HasDiskOf(ResourceId living, VmDefinition other) =>
+        _drivers.OfType<IGuestSearch>().Any(driver => driver.HasDiskOf(living, other));
+
+    /// <inheritdoc />
+    public Task<IReadOnlyList<FoundGuest>> FindAsync(
+        IReadOnlySet<Guid> known, CancellationToken cancellationToken = default) =>
+        Find<IGuestFinder>(this)?.FindAsync(known, cancellationToken) ?? Task.FromResult<IReadOnlyList<FoundGuest>>([]);
+
+    /// <inheritdoc />
+    public Task<HandOverOutcome> HandOverAsync(
+        Guid guest, HandOverStep step, CancellationToken cancellationToken = default) =>
+        Find<IGuestFinder>(this)?.HandOverAsync(guest, step, cancellationToken)
+        ?? Task.FromResult(new HandOverOutcome(null));
+
+    /// <inheritdoc />
+    public void LeaveAlone(Func<ResourceId, bool> isLeftAlone)
+    {
+        foreach (var driver in _drivers.OfType<IGuestRepair>())
+            driver.LeaveAlone(isLeftAlone);
+    }
+
+    /// <inheritdoc />
+    public void Know(IEnumerable<GuestTraits> guests)
+    {
+        var byDriver = guests.ToLookup(guest => guest.Driver ?? Kind);
+        foreach (var driver in _drivers)
+            (driver as ICopyFinder)?.Know(byDriver[driver.Kind]);
+    }
+
+    /// <inheritdoc />
+    public async ValueTask DisposeAsync()
+    {
+        _watchers.Clear();
+        foreach (var driver in _drivers)
+            await driver.DisposeAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>The result of a start on a node that lacks the guest's driver.</summary>
+    internal static StartOutcome Missing(VmDefinition guest) => new(
+        StartVerdict.HostLacks, $"{guest.Id} was not started: this node lacks the driver {guest.Driver?.Name}.");
+
+    private static string NoMigration(ResourceId id) =>
+        $"The driver of {id} cannot migrate it. To restart it on another node: akkaha relocate {id} NODE";
+
+    private IHypervisor? Named(string? name) => _drivers.FirstOrDefault(driver => driver.Kind == (name ?? Kind));
+
+    private IHypervisor? Assign(VmDefinition guest) =>
+        Named(guest.Driver?.Name) is { } driver ? _running[guest.Id] = driver : null;
+
+    private IHypervisor Running(ResourceId id) => _running.GetValueOrDefault(id, _drivers[0]);
+
+    private Task<T[]> AllAsync<T>(Func<IHypervisor, Task<T>> call) => Task.WhenAll(_drivers.Select(call));
+
+    // A guest counts as gone only if no driver has it, whatever the last list said.
+    private async Task<StopOutcome> StopEverywhereAsync(Func<IHypervisor, Task<StopOutcome>> stop) =>
+        (await AllAsync(stop).ConfigureAwait(false))
+        .OrderBy(outcome => outcome.IsGone).ThenBy(outcome => outcome.Verdict == StopVerdict.NotRunning).First();
+
+    private Task<MigrationOutcome> MigrateAsync(
+        ResourceId id, Func<ILiveMigration, Task<MigrationOutcome>> step,
+        MigrationStage unsupported = MigrationStage.Failed) =>
+        Running(id) is ILiveMigration driver
+            ? step(driver)
+            : Task.FromResult(new MigrationOutcome(unsupported, NoMigration(id)));
+}

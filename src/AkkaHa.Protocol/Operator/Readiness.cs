@@ -1,0 +1,18 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Protocol.Operator;
+
+/// <summary>Asks whether guests could start. A gateway answers for all nodes, an LRM for its own.</summary>
+/// <param name="Guests">The guests, with distinct ids. They need not be resources yet.</param>
+public sealed record ReadinessRequest(ImmutableList<ResourceDefinition> Guests);
+
+/// <summary>One node's answer.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="CannotRun">The guests that it could not start, each with the reason.</param>
+public sealed record NodeReadiness(NodeName Node, ImmutableSortedDictionary<ResourceId, string> CannotRun);
+
+/// <summary>The answers of all nodes.</summary>
+/// <param name="Nodes">The answers.</param>
+/// <param name="Silent">The nodes that did not answer.</param>
+public sealed record ReadinessReport(ImmutableList<NodeReadiness> Nodes, ImmutableList<NodeName> Silent);

@@ -1,0 +1,62 @@
+using AkkaHa.Core.Model;
+using Google.Protobuf;
+
+namespace AkkaHa.Protocol.Wire;
+
+/// <summary>
+/// Carries a driver's definition as the last extra argument. An earlier version would drop a new field and rebuild the
+/// guest from its summary. It keeps an argument, and its libvirt and QEMU drivers refuse to start with this one.
+/// </summary>
+internal static class DriverMapping
+{
+    private const string Prefix = "-needs-a-newer-akkaha-driver=";
+
+    public static void Add(ResourceDefinitionPb wire, DriverDefinition? driver)
+    {
+        if (driver is null)
+            return;
+        var carried = new DriverDefinitionPb
+        {
+            Name = driver.Name,
+            Version = driver.Version,
+            Content = driver.Content,
+            Revision = driver.Revision,
+            Source = driver.Source?.Value ?? "",
+        };
+        if (driver.BoundBecause is { } reason)
+            carried.BoundBecause = reason;
+        wire.Hardware.ExtraArguments.Add(Prefix + carried.ToByteString().ToBase64());
+    }
+
+    public static ResourceDefinition WithCarriedDriver(this ResourceDefinition definition)
+    {
+        var arguments = definition.Hardware.ExtraArguments;
+        if (arguments is not [.., var last] || Parse(last) is not { } driver)
+            return definition;
+        var hardware = definition.Hardware with { ExtraArguments = arguments.RemoveAt(arguments.Count - 1) };
+        return definition with { Hardware = hardware, Driver = driver };
+    }
+
+    private static DriverDefinition? Parse(string argument)
+    {
+        if (!argument.StartsWith(Prefix, StringComparison.Ordinal))
+            return null;
+        try
+        {
+            var carried = DriverDefinitionPb.Parser.ParseFrom(ByteString.FromBase64(argument[Prefix.Length..]));
+            return new DriverDefinition(carried.Name)
+            {
+                Version = carried.Version,
+                Content = carried.Content,
+                Revision = carried.Revision,
+                Source = ModelMapping.NodeOrNull(carried.Source),
+                BoundBecause = carried.HasBoundBecause ? carried.BoundBecause : null,
+            };
+        }
+        catch (Exception e) when (e is FormatException or InvalidProtocolBufferException)
+        {
+            // Operators can type any argument. A malformed one must not make the log unreadable.
+            return null;
+        }
+    }
+}

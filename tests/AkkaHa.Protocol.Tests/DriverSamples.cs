@@ -1,0 +1,37 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Protocol.Tests;
+
+/// <summary>Messages about guests whose driver owns the definition.</summary>
+internal static class DriverSamples
+{
+    private static readonly NodeName _node = new("pve1");
+
+    private static readonly ImmutableSortedDictionary<ResourceId, string> _cannotRun =
+        ImmutableSortedDictionary<ResourceId, string>.Empty.Add(ResourceId.Vm(100), "the bridge br0 is missing");
+
+    public static ResourceDefinition Guest { get; } = new(ResourceId.Vm(100), Guid.AllBitsSet, "web01", 64, 1, [])
+    {
+        Driver = new("libvirt") { Version = 1, Content = "secret", Revision = 7, Source = _node, BoundBecause = "USB" },
+    };
+
+    public static IEnumerable<object> All =>
+    [
+        new HandOverReply(Guest.Uuid, HandOverStep.Hold, new HandOverOutcome(null) { Guest = Guest }),
+        new OwnGuests(_node, [new("web01", Guest) { IsOff = true, Changes = ["autostart"] }]) { KnowsDrivers = true },
+        new ReadinessRequest([Guest]),
+        new NodeReadiness(_node, _cannotRun),
+        new ReadinessReport([new NodeReadiness(_node, _cannotRun)], [_node]),
+        new ResourceQuery(null) { DriverDigest = 5 },
+        new ResourceReply([], [], []) { Digest = 5 },
+        new NodeReport(
+            new Session(new Boot(_node, new BootId("boot")), 1), "id", 1, 64,
+            ImmutableSortedDictionary<ResourceId, GuestReport>.Empty)
+        {
+            Drivers = ["qemu", "libvirt"],
+            CannotRun = _cannotRun,
+        },
+    ];
+}
