@@ -1,6 +1,7 @@
 using AkkaHa.Client;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Log;
+using AkkaHa.Node.Embedding;
 using AkkaHa.Protocol.Operator;
 using Microsoft.AspNetCore.Http;
 
@@ -11,48 +12,36 @@ namespace AkkaHa.Api;
 /// <param name="record">Has the node record an event.</param>
 internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<object>> ask, Action<RecordEvent> record)
 {
-    // Longer than a gateway waits for a CRM: it knows better what to say then.
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(10);
+    /// <summary>Sends messages with the identity and permissions of a request's caller.</summary>
+    public NodeRequests For(HttpContext http) => new((message, timeout, _) => Deliver(http, message, timeout));
 
     /// <summary>What the gateway answers, whatever it is.</summary>
-    /// <exception cref="RefusedException">The caller may not ask that, or there is no answer.</exception>
-    public async Task<object> Ask(HttpContext http, object message, TimeSpan timeout)
-    {
-        var caller = http.Features.Get<Caller>() ?? throw new RefusedException(StatusCodes.Status401Unauthorized, "nobody has signed in");
-        var needed = Permissions.Needed(message) ?? throw new RefusedException(StatusCodes.Status403Forbidden, $"{message.GetType().Name} is nothing that operators send");
-        if (caller.Role < needed)
-            throw new RefusedException(StatusCodes.Status403Forbidden, $"{caller.Name} is {Word(caller.Role)} here, and this needs {Word(needed)}");
-        try
-        {
-            var answer = await ask(Signed(message, caller), timeout, http.RequestAborted).ConfigureAwait(false);
-            // Orders about votes carry no name.
-            if (answer is CommandAccepted && VoteText(message) is var (subject, text))
-                record(new RecordEvent(EventKinds.OperatorCommand, subject, text) { By = caller.Name });
-            return answer;
-        }
-        catch (TimeoutException)
-        {
-            throw new RefusedException(StatusCodes.Status504GatewayTimeout, FormattableString.Invariant(
-                $"the node did not answer within {timeout.TotalSeconds:0.#} s; what was ordered may be carried out yet, so ask for the status before it is ordered again"));
-        }
-    }
+    public Task<object> Ask(HttpContext http, object message, TimeSpan timeout) =>
+        For(http).SendAsync(message, timeout, http.RequestAborted);
 
     /// <summary>What is asked for.</summary>
-    /// <exception cref="RefusedException">The caller may not ask that, it is refused, or there is no answer.</exception>
-    public async Task<T> Ask<T>(HttpContext http, object message, TimeSpan? patience = null) => await Ask(http, message, patience ?? _patience).ConfigureAwait(false) switch
-    {
-        T answer => answer,
-        CommandRefused refused => throw new RefusedException(refused.IsInputWrong ? StatusCodes.Status400BadRequest : StatusCodes.Status409Conflict, refused.Reason),
-        var other => throw new InvalidOperationException($"the gateway answered {message.GetType().Name} with {other.GetType().Name}"),
-    };
+    public Task<T> Ask<T>(HttpContext http, object message, TimeSpan? patience = null) =>
+        For(http).AskAsync(() => message, (T reply) => reply, http.RequestAborted, patience);
 
     /// <summary>Gives an order; returns when it is committed.</summary>
-    /// <exception cref="RefusedException">The caller may not give it, it is refused, or there is no answer.</exception>
     public async Task<Committed> Order(HttpContext http, object order, TimeSpan? patience = null) =>
         new((await Ask<CommandAccepted>(http, order, patience).ConfigureAwait(false)).Index);
 
     /// <inheritdoc cref="Order" />
     public Task<Committed> Give(HttpContext http, LogCommand command) => Order(http, new Submit(command));
+
+    private async Task<object> Deliver(HttpContext http, object message, TimeSpan timeout)
+    {
+        var caller = http.Features.Get<Caller>() ?? throw new RefusedException(StatusCodes.Status401Unauthorized, "nobody has signed in");
+        var needed = Permissions.Needed(message) ?? throw new RefusedException(StatusCodes.Status403Forbidden, $"{message.GetType().Name} is nothing that operators send");
+        if (caller.Role < needed)
+            throw new RefusedException(StatusCodes.Status403Forbidden, $"{caller.Name} is {Word(caller.Role)} here, and this needs {Word(needed)}");
+        var answer = await ask(Signed(message, caller), timeout, http.RequestAborted).ConfigureAwait(false);
+        // Orders about votes carry no name.
+        if (answer is CommandAccepted && VoteText(message) is var (subject, text))
+            record(new RecordEvent(EventKinds.OperatorCommand, subject, text) { By = caller.Name });
+        return answer;
+    }
 
     private static object Signed(object message, Caller caller) => message switch
     {

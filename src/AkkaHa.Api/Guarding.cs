@@ -78,6 +78,7 @@ internal sealed partial class Guarding(Func<HttpContext, Task<Caller?>> signIn, 
     private static int? Status(Exception e) => e switch
     {
         RefusedException refused => refused.Status,
+        AkkaHaException refused => (int)refused.Status,
         BadHttpRequestException bad => bad.StatusCode,
         // What people write is read by the same code as on the command line.
         FormatException or JsonException => StatusCodes.Status400BadRequest,

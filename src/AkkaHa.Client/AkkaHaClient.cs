@@ -8,6 +8,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace AkkaHa.Client;
 
@@ -16,10 +17,16 @@ namespace AkkaHa.Client;
 /// <see cref="AkkaHaException"/>; a node that is not there is an <see cref="HttpRequestException"/>.
 /// </summary>
 /// <param name="http">Reaches the node: its base address, and who signs in.</param>
-public sealed class AkkaHaClient(HttpClient http) : IDisposable
+public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
 {
     /// <summary>Where the socket of a node is unless its settings say otherwise.</summary>
     public const string DefaultSocket = "/run/akkaha/api.sock";
+
+    // A newer node may add fields to its replies.
+    private static readonly JsonSerializerOptions Replies = new(ApiJson.Options)
+    {
+        UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip,
+    };
 
     /// <summary>The node of this host, over its socket. The kernel tells it who asks.</summary>
     public static AkkaHaClient Local(string socket = DefaultSocket) => new(new HttpClient(new SocketsHttpHandler
@@ -65,93 +72,122 @@ public sealed class AkkaHaClient(HttpClient http) : IDisposable
         return new AkkaHaClient(http);
     }
 
-    /// <summary>How the cluster stands; without a quorum what the node remembers.</summary>
+    /// <inheritdoc />
     public Task<ClusterStatus> GetStatusAsync(CancellationToken stop = default) => Get<ClusterStatus>("v1/status", stop);
 
-    /// <summary>Who votes, and how the replicas of the state log stand.</summary>
+    /// <inheritdoc />
     public Task<QuorumStatus> GetQuorumAsync(CancellationToken stop = default) => Get<QuorumStatus>("v1/quorum", stop);
 
-    /// <summary>How each storage stands on each node.</summary>
+    /// <inheritdoc />
     public Task<StorageReport> GetStoragesAsync(CancellationToken stop = default) => Get<StorageReport>("v1/storages", stop);
 
-    /// <summary>What is set for a resource, and where it stands.</summary>
+    /// <inheritdoc />
     public Task<Resource> GetResourceAsync(string id, CancellationToken stop = default) => Get<Resource>($"v1/resources/{Part(id)}", stop);
 
-    /// <summary>The guests that run and that HA does not care for; add one with <see cref="NewResource.TakeOver"/>.</summary>
+    /// <inheritdoc />
     public Task<IReadOnlyList<FoundGuest>> GetFoundAsync(CancellationToken stop = default) => Get<IReadOnlyList<FoundGuest>>("v1/found", stop);
 
-    /// <summary>Makes a guest highly available.</summary>
+    /// <inheritdoc />
     public Task<Committed> AddResourceAsync(NewResource resource, CancellationToken stop = default) => Send(HttpMethod.Post, "v1/resources", resource, stop);
 
-    /// <summary>Changes what a guest is.</summary>
-    /// <param name="id">The resource.</param>
-    /// <param name="guest">The whole guest, as it was read and then changed.</param>
-    /// <param name="digest">That of the resource as it was read: refused if somebody else has changed it since.</param>
-    /// <param name="stop">Ends the waiting.</param>
+    /// <inheritdoc />
     public Task<Committed> ChangeResourceAsync(string id, Guest guest, long digest, CancellationToken stop = default) =>
         Send(HttpMethod.Patch, string.Create(CultureInfo.InvariantCulture, $"v1/resources/{Part(id)}?digest={digest}"), guest, stop);
 
-    /// <summary>Takes a resource out of HA's care; a guest that runs goes on.</summary>
-    /// <param name="id">The resource.</param>
-    /// <param name="purge">Whether rules and resources that name it are rid of it, too.</param>
-    /// <param name="stop">Ends the waiting.</param>
+    /// <inheritdoc />
     public Task<Committed> RemoveResourceAsync(string id, bool purge = false, CancellationToken stop = default) =>
         Send(HttpMethod.Delete, $"v1/resources/{Part(id)}{(purge ? "?purge=true" : "")}", stop);
 
-    /// <summary>Starts or stops a guest, or has HA leave it alone.</summary>
+    /// <inheritdoc />
     public Task<Committed> SetStateAsync(string id, StateChange change, CancellationToken stop = default) => Send(HttpMethod.Put, $"v1/resources/{Part(id)}/state", change, stop);
 
-    /// <summary>Moves a running guest to another node.</summary>
+    /// <inheritdoc />
     public Task<Committed> MigrateAsync(string id, Move move, CancellationToken stop = default) => Send(HttpMethod.Post, $"v1/resources/{Part(id)}/migrate", move, stop);
 
-    /// <summary>Stops a guest, and starts it on another node.</summary>
+    /// <inheritdoc />
     public Task<Committed> RelocateAsync(string id, Move move, CancellationToken stop = default) => Send(HttpMethod.Post, $"v1/resources/{Part(id)}/relocate", move, stop);
 
-    /// <summary>Ends the error of a resource.</summary>
+    /// <inheritdoc />
     public Task<Committed> ClearAsync(string id, CancellationToken stop = default) => Send(HttpMethod.Post, $"v1/resources/{Part(id)}/clear", stop);
 
-    /// <summary>Why a resource runs where it does, or nowhere.</summary>
+    /// <inheritdoc />
     public Task<Explanation> ExplainAsync(string id, CancellationToken stop = default) => Get<Explanation>($"v1/resources/{Part(id)}/explain", stop);
 
-    /// <summary>What would move where if nodes failed now.</summary>
+    /// <inheritdoc />
     public Task<Plan> PlanAsync(IEnumerable<string> fail, CancellationToken stop = default) => Get<Plan>($"v1/plan?{string.Join('&', fail.Select(node => $"fail={Part(node)}"))}", stop);
 
-    /// <summary>Takes a node into maintenance, or out of it.</summary>
+    /// <inheritdoc />
     public Task<Committed> SetMaintenanceAsync(string node, bool enabled, CancellationToken stop = default) =>
         Send(HttpMethod.Put, $"v1/nodes/{Part(node)}/maintenance", new Maintenance(enabled), stop);
 
-    /// <summary>The reports of all drills that the cluster remembers, newest first.</summary>
+    /// <inheritdoc />
     public Task<IReadOnlyList<DrillReport>> GetDrillsAsync(CancellationToken stop = default) => Get<IReadOnlyList<DrillReport>>("v1/drills", stop);
 
-    /// <summary>Breaks something on purpose, and mends it. What is returned is the id of the report.</summary>
+    /// <inheritdoc />
     public Task<Committed> BeginDrillAsync(NewDrill drill, CancellationToken stop = default) => Send(HttpMethod.Post, "v1/drills", drill, stop);
 
-    /// <summary>Ends the open drill: what it has broken is mended at once.</summary>
+    /// <inheritdoc />
     public Task<Committed> StopDrillAsync(string why, CancellationToken stop = default) => Send(HttpMethod.Post, "v1/drills/stop", new DrillStop(why), stop);
 
-    /// <summary>The drills that are done again and again.</summary>
+    /// <inheritdoc />
     public Task<IReadOnlyList<ScheduledDrill>> GetDrillSchedulesAsync(CancellationToken stop = default) => Get<IReadOnlyList<ScheduledDrill>>("v1/drills/schedules", stop);
 
-    /// <summary>What the whole cluster has recorded, the newest events, oldest first.</summary>
-    /// <param name="subject">Only what is about this node or resource; null for everything.</param>
-    /// <param name="stop">Ends the waiting.</param>
+    /// <inheritdoc />
     public Task<IReadOnlyList<Event>> GetHistoryAsync(string? subject = null, CancellationToken stop = default) =>
         Get<IReadOnlyList<Event>>($"v1/history{(subject is null ? "" : $"?subject={Part(subject)}")}", stop);
 
-    /// <summary>What the node has recorded, oldest first: the newest events, or those after a sequence number.</summary>
+    /// <inheritdoc />
     public Task<IReadOnlyList<Event>> GetEventsAsync(long? since = null, CancellationToken stop = default) =>
         Get<IReadOnlyList<Event>>(string.Create(CultureInfo.InvariantCulture, $"v1/events{(since is null ? "" : "?since=")}{since}"), stop);
 
-    /// <summary>What the node records from now on, or after a sequence number, until it is told to stop.</summary>
+    /// <inheritdoc />
     public async IAsyncEnumerable<Event> FollowEventsAsync(long? since = null, [EnumeratorCancellation] CancellationToken stop = default)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, string.Create(CultureInfo.InvariantCulture, $"v1/events/stream{(since is null ? "" : "?since=")}{since}"));
         using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stop).ConfigureAwait(false);
         await Check(response, stop).ConfigureAwait(false);
         using var stream = await response.Content.ReadAsStreamAsync(stop).ConfigureAwait(false);
-        await foreach (var item in SseParser.Create(stream, (_, data) => JsonSerializer.Deserialize<Event>(data, ApiJson.Options)!).EnumerateAsync(stop).ConfigureAwait(false))
+        await foreach (var item in SseParser.Create(stream, (_, data) => JsonSerializer.Deserialize<Event>(data, Replies)!).EnumerateAsync(stop).ConfigureAwait(false))
             yield return item.Data;
     }
+
+    /// <inheritdoc />
+    public Task<IReadOnlyList<Event>> GetHistoryFromAsync(DateTimeOffset from, CancellationToken stop = default) =>
+        Get<IReadOnlyList<Event>>(
+            $"v1/history?limit=10000&from={Part(from.ToString("O", CultureInfo.InvariantCulture))}", stop);
+
+    /// <inheritdoc />
+    public Task<IReadOnlyDictionary<string, Group>> GetGroupsAsync(CancellationToken stop = default) =>
+        Get<IReadOnlyDictionary<string, Group>>("v1/groups", stop);
+
+    /// <inheritdoc />
+    public Task<Committed> PutGroupAsync(
+        string name, Group group, bool allowOffline = false, CancellationToken stop = default) =>
+        Send(HttpMethod.Put, $"v1/groups/{Part(name)}{(allowOffline ? "?allowOffline=true" : "")}", group, stop);
+
+    /// <inheritdoc />
+    public Task<Committed> RemoveGroupAsync(string name, CancellationToken stop = default) =>
+        Send(HttpMethod.Delete, $"v1/groups/{Part(name)}", stop);
+
+    /// <inheritdoc />
+    public Task<IReadOnlyDictionary<string, Affinity>> GetAffinityAsync(CancellationToken stop = default) =>
+        Get<IReadOnlyDictionary<string, Affinity>>("v1/affinity", stop);
+
+    /// <inheritdoc />
+    public Task<Committed> PutAffinityAsync(string name, Affinity rule, CancellationToken stop = default) =>
+        Send(HttpMethod.Put, $"v1/affinity/{Part(name)}", rule, stop);
+
+    /// <inheritdoc />
+    public Task<Committed> RemoveAffinityAsync(string name, CancellationToken stop = default) =>
+        Send(HttpMethod.Delete, $"v1/affinity/{Part(name)}", stop);
+
+    /// <inheritdoc />
+    public Task<Committed> SetArmedAsync(Arming arming, CancellationToken stop = default) =>
+        Send(HttpMethod.Put, "v1/armed", arming, stop);
+
+    /// <inheritdoc />
+    public Task<FenceTest> TestFencingAsync(FenceTestOrder order, CancellationToken stop = default) =>
+        AskAsync<FenceTest>(HttpMethod.Post, "v1/fencing/test", order, stop);
 
     /// <summary>Asks for anything else that <c>/v1/openapi.json</c> lists.</summary>
     /// <typeparam name="T">What is answered.</typeparam>
@@ -167,7 +203,7 @@ public sealed class AkkaHaClient(HttpClient http) : IDisposable
             request.Content = JsonContent.Create(body, ApiJson.Options.GetTypeInfo(body.GetType()));
         using var response = await http.SendAsync(request, stop).ConfigureAwait(false);
         await Check(response, stop).ConfigureAwait(false);
-        return (await response.Content.ReadFromJsonAsync<T>(ApiJson.Options, stop).ConfigureAwait(false))!;
+        return (await response.Content.ReadFromJsonAsync<T>(Replies, stop).ConfigureAwait(false))!;
     }
 
     /// <inheritdoc />
@@ -195,7 +231,7 @@ public sealed class AkkaHaClient(HttpClient http) : IDisposable
             return;
         var text = await response.Content.ReadAsStringAsync(stop).ConfigureAwait(false);
         throw new AkkaHaException(response.StatusCode, response.Content.Headers.ContentType?.MediaType == "application/json"
-            ? JsonSerializer.Deserialize<Refusal>(text, ApiJson.Options)!.Reason
+            ? JsonSerializer.Deserialize<Refusal>(text, Replies)!.Reason
             : text);
     }
 

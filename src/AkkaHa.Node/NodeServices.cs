@@ -1,4 +1,6 @@
+using AkkaHa.Client;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Node.Embedding;
 using AkkaHa.Node.Settings;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -25,6 +27,12 @@ public static class NodeServices
         services.TryAddSingleton(s => new DeviceFactory(s.GetRequiredService<TimeProvider>(), s.GetRequiredService<IToolRunner>()));
         services.AddSingleton<NodeDaemon>();
         services.AddSingleton(s => s.GetRequiredService<NodeDaemon>().Gateway);
+        services.TryAddSingleton<IAkkaHaClient>(s =>
+        {
+            var caller = $"{AppDomain.CurrentDomain.FriendlyName}@{s.GetRequiredService<NodeSettings>().Node}";
+            var requests = NodeRequests.InProcess(s.GetRequiredService<NodeGateway>(), caller);
+            return new NodeClient(requests, s.GetRequiredService<TimeProvider>());
+        });
         services.AddHostedService<NodeService>();
         return services;
     }

@@ -1,4 +1,5 @@
 using AkkaHa.Client;
+using AkkaHa.Node.Embedding;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -13,11 +14,12 @@ internal static class AllEndpoints
         api.MapGet(Guarding.OpenPath, () => new Health(true))
             .WithTags("cluster").WithName("getHealth").WithSummary("Whether the API of the node answers; for everybody.");
         api.MapGet("/v1/openapi.json", () => TypedResults.Stream(typeof(AllEndpoints).Assembly.GetManifestResourceStream("openapi.json")!, "application/json")).ExcludeFromDescription();
+        Func<HttpContext, NodeClient> client = http => new NodeClient(gateway.For(http), time);
         GatewayEndpoint.Map(api, gateway);
-        ClusterEndpoints.Map(api, gateway);
-        ResourceEndpoints.Map(api, gateway, time);
+        ClusterEndpoints.Map(api, gateway, client);
+        ResourceEndpoints.Map(api, gateway, client);
         EventEndpoints.Map(api, gateway, time);
-        DrillEndpoints.Map(api, gateway);
+        DrillEndpoints.Map(api, gateway, client);
         MetricsEndpoint.Map(api, gateway);
         PageEndpoints.Map(api, neighbours);
     }

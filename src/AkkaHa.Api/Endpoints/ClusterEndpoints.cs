@@ -2,6 +2,7 @@ using AkkaHa.Client;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Node.Answers;
+using AkkaHa.Node.Embedding;
 using AkkaHa.Protocol.Operator;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -12,36 +13,35 @@ namespace AkkaHa.Api.Endpoints;
 /// <summary>The cluster and its nodes, their votes, their power and their storages.</summary>
 internal static class ClusterEndpoints
 {
-    // A device that hangs is given up by its own timeout; a test of many takes as long as the slowest.
-    private static readonly TimeSpan _fenceTestTimeout = TimeSpan.FromMinutes(2);
-
     // Longer than the node takes to ask fence devices and the voters that are left.
     private static readonly TimeSpan _forceTimeout = TimeSpan.FromSeconds(25);
 
-    public static void Map(IEndpointRouteBuilder api, Gateway gateway)
+    public static void Map(IEndpointRouteBuilder api, Gateway gateway, Func<HttpContext, NodeClient> client)
     {
         var cluster = api.MapGroup("/v1").WithTags("cluster");
-        cluster.MapGet("/status", async Task<Client.ClusterStatus> (HttpContext http) => Shown.Of(await Status(http, gateway).ConfigureAwait(false)))
+        cluster.MapGet("/status", (HttpContext http, CancellationToken stop) => client(http).GetStatusAsync(stop))
             .WithName("getStatus").WithSummary("How the cluster stands. Any node answers; without a quorum with what it remembers, marked as stale.");
-        cluster.MapGet("/storages", async Task<StorageReport> (HttpContext http) => Shown.Of(await gateway.Ask<StorageStatusReport>(http, StorageStatusRequest.Instance).ConfigureAwait(false)))
+        cluster.MapGet("/storages", (HttpContext http, CancellationToken stop) => client(http).GetStoragesAsync(stop))
             .WithName("listStorages").WithSummary("How each storage stands on each node.");
         cluster.MapPut("/shutdown-policy", (HttpContext http, Shutdown shutdown) => gateway.Give(http, new SetShutdownPolicy((Core.State.ShutdownPolicy)shutdown.Policy)))
             .WithName("setShutdownPolicy").WithSummary("Say what becomes of the guests of nodes that go away on purpose.");
-        cluster.MapPut("/armed", (HttpContext http, Arming arming) => gateway.Give(http, new SetArmed(arming.Armed, arming.Armed ? "" : arming.Why)))
+        cluster.MapPut("/armed", (HttpContext http, Arming arming, CancellationToken stop) =>
+                client(http).SetArmedAsync(arming, stop))
             .WithName("setArmed").WithSummary("Have HA do nothing, for work on the network, or act again.");
-        MapNodes(api.MapGroup("/v1/nodes").WithTags("nodes"), gateway);
-        MapFencing(api.MapGroup("/v1").WithTags("fencing"), gateway);
-        MapVotes(api.MapGroup("/v1/quorum").WithTags("votes"), gateway);
+        MapNodes(api.MapGroup("/v1/nodes").WithTags("nodes"), gateway, client);
+        MapFencing(api.MapGroup("/v1").WithTags("fencing"), gateway, client);
+        MapVotes(api.MapGroup("/v1/quorum").WithTags("votes"), gateway, client);
     }
 
-    private static void MapNodes(RouteGroupBuilder nodes, Gateway gateway)
+    private static void MapNodes(RouteGroupBuilder nodes, Gateway gateway, Func<HttpContext, NodeClient> client)
     {
         nodes.MapGet("", async (HttpContext http) =>
         {
             var status = await Status(http, gateway).ConfigureAwait(false);
             return new NodeList(status.AnsweredBy.Value, status.IsStale, Shown.Nodes(status));
         }).WithName("listNodes").WithSummary("All nodes.");
-        nodes.MapPut("/{name}/maintenance", (HttpContext http, string name, Client.Maintenance maintenance) => gateway.Give(http, new SetMaintenance(new NodeName(name), maintenance.Enabled)))
+        nodes.MapPut("/{name}/maintenance", (HttpContext http, string name, Client.Maintenance maintenance, CancellationToken stop) =>
+                client(http).SetMaintenanceAsync(name, maintenance.Enabled, stop))
             .WithName("setMaintenance").WithSummary("Move a node's guests away and place nothing there, or end that.");
         nodes.MapPost("/{name}/leave", (HttpContext http, string name, Leave leave) => gateway.Give(http, new BeginLeave(new NodeName(name), (Core.State.LeaveKind)leave.Kind)))
             .WithName("announceLeave").WithSummary("Announce that a node is about to go: its guests are frozen, failed over or moved by the shutdown policy.");
@@ -53,12 +53,12 @@ internal static class ClusterEndpoints
             .WithName("replaceMachine").WithSummary("Let another machine take the place of a node that is off.");
     }
 
-    private static void MapFencing(RouteGroupBuilder api, Gateway gateway)
+    private static void MapFencing(RouteGroupBuilder api, Gateway gateway, Func<HttpContext, NodeClient> client)
     {
         api.MapGet("/fencing/test", async Task<FenceTest> (HttpContext http) => Shown.Of(await gateway.Ask<FenceTestReport>(http, LastFenceTestRequest.Instance).ConfigureAwait(false)))
             .WithName("getLastFenceTest").WithSummary("What the fence devices read when this node tested them last. Reads none.");
-        api.MapPost("/fencing/test", async (HttpContext http, FenceTestOrder order) => Shown.Of(await gateway.Ask<FenceTestReport>(
-            http, new FenceTestRequest(order.Node is { } node ? new NodeName(node) : null, order.Device), _fenceTestTimeout).ConfigureAwait(false)))
+        api.MapPost("/fencing/test", (HttpContext http, FenceTestOrder order, CancellationToken stop) =>
+                client(http).TestFencingAsync(order, stop))
             .WithName("testFencing").WithSummary("Read the power of nodes through their fence devices. Switches nothing.");
         api.MapPut("/nodes/{name}/power", (HttpContext http, string name, Power power) => gateway.Give(http, new SwitchPower(new NodeName(name), power.On, power.Why)))
             .WithName("switchPower").WithSummary("Have a node switched on or off by its fence devices.");
@@ -70,9 +70,9 @@ internal static class ClusterEndpoints
             .WithName("confirmOff").WithSummary("Say that a lost node has no power: what it ran is started elsewhere.");
     }
 
-    private static void MapVotes(RouteGroupBuilder quorum, Gateway gateway)
+    private static void MapVotes(RouteGroupBuilder quorum, Gateway gateway, Func<HttpContext, NodeClient> client)
     {
-        quorum.MapGet("", async Task<Client.QuorumStatus> (HttpContext http) => Shown.Of(await gateway.Ask<Protocol.Operator.QuorumStatus>(http, QuorumRequest.Instance).ConfigureAwait(false)))
+        quorum.MapGet("", (HttpContext http, CancellationToken stop) => client(http).GetQuorumAsync(stop))
             .WithName("getQuorum").WithSummary("Who votes, who is heard, and how the replicas of the state log stand.");
         quorum.MapPost("/init", Task<Committed> (HttpContext http) => gateway.Order(http, InitCluster.Instance))
             .WithName("initCluster").WithSummary("Bring the cluster into being though not every configured voter is there; only for one that never was.");

@@ -1,10 +1,10 @@
-using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using AkkaHa.Client;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Node.Answers;
+using AkkaHa.Node.Embedding;
 using AkkaHa.Protocol.Operator;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -16,7 +16,7 @@ namespace AkkaHa.Api.Endpoints;
 /// <summary>The guests that HA cares for, and the rules for where they run.</summary>
 internal static class ResourceEndpoints
 {
-    public static void Map(IEndpointRouteBuilder api, Gateway gateway, TimeProvider time)
+    public static void Map(IEndpointRouteBuilder api, Gateway gateway, Func<HttpContext, NodeClient> client)
     {
         var resources = api.MapGroup("/v1/resources").WithTags("resources");
         resources.MapGet("", async (HttpContext http) =>
@@ -24,96 +24,83 @@ internal static class ResourceEndpoints
             var status = await gateway.Ask<Protocol.Operator.ClusterStatus>(http, StatusRequest.Instance).ConfigureAwait(false);
             return new ResourceList(status.AnsweredBy.Value, status.IsStale, Shown.Resources(status));
         }).WithName("listResources").WithSummary("All resources; without a quorum those that the node remembers.");
-        resources.MapPost("", (HttpContext http, NewResource resource) => gateway.Order(
-            http,
-            new Submit(new AddResource(Guests.Taken(ResourceId.Parse(resource.Id), resource.Guest), (Core.Model.RequestedState)resource.Requested)
-            {
-                Node = resource.Node is { } node ? new NodeName(node) : null,
-            })
-            {
-                TakesOver = resource.TakeOver,
-            })).WithName("addResource").WithSummary("Make a guest highly available.");
-        resources.MapGet("/{id}", async (HttpContext http, string id) => Guests.Shown(await Find(http, gateway, ResourceId.Parse(id)).ConfigureAwait(false)))
+        resources.MapPost("", (HttpContext http, NewResource resource, CancellationToken stop) =>
+                client(http).AddResourceAsync(resource, stop))
+            .WithName("addResource").WithSummary("Make a guest highly available.");
+        resources.MapGet("/{id}", (HttpContext http, string id, CancellationToken stop) =>
+                client(http).GetResourceAsync(id, stop))
             .WithName("getResource").WithSummary("What is set for a resource, and where it stands.");
-        resources.MapPatch("/{id}", (HttpContext http, string id, long? digest) => Change(http, gateway, ResourceId.Parse(id), digest))
+        resources.MapPatch("/{id}", (HttpContext http, string id, long? digest) => Change(http, client(http), id, digest))
             .Accepts<Guest>("application/merge-patch+json", "application/json")
             .WithName("changeResource").WithSummary("Change what a guest is. What the body does not name stays as it is; null takes a value away (JSON merge patch).");
-        resources.MapDelete("/{id}", (HttpContext http, string id, bool? purge) => gateway.Give(http, new RemoveResource(ResourceId.Parse(id)) { Purge = purge == true }))
+        resources.MapDelete("/{id}", (HttpContext http, string id, bool? purge, CancellationToken stop) =>
+                client(http).RemoveResourceAsync(id, purge == true, stop))
             .WithName("removeResource").WithSummary("Take a resource out of HA's care; a guest that runs goes on. With purge, rules and resources that name it are rid of it, too.");
-        resources.MapPut("/{id}/state", (HttpContext http, string id, StateChange change) => gateway.Give(
-            http,
-            new SetRequested(ResourceId.Parse(id), (Core.Model.RequestedState)change.Requested)
-            {
-                Until = Time.Taken(change.ForSeconds, "forSeconds") is { } length ? time.GetUtcNow() + length : null,
-                StopWithin = Time.Taken(change.StopWithinSeconds, "stopWithinSeconds"),
-                Digest = change.Digest,
-            })).WithName("setResourceState").WithSummary("Start or stop a guest, or have HA leave it alone.");
-        resources.MapPost("/{id}/migrate", (HttpContext http, string id, Move move) => gateway.Give(
-            http, new MoveResource(ResourceId.Parse(id), new NodeName(move.Target), MoveKind.Migrate, "an operator asked for it") { IsForced = move.Force, IsLiveOnly = true }))
+        resources.MapPut("/{id}/state", (HttpContext http, string id, StateChange change, CancellationToken stop) =>
+                client(http).SetStateAsync(id, change, stop))
+            .WithName("setResourceState").WithSummary("Start or stop a guest, or have HA leave it alone.");
+        resources.MapPost("/{id}/migrate", (HttpContext http, string id, Move move, CancellationToken stop) =>
+                client(http).MigrateAsync(id, move, stop))
             .WithName("migrateResource").WithSummary("Move a running guest to another node.");
-        resources.MapPost("/{id}/relocate", (HttpContext http, string id, Move move) => gateway.Give(
-            http, new MoveResource(ResourceId.Parse(id), new NodeName(move.Target), MoveKind.Relocate, "an operator asked for it")))
+        resources.MapPost("/{id}/relocate", (HttpContext http, string id, Move move, CancellationToken stop) =>
+                client(http).RelocateAsync(id, move, stop))
             .WithName("relocateResource").WithSummary("Stop a guest, and start it on another node.");
-        resources.MapPost("/{id}/clear", (HttpContext http, string id) => gateway.Give(http, new ClearError(ResourceId.Parse(id))))
+        resources.MapPost("/{id}/clear", (HttpContext http, string id, CancellationToken stop) =>
+                client(http).ClearAsync(id, stop))
             .WithName("clearResource").WithSummary("End the error of a resource.");
         resources.MapPost("/{id}/thaw", (HttpContext http, string id) => gateway.Give(http, new Thaw(ResourceId.Parse(id))))
             .WithName("thawResource").WithSummary("Have a frozen resource run again without its node.");
-        resources.MapGet("/{id}/explain", async (HttpContext http, string id) => Shown.Of(await gateway.Ask<ExplainReply>(http, new ExplainRequest(ResourceId.Parse(id))).ConfigureAwait(false)))
+        resources.MapGet("/{id}/explain", (HttpContext http, string id, CancellationToken stop) =>
+                client(http).ExplainAsync(id, stop))
             .WithName("explainResource").WithSummary("Why a resource runs where it does, or nowhere: every node with its reason.");
-        api.MapGet("/v1/found", async Task<IReadOnlyList<Client.FoundGuest>> (HttpContext http) => Guests.Shown(await gateway.Ask<FoundGuestsReport>(http, FoundGuestsRequest.Instance).ConfigureAwait(false)))
+        api.MapGet("/v1/found", (HttpContext http, CancellationToken stop) => client(http).GetFoundAsync(stop))
             .WithTags("resources").WithName("listFound").WithSummary("Guests that run on the nodes and that HA does not care for.");
-        api.MapGet("/v1/plan", async (HttpContext http, [FromQuery] string[] fail) => Shown.Of(await gateway.Ask<PlanReply>(http, new PlanRequest([.. fail.Select(n => new NodeName(n))])).ConfigureAwait(false)))
+        api.MapGet("/v1/plan", (HttpContext http, [FromQuery] string[] fail, CancellationToken stop) =>
+                client(http).PlanAsync(fail, stop))
             .WithTags("resources").WithName("plan").WithSummary("What would move where if these nodes failed now, and what would not fit. Changes nothing.");
-        MapRules(api, gateway);
+        MapRules(api, client);
     }
 
-    private static void MapRules(IEndpointRouteBuilder api, Gateway gateway)
+    private static void MapRules(IEndpointRouteBuilder api, Func<HttpContext, NodeClient> client)
     {
         var groups = api.MapGroup("/v1/groups").WithTags("rules");
-        groups.MapGet("", async Task<IReadOnlyDictionary<string, Group>> (HttpContext http) => Shown.Groups(await All(http, gateway).ConfigureAwait(false)))
+        groups.MapGet("", (HttpContext http, CancellationToken stop) => client(http).GetGroupsAsync(stop))
             .WithName("listGroups").WithSummary("All groups of nodes, by name.");
-        groups.MapPut("/{name}", (HttpContext http, string name, Group group, bool? allowOffline) => gateway.Give(
-            http,
-            new PutGroup(new ResourceGroup(new GroupName(name), group.Nodes.ToImmutableSortedDictionary(n => new NodeName(n.Key), n => n.Value)) { Restricted = group.Restricted, Failback = group.Failback })
-            {
-                AllowOffline = allowOffline == true,
-            })).WithName("putGroup").WithSummary("Make or replace a group. One none of whose nodes is online is taken with allowOffline only.");
-        groups.MapDelete("/{name}", (HttpContext http, string name) => gateway.Give(http, new RemoveGroup(new GroupName(name))))
+        groups.MapPut("/{name}", (HttpContext http, string name, Group group, bool? allowOffline, CancellationToken stop) =>
+                client(http).PutGroupAsync(name, group, allowOffline == true, stop))
+            .WithName("putGroup").WithSummary("Make or replace a group. One none of whose nodes is online is taken with allowOffline only.");
+        groups.MapDelete("/{name}", (HttpContext http, string name, CancellationToken stop) =>
+                client(http).RemoveGroupAsync(name, stop))
             .WithName("removeGroup").WithSummary("Remove a group that no resource is in.");
 
         var rules = api.MapGroup("/v1/affinity").WithTags("rules");
-        rules.MapGet("", async Task<IReadOnlyDictionary<string, Affinity>> (HttpContext http) => Shown.Rules(await All(http, gateway).ConfigureAwait(false)))
+        rules.MapGet("", (HttpContext http, CancellationToken stop) => client(http).GetAffinityAsync(stop))
             .WithName("listAffinity").WithSummary("All rules for resources that run together or apart, by name.");
-        rules.MapPut("/{name}", (HttpContext http, string name, Affinity rule) => gateway.Give(
-            http, new PutAffinity(new AffinityRule(new RuleName(name), (Core.Model.AffinityKind)rule.Kind, rule.Strict, [.. rule.Resources.Select(ResourceId.Parse)]))))
+        rules.MapPut("/{name}", (HttpContext http, string name, Affinity rule, CancellationToken stop) =>
+                client(http).PutAffinityAsync(name, rule, stop))
             .WithName("putAffinity").WithSummary("Make a rule. One of the same name that says something else is not replaced.");
-        rules.MapDelete("/{name}", (HttpContext http, string name) => gateway.Give(http, new RemoveAffinity(new RuleName(name))))
+        rules.MapDelete("/{name}", (HttpContext http, string name, CancellationToken stop) =>
+                client(http).RemoveAffinityAsync(name, stop))
             .WithName("removeAffinity").WithSummary("Remove a rule.");
     }
 
-    private static async Task<Committed> Change(HttpContext http, Gateway gateway, ResourceId id, long? digest)
+    private static async Task<Committed> Change(HttpContext http, NodeClient client, string id, long? digest)
     {
         var change = await http.Request.ReadFromJsonAsync<JsonObject>(ApiJson.Options, http.RequestAborted).ConfigureAwait(false)
             ?? throw new FormatException("the body is null; expected an object with what is to be changed");
-        var record = await Find(http, gateway, id).ConfigureAwait(false);
-        var merged = (JsonObject)JsonSerializer.SerializeToNode(Guests.Shown(record.Definition), ApiJson.Options)!;
-        MergePatch.Apply(merged, change);
-        Guest guest;
-        try
-        {
-            guest = merged.Deserialize<Guest>(ApiJson.Options)!;
-        }
-        catch (JsonException e)
-        {
-            throw new FormatException(e.Message, e);
-        }
-
-        // Made of the committed definition: what was changed since must not be undone by it.
-        return await gateway.Give(http, new SetResource(Guests.Taken(id, guest)) { Digest = digest ?? record.ChangedIndex }).ConfigureAwait(false);
+        return await client.EditResourceAsync(id, guest => Patched(guest, change), digest, http.RequestAborted)
+            .ConfigureAwait(false);
     }
 
-    private static async Task<ResourceRecord> Find(HttpContext http, Gateway gateway, ResourceId id) =>
-        (await gateway.Ask<ResourceReply>(http, new ResourceQuery(id)).ConfigureAwait(false)).Resources[0];
-
-    private static Task<ResourceReply> All(HttpContext http, Gateway gateway) => gateway.Ask<ResourceReply>(http, new ResourceQuery(null));
+    private static Guest Patched(Guest guest, JsonObject change)
+    {
+        var merged = (JsonObject)JsonSerializer.SerializeToNode(guest, ApiJson.Options)!;
+        // Properties that are left out while they have no value can be set as well.
+        var omitted = ApiJson.Options.GetTypeInfo(typeof(Guest)).Properties
+            .Select(property => property.Name).Where(name => change.ContainsKey(name) && !merged.ContainsKey(name));
+        foreach (var name in omitted)
+            merged[name] = null;
+        MergePatch.Apply(merged, change);
+        return merged.Deserialize<Guest>(ApiJson.Options)!;
+    }
 }

@@ -1,0 +1,106 @@
+namespace AkkaHa.Client;
+
+/// <summary>
+/// Queries and commands for a cluster. <see cref="AkkaHaClient"/> sends them over HTTP; a host that embeds a node gets
+/// an in-process implementation from its services.
+/// </summary>
+/// <remarks>
+/// A command returns once it is committed. Refusals and timeouts throw <see cref="AkkaHaException"/>. Cancellation
+/// ends the wait, not the command.
+/// </remarks>
+public interface IAkkaHaClient
+{
+    /// <summary>The cluster's status. Without quorum it is the last known one, marked as stale.</summary>
+    Task<ClusterStatus> GetStatusAsync(CancellationToken stop = default);
+
+    /// <summary>The voters and their replicas of the state log.</summary>
+    Task<QuorumStatus> GetQuorumAsync(CancellationToken stop = default);
+
+    /// <summary>The status of each storage on each node.</summary>
+    Task<StorageReport> GetStoragesAsync(CancellationToken stop = default);
+
+    /// <summary>The definition and status of a resource.</summary>
+    Task<Resource> GetResourceAsync(string id, CancellationToken stop = default);
+
+    /// <summary>The unmanaged guests on the nodes. Add one with <see cref="NewResource.TakeOver"/>.</summary>
+    Task<IReadOnlyList<FoundGuest>> GetFoundAsync(CancellationToken stop = default);
+
+    /// <summary>Makes a guest highly available.</summary>
+    Task<Committed> AddResourceAsync(NewResource resource, CancellationToken stop = default);
+
+    /// <summary>Replaces a guest's definition, unless it has changed since it was read with that digest.</summary>
+    Task<Committed> ChangeResourceAsync(string id, Guest guest, long digest, CancellationToken stop = default);
+
+    /// <summary>Stops managing a resource without stopping it. Purging also removes references to it.</summary>
+    Task<Committed> RemoveResourceAsync(string id, bool purge = false, CancellationToken stop = default);
+
+    /// <summary>Starts, stops or ignores a resource.</summary>
+    Task<Committed> SetStateAsync(string id, StateChange change, CancellationToken stop = default);
+
+    /// <summary>Live-migrates a guest to another node.</summary>
+    Task<Committed> MigrateAsync(string id, Move move, CancellationToken stop = default);
+
+    /// <summary>Stops a resource and starts it on another node.</summary>
+    Task<Committed> RelocateAsync(string id, Move move, CancellationToken stop = default);
+
+    /// <summary>Clears the error state of a resource.</summary>
+    Task<Committed> ClearAsync(string id, CancellationToken stop = default);
+
+    /// <summary>Why a resource runs where it does, or nowhere.</summary>
+    Task<Explanation> ExplainAsync(string id, CancellationToken stop = default);
+
+    /// <summary>What would move where if these nodes failed now.</summary>
+    Task<Plan> PlanAsync(IEnumerable<string> fail, CancellationToken stop = default);
+
+    /// <summary>The node groups, by name.</summary>
+    Task<IReadOnlyDictionary<string, Group>> GetGroupsAsync(CancellationToken stop = default);
+
+    /// <summary>Creates or replaces a group. One with no online node needs <paramref name="allowOffline"/>.</summary>
+    Task<Committed> PutGroupAsync(
+        string name, Group group, bool allowOffline = false, CancellationToken stop = default);
+
+    /// <summary>Removes a group that no resource uses.</summary>
+    Task<Committed> RemoveGroupAsync(string name, CancellationToken stop = default);
+
+    /// <summary>The affinity rules, by name.</summary>
+    Task<IReadOnlyDictionary<string, Affinity>> GetAffinityAsync(CancellationToken stop = default);
+
+    /// <summary>Creates an affinity rule.</summary>
+    Task<Committed> PutAffinityAsync(string name, Affinity rule, CancellationToken stop = default);
+
+    /// <summary>Removes an affinity rule.</summary>
+    Task<Committed> RemoveAffinityAsync(string name, CancellationToken stop = default);
+
+    /// <summary>Takes a node into maintenance, or out of it.</summary>
+    Task<Committed> SetMaintenanceAsync(string node, bool enabled, CancellationToken stop = default);
+
+    /// <summary>Arms or disarms the cluster.</summary>
+    Task<Committed> SetArmedAsync(Arming arming, CancellationToken stop = default);
+
+    /// <summary>Reads the power state of nodes through their fence devices, without switching anything.</summary>
+    Task<FenceTest> TestFencingAsync(FenceTestOrder order, CancellationToken stop = default);
+
+    /// <summary>The drill reports, newest first.</summary>
+    Task<IReadOnlyList<DrillReport>> GetDrillsAsync(CancellationToken stop = default);
+
+    /// <summary>Starts a drill. The returned index is the id of its report.</summary>
+    Task<Committed> BeginDrillAsync(NewDrill drill, CancellationToken stop = default);
+
+    /// <summary>Stops the running drill and reverts its fault.</summary>
+    Task<Committed> StopDrillAsync(string why, CancellationToken stop = default);
+
+    /// <summary>The scheduled drills.</summary>
+    Task<IReadOnlyList<ScheduledDrill>> GetDrillSchedulesAsync(CancellationToken stop = default);
+
+    /// <summary>The newest events of all nodes, oldest first, optionally about one node or resource.</summary>
+    Task<IReadOnlyList<Event>> GetHistoryAsync(string? subject = null, CancellationToken stop = default);
+
+    /// <summary>The events of all nodes from a point in time on, oldest first; at most the newest 10,000.</summary>
+    Task<IReadOnlyList<Event>> GetHistoryFromAsync(DateTimeOffset from, CancellationToken stop = default);
+
+    /// <summary>This node's events, oldest first: the newest ones, or those after a sequence number.</summary>
+    Task<IReadOnlyList<Event>> GetEventsAsync(long? since = null, CancellationToken stop = default);
+
+    /// <summary>Follows this node's events from now on, or after a sequence number.</summary>
+    IAsyncEnumerable<Event> FollowEventsAsync(long? since = null, CancellationToken stop = default);
+}

@@ -1,0 +1,183 @@
+using System.Collections.Immutable;
+using AkkaHa.Client;
+using AkkaHa.Core.Log;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Node.Answers;
+using AkkaHa.Protocol.Operator;
+using AkkaHa.Protocol.Wire;
+
+namespace AkkaHa.Node.Embedding;
+
+/// <summary>Translates client calls into actor messages, for the embedding program and the HTTP API alike.</summary>
+internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHaClient
+{
+    // Each device has its own timeout, and a test takes as long as the slowest.
+    private static readonly TimeSpan FenceTestTimeout = TimeSpan.FromMinutes(2);
+
+    public Task<Client.ClusterStatus> GetStatusAsync(CancellationToken stop) =>
+        node.AskAsync(() => StatusRequest.Instance, (Protocol.Operator.ClusterStatus reply) => Shown.Of(reply), stop);
+
+    public Task<Client.QuorumStatus> GetQuorumAsync(CancellationToken stop) =>
+        node.AskAsync(() => QuorumRequest.Instance, (Protocol.Operator.QuorumStatus reply) => Shown.Of(reply), stop);
+
+    public Task<StorageReport> GetStoragesAsync(CancellationToken stop) =>
+        node.AskAsync<StorageStatusReport, StorageReport>(() => StorageStatusRequest.Instance, Shown.Of, stop);
+
+    public async Task<Resource> GetResourceAsync(string id, CancellationToken stop) =>
+        Guests.Shown(await FindAsync(id, stop).ConfigureAwait(false));
+
+    public Task<IReadOnlyList<Client.FoundGuest>> GetFoundAsync(CancellationToken stop) =>
+        node.AskAsync<FoundGuestsReport, IReadOnlyList<Client.FoundGuest>>(
+            () => FoundGuestsRequest.Instance, Guests.Shown, stop);
+
+    public Task<Committed> AddResourceAsync(NewResource resource, CancellationToken stop) =>
+        CommitAsync(() => new Submit(Addition(resource)) { TakesOver = resource.TakeOver }, stop);
+
+    public Task<Committed> ChangeResourceAsync(string id, Guest guest, long digest, CancellationToken stop) =>
+        EditResourceAsync(id, _ => guest, digest, stop);
+
+    /// <summary>Reads, edits and writes a definition. A change in between makes the write fail.</summary>
+    public async Task<Committed> EditResourceAsync(
+        string id, Func<Guest, Guest> edit, long? digest, CancellationToken stop)
+    {
+        var record = await FindAsync(id, stop).ConfigureAwait(false);
+        var guest = edit(Guests.Shown(record.Definition));
+        return await SubmitAsync(
+            () => new SetResource(Guests.Taken(record.Id, guest))
+            {
+                Digest = digest ?? record.ChangedIndex,
+            },
+            stop).ConfigureAwait(false);
+    }
+
+    public Task<Committed> RemoveResourceAsync(string id, bool purge, CancellationToken stop) =>
+        SubmitAsync(() => new RemoveResource(ResourceId.Parse(id)) { Purge = purge }, stop);
+
+    public Task<Committed> SetStateAsync(string id, StateChange change, CancellationToken stop) => SubmitAsync(
+        () => new SetRequested(ResourceId.Parse(id), (Core.Model.RequestedState)change.Requested)
+        {
+            Until = time.GetUtcNow() + Time.Taken(change.ForSeconds, "forSeconds"),
+            StopWithin = Time.Taken(change.StopWithinSeconds, "stopWithinSeconds"),
+            Digest = change.Digest,
+        },
+        stop);
+
+    public Task<Committed> MigrateAsync(string id, Move move, CancellationToken stop) =>
+        SubmitAsync(() => Moving(id, move, MoveKind.Migrate) with { IsForced = move.Force, IsLiveOnly = true }, stop);
+
+    public Task<Committed> RelocateAsync(string id, Move move, CancellationToken stop) =>
+        SubmitAsync(() => Moving(id, move, MoveKind.Relocate), stop);
+
+    public Task<Committed> ClearAsync(string id, CancellationToken stop) =>
+        SubmitAsync(() => new ClearError(ResourceId.Parse(id)), stop);
+
+    public Task<Explanation> ExplainAsync(string id, CancellationToken stop) =>
+        node.AskAsync<ExplainReply, Explanation>(() => new ExplainRequest(ResourceId.Parse(id)), Shown.Of, stop);
+
+    public Task<Plan> PlanAsync(IEnumerable<string> fail, CancellationToken stop) =>
+        node.AskAsync<PlanReply, Plan>(() => new PlanRequest([.. fail.Select(n => new NodeName(n))]), Shown.Of, stop);
+
+    public Task<IReadOnlyDictionary<string, Group>> GetGroupsAsync(CancellationToken stop) =>
+        node.AskAsync<ResourceReply, IReadOnlyDictionary<string, Group>>(
+            () => new ResourceQuery(null), Shown.Groups, stop);
+
+    public Task<Committed> PutGroupAsync(string name, Group group, bool allowOffline, CancellationToken stop) =>
+        SubmitAsync(() => new PutGroup(GroupOf(name, group)) { AllowOffline = allowOffline }, stop);
+
+    public Task<Committed> RemoveGroupAsync(string name, CancellationToken stop) =>
+        SubmitAsync(() => new RemoveGroup(new GroupName(name)), stop);
+
+    public Task<IReadOnlyDictionary<string, Affinity>> GetAffinityAsync(CancellationToken stop) =>
+        node.AskAsync<ResourceReply, IReadOnlyDictionary<string, Affinity>>(
+            () => new ResourceQuery(null), Shown.Rules, stop);
+
+    public Task<Committed> PutAffinityAsync(string name, Affinity rule, CancellationToken stop) => SubmitAsync(
+        () => new PutAffinity(new AffinityRule(
+            new RuleName(name),
+            (Core.Model.AffinityKind)rule.Kind,
+            rule.Strict,
+            [.. rule.Resources.Select(ResourceId.Parse)])),
+        stop);
+
+    public Task<Committed> RemoveAffinityAsync(string name, CancellationToken stop) =>
+        SubmitAsync(() => new RemoveAffinity(new RuleName(name)), stop);
+
+    public Task<Committed> SetMaintenanceAsync(string node, bool enabled, CancellationToken stop) =>
+        SubmitAsync(() => new SetMaintenance(new NodeName(node), enabled), stop);
+
+    public Task<Committed> SetArmedAsync(Arming arming, CancellationToken stop) =>
+        SubmitAsync(() => new SetArmed(arming.Armed, arming.Armed ? "" : arming.Why), stop);
+
+    public Task<FenceTest> TestFencingAsync(FenceTestOrder order, CancellationToken stop) =>
+        node.AskAsync<FenceTestReport, FenceTest>(
+            () => new FenceTestRequest(NameOrNone(order.Node), order.Device), Shown.Of, stop, FenceTestTimeout);
+
+    public Task<IReadOnlyList<DrillReport>> GetDrillsAsync(CancellationToken stop) =>
+        node.AskAsync<DrillReply, IReadOnlyList<DrillReport>>(
+            () => DrillQuery.Instance, reply => Drills.Shown(reply.Drills), stop);
+
+    public Task<Committed> BeginDrillAsync(NewDrill drill, CancellationToken stop) =>
+        SubmitAsync(() => Drills.Taken(drill), stop);
+
+    public Task<Committed> StopDrillAsync(string why, CancellationToken stop) =>
+        SubmitAsync(() => new StopDrill(why), stop);
+
+    public Task<IReadOnlyList<ScheduledDrill>> GetDrillSchedulesAsync(CancellationToken stop) =>
+        node.AskAsync<DrillReply, IReadOnlyList<ScheduledDrill>>(
+            () => DrillQuery.Instance, reply => Drills.Shown(reply.Schedules), stop);
+
+    public Task<IReadOnlyList<Event>> GetHistoryAsync(string? subject, CancellationToken stop) =>
+        new NodeEvents(node, subject).HistoryAsync(null, NodeEvents.DefaultLimit, stop);
+
+    public Task<IReadOnlyList<Event>> GetHistoryFromAsync(DateTimeOffset from, CancellationToken stop) =>
+        new NodeEvents(node).HistoryAsync(from, NodeEvents.MaxLimit, stop);
+
+    public Task<IReadOnlyList<Event>> GetEventsAsync(long? since, CancellationToken stop) =>
+        new NodeEvents(node).ListAsync(since, NodeEvents.DefaultLimit, stop);
+
+    public IAsyncEnumerable<Event> FollowEventsAsync(long? since, CancellationToken stop) =>
+        new NodeEvents(node).FollowAsync(since, time, stop);
+
+    private static AddResource Addition(NewResource resource) =>
+        new(Guests.Taken(ResourceId.Parse(resource.Id), resource.Guest),
+            (Core.Model.RequestedState)resource.Requested)
+        {
+            Node = NameOrNone(resource.Node),
+        };
+
+    private static MoveResource Moving(string id, Move move, MoveKind kind) =>
+        new(ResourceId.Parse(id), new NodeName(move.Target), kind, "an operator asked for it");
+
+    private static ResourceGroup GroupOf(string name, Group group) =>
+        new(new GroupName(name), group.Nodes.ToImmutableSortedDictionary(n => new NodeName(n.Key), n => n.Value))
+        {
+            Restricted = group.Restricted,
+            Failback = group.Failback,
+        };
+
+    private static NodeName? NameOrNone(string? name) => name is null ? null : new NodeName(name);
+
+    private Task<ResourceRecord> FindAsync(string id, CancellationToken stop) =>
+        node.AskAsync(() => new ResourceQuery(ResourceId.Parse(id)), (ResourceReply reply) => reply.Resources[0], stop);
+
+    private Task<Committed> SubmitAsync(Func<LogCommand> command, CancellationToken stop) =>
+        CommitAsync(() => new Submit(command()), stop);
+
+    private Task<Committed> CommitAsync(Func<Submit> submit, CancellationToken stop) =>
+        node.AskAsync(() => Encodable(submit()), (CommandAccepted accepted) => new Committed(accepted.Index), stop);
+
+    // A caller in this process passes no JSON parser, so a null or an undefined enum value could reach the state log.
+    private static Submit Encodable(Submit submit)
+    {
+        try
+        {
+            WireFormat.Read(WireFormat.ManifestOf(submit), WireFormat.Write(submit));
+            return submit;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            throw new FormatException($"the command contains an invalid value: {e.Message}", e);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using System.Net;
+using AkkaHa.Client;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Node.Embedding;
+
+/// <summary>Sends operator messages to a node and reports every failure as an <see cref="AkkaHaException"/>.</summary>
+/// <param name="ask">Delivers a message for one caller; throws <see cref="TimeoutException"/>.</param>
+internal sealed class NodeRequests(Func<object, TimeSpan, CancellationToken, Task<object>> ask)
+{
+    // Longer than the gateway waits for a CRM, because its answer then explains more than a timeout.
+    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>Requests of the program that embeds the node. The event log records its commands by name.</summary>
+    public static NodeRequests InProcess(NodeGateway gateway, string caller) => new((message, timeout, stop) =>
+        gateway.AskAsync(message is Submit submit ? submit with { By = caller } : message, timeout, stop));
+
+    /// <summary>Returns the node's reply as it is, even if it is a refusal.</summary>
+    public async Task<object> SendAsync(object message, TimeSpan timeout, CancellationToken stop)
+    {
+        stop.ThrowIfCancellationRequested();
+        try
+        {
+            return await ask(message, timeout, stop).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            throw new AkkaHaException(
+                HttpStatusCode.GatewayTimeout,
+                FormattableString.Invariant($"the node did not answer within {timeout.TotalSeconds:0.#} s; ")
+                + "what was ordered may be carried out yet, so ask for the status before it is ordered again");
+        }
+    }
+
+    /// <summary>Builds a message from the caller's input, sends it, and converts the reply.</summary>
+    public async Task<TResult> AskAsync<TReply, TResult>(
+        Func<object> build, Func<TReply, TResult> convert, CancellationToken stop, TimeSpan? timeout = null)
+    {
+        object message;
+        try
+        {
+            message = build();
+        }
+        catch (FormatException e)
+        {
+            throw new AkkaHaException(HttpStatusCode.BadRequest, e.Message);
+        }
+
+        return await SendAsync(message, timeout ?? DefaultTimeout, stop).ConfigureAwait(false) switch
+        {
+            TReply reply => convert(reply),
+            CommandRefused refused => throw new AkkaHaException(
+                refused.IsInputWrong ? HttpStatusCode.BadRequest : HttpStatusCode.Conflict, refused.Reason),
+            var other => throw new InvalidOperationException(
+                $"the gateway answered {message.GetType().Name} with {other.GetType().Name}"),
+        };
+    }
+}
