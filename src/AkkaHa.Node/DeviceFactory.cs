@@ -161,6 +161,8 @@ public sealed class DeviceFactory(
                 Accelerator = hypervisor.Accelerator,
                 Machine = hypervisor.Machine,
                 Cpu = hypervisor.Cpu,
+                User = hypervisor.QemuUser,
+                Sandbox = hypervisor.QemuSandbox,
                 AllowHostCache = hypervisor.AllowHostCache,
                 MigrationTlsFolder = hypervisor.MigrationTlsFolder,
                 Cgroup = hypervisor.MemoryOverheadBytes is { } overhead ? new GuestCgroup(GuestCgroup.DefaultRoot, "akkaha", overhead) : null,

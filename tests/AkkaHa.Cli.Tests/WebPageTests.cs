@@ -69,6 +69,12 @@ public sealed class WebPageTests : IDisposable
         await page.ClickAsync("dialog button.danger");
         await browser.Open("Overview", "2 guests run on 3 nodes");
         await page.ClickAsync("a[href='#/add']");
+        await page.FillAsync("#disk", "/mnt/vm/1.qcow2");
+        Assert.Equal("qcow2", await page.InputValueAsync("#select-format"));
+        await page.SelectOptionAsync("#select-format", "raw");
+        await browser.Sees("The file name says qcow2");
+        await page.FillAsync("#disk", "/mnt/vm/1.img");
+        Assert.Equal(1, await page.Locator("#select-format:invalid").CountAsync());
         await page.ClickAsync("#take-vm-100");
         await browser.Sees("vm:100 (mail)");
         await browser.Sees("started on");

@@ -51,6 +51,7 @@ internal static class Samples
                 Machine = "pc-i440fx-7.2",
                 Cpu = "x86-64-v2",
                 Sockets = 2,
+                AgentChannel = AgentChannel.SpareSlot,
                 ScsiController = "lsi",
                 Display = "VGA",
                 HasLocalTime = true,

@@ -4,6 +4,9 @@ import { get, seldom } from './api.js';
 import { field, h, row, select, show, table } from './dom.js';
 import { button, may, order } from './orders.js';
 
+// A name such as disk.img or /dev/vg/disk says nothing about the format, so the user must choose.
+const formatOf = path => /\.(raw|qcow2|vmdk)$/.exec(path.trim().toLowerCase())?.[1] ?? '';
+
 export function build(root) {
   if (!may('admin')) {
     root.append(h('h1', {}, 'Add a guest'), h('p', {}, 'Only an admin may add guests.'));
@@ -13,12 +16,16 @@ export function build(root) {
   const running = h('section', {}, h('p', {}, 'The nodes are asked …'));
   const storage = h('select', { name: 'storage', id: 'storage', required: true });
   const group = h('select', { name: 'group', id: 'group' }, h('option', { value: '' }, 'any node'));
+  const disk = h('input', { name: 'disk', id: 'disk', required: true, placeholder: '/mnt/vm/100.raw', oninput: suggest });
+  const format = select('format', [['', 'choose …'], 'raw', 'qcow2', 'vmdk']);
+  Object.assign(format, { required: true, onchange: warn });
+  const warning = h('strong', { id: 'format-warning', role: 'alert' });
   const form = h('form', { class: 'form', onsubmit: add },
     field('Number', h('input', { name: 'number', id: 'number', required: true, inputmode: 'numeric', pattern: '[1-9][0-9]{0,8}' }), 'as in vm:100'),
     field('Name', h('input', { name: 'name', id: 'name', maxlength: '100' })),
     field('Storage', storage),
-    field('Disk', h('input', { name: 'disk', id: 'disk', required: true, placeholder: '/mnt/vm/100.raw' }), 'the same path on every node'),
-    field('Format', select('format', ['raw', 'qcow2', 'vmdk'])),
+    field('Disk', disk, 'the same path on every node'),
+    field('Format', format, ['"qemu-img info" shows it. ', warning]),
     field('Memory in MiB', h('input', { name: 'memory', id: 'memory', type: 'number', min: '1', value: '2048', required: true })),
     field('Processors', h('input', { name: 'cpus', id: 'cpus', type: 'number', min: '1', value: '2', required: true })),
     field('Bridge', h('input', { name: 'bridge', id: 'bridge', placeholder: 'vmbr0' }), 'empty for no network'),
@@ -34,6 +41,17 @@ export function build(root) {
     if (!isTime(changed)) return;
     show(running, await get('/v1/found').then(guests, error => h('p', { class: 'banner warn' }, error.message)));
   };
+
+  function suggest() {
+    format.value = formatOf(disk.value);
+    warn();
+  }
+
+  function warn() {
+    const named = formatOf(disk.value);
+    const differs = named && format.value && named !== format.value;
+    warning.textContent = differs ? `The file name says ${named}. The wrong format can destroy the image.` : '';
+  }
 
   async function load() {
     const [storages, groups] = await Promise.all([get('/v1/storages').catch(() => ({ storages: [] })), get('/v1/groups').catch(() => ({}))]);

@@ -65,6 +65,7 @@ internal static class CommandLine
             PreferCommand.Create(),
             ResourceCommands.Remove(),
             ResourceCommands.Clear(),
+            ConsoleCommand.Create(),
             FenceCommand.Create(),
             StorageCommand.Create(),
             MoveCommands.Migrate(),

@@ -192,6 +192,7 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
             Display = resource.Hardware.Display,
             HasLocalTime = resource.Hardware.HasLocalTime,
             GenerationId = resource.Hardware.GenerationId,
-            HasAgent = resource.Health is { Kind: HealthKind.GuestAgent },
+            HasAgent = AgentChannels.Of(resource) != AgentChannel.None,
+            IsAgentInSpareSlot = resource.Hardware.AgentChannel == AgentChannel.SpareSlot,
         };
 }

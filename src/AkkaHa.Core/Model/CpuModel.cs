@@ -8,6 +8,9 @@ namespace AkkaHa.Core.Model;
 /// </summary>
 public static class CpuModel
 {
+    /// <summary>Follows a level on hosts that accelerate AES-GCM. No level includes these flags.</summary>
+    internal const string Aes = ",+aes,+pclmulqdq";
+
     private const string Prefix = "x86-64-v";
 
     // What each level adds to the one before, in the words of /proc/cpuinfo and in QEMU's. 'cx16', 'lahf_lm' and what is older every x86-64 host of today has.
@@ -22,9 +25,11 @@ public static class CpuModel
     /// <summary>The level by its number, from 1 to 4.</summary>
     public static string Level(int number) => Prefix + number.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>The highest level that a processor has.</summary>
+    /// <summary>The highest level that a CPU has, with AES if it has that.</summary>
     /// <param name="flags">Its flags, as the kernel names them.</param>
-    public static string LevelOf(IReadOnlySet<string> flags) => Level(Math.Max(1, _levels.TakeWhile(level => level.Host.All(flags.Contains)).Count()));
+    public static string LevelOf(IReadOnlySet<string> flags) =>
+        Level(Math.Max(1, _levels.TakeWhile(level => level.Host.All(flags.Contains)).Count()))
+        + (flags.Contains("aes") && flags.Contains("pclmulqdq") ? Aes : "");
 
     /// <summary>What a new guest gets where its definition says nothing.</summary>
     /// <param name="nodes">The model that each node gives by itself; null where a node tells none.</param>
@@ -35,8 +40,9 @@ public static class CpuModel
             return null;
         if (nodes.Distinct(StringComparer.Ordinal).Take(2).Count() == 1)
             return nodes.First();
-        var levels = nodes.Select(Number).ToList();
-        return levels.Contains(null) ? null : Level(levels.Min()!.Value);
+        var levels = nodes.Select(model => Number(model!.Replace(Aes, "", StringComparison.Ordinal))).ToList();
+        var allHaveAes = nodes.All(model => model!.EndsWith(Aes, StringComparison.Ordinal));
+        return levels.Contains(null) ? null : Level(levels.Min()!.Value) + (allHaveAes ? Aes : "");
     }
 
     /// <summary>What QEMU is told: a level as the flags that it consists of, any other model as it stands.</summary>

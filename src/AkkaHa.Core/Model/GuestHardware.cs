@@ -100,9 +100,13 @@ public sealed record GuestHardware
     /// <summary>By which the guest knows that it is no copy of itself (VM generation ID); null where it is not told.</summary>
     public Guid? GenerationId { get; init; }
 
+    /// <summary>Where its guest agent's device is. The cluster sets this when the health check changes.</summary>
+    public AgentChannel AgentChannel { get; init; }
+
     /// <summary>Whether the other says the same; lists are compared by what is in them.</summary>
     public bool Equals(GuestHardware? other) => other is not null
         && Nics.SequenceEqual(other.Nics) && ExtraArguments.SequenceEqual(other.ExtraArguments) && Firmware == other.Firmware
+        && AgentChannel == other.AgentChannel
         && (Machine, Cpu, Sockets, ScsiController, Display, HasLocalTime, GenerationId)
             == (other.Machine, other.Cpu, other.Sockets, other.ScsiController, other.Display, other.HasLocalTime, other.GenerationId);
 

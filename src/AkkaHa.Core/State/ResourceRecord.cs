@@ -162,7 +162,7 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
         MemoryMib = started.MemoryMib,
         Cpus = started.Cpus,
         Disks = started.Disks,
-        Hardware = started.Hardware,
+        Hardware = AgentChannels.AsStarted(started, Definition),
     };
 
     /// <summary>Its id.</summary>

@@ -21,6 +21,9 @@ public sealed record VmDefinition(ResourceId Id, Guid Uuid, IReadOnlyList<VmDisk
     /// <summary>Whether it gets a channel to an agent inside it (<c>qemu</c> only).</summary>
     public bool HasAgent { get; init; }
 
+    /// <summary>Whether that channel is in <see cref="AgentChannel.SpareSlot"/>.</summary>
+    public bool IsAgentInSpareSlot { get; init; }
+
     /// <summary>Whether both have one disk, in whatever spelling.</summary>
     internal bool SharesDiskWith(VmDefinition other) => Identities.Any(mine => other.Identities.Any(mine.ClashesWith));
 

@@ -33,6 +33,9 @@ public sealed record ChildOptions(string Program, IReadOnlyList<string> Argument
     /// <summary>Where it runs; this process's own directory if null.</summary>
     public string? WorkingDirectory { get; init; }
 
+    /// <summary>Descriptors that it inherits under their own numbers. The caller closes them afterwards.</summary>
+    internal IReadOnlyList<SafeFileHandle> Inherited { get; init; } = [];
+
     /// <summary>Its standard input.</summary>
     public ChildStream Input { get; init; } = ChildStream.Null;
 
@@ -125,6 +128,9 @@ public sealed class ChildProcess : IDisposable
             input.Connect(actions, 0);
             output.Connect(actions, 1);
             error.Connect(actions, 2);
+            // Duplicating a descriptor onto itself clears close-on-exec, in the child only.
+            foreach (var descriptor in options.Inherited.Select(handle => (int)handle.DangerousGetHandle()))
+                LibC.FileActionsAddDup2(actions, descriptor, descriptor);
             if (options.WorkingDirectory is { } directory)
                 LibC.FileActionsAddChdir(actions, directory);
             var errno = LibC.PosixSpawn(out var pid, path, actions, attributes, arguments.Pointer, environment.Pointer);

@@ -80,6 +80,12 @@ public sealed record HypervisorSettings(string Type, string RunDirectory, string
     /// <summary>The processor model of new guests; null for the highest level that the host has.</summary>
     public string? Cpu { get; init; }
 
+    /// <summary>The user that QEMU runs as: a name or <c>auto</c>. Null for the daemon's.</summary>
+    public string? QemuUser { get; init; }
+
+    /// <summary>Whether QEMU runs under its seccomp filter.</summary>
+    public bool QemuSandbox { get; init; }
+
     /// <summary>The bounds of live migrations.</summary>
     public MigrationLimits Migration { get; init; } = new();
 

@@ -178,6 +178,8 @@ public static class SettingsReader
             StartTimeout = section.Duration("start-timeout", TimeSpan.FromSeconds(1), Hour),
             Migration = Migration(section.Child("migration")),
             MigrationTlsFolder = section.Child("migration") is var migration && migration.IsOff("tls") ? null : migration.Text("tls"),
+            QemuUser = qemu.Text("user") is var user and not "root" ? user : null,
+            QemuSandbox = qemu.Flag("sandbox"),
             MemoryOverheadBytes = qemu.Choice("cgroup", "auto", "off") == "auto" ? qemu.Bytes("memory-overhead") : null,
             MonitorInterval = section.Duration("monitor-interval", TimeSpan.FromMilliseconds(100), Hour),
         };

@@ -34,6 +34,7 @@ internal static class HardwareDetails
         if (hardware.Cpu is { } cpu)
             details.Cpu = cpu;
         details.Sockets = hardware.Sockets ?? 0;
+        details.AgentChannel = (int)hardware.AgentChannel;
         if (matters)
         {
             wire.Hardware.ExtraArguments.Insert(0, Argument);
@@ -71,6 +72,7 @@ internal static class HardwareDetails
                 Sockets = details.Sockets > 0 ? details.Sockets : null,
                 ScsiController = details.HasScsiController ? details.ScsiController : null,
                 Display = details.HasDisplay ? details.Display : null,
+                AgentChannel = ModelMapping.Enum<AgentChannel>(details.AgentChannel),
                 HasLocalTime = details.LocalTime,
                 GenerationId = details.GenerationId.IsEmpty ? null : ModelMapping.Uuid(details.GenerationId),
             },

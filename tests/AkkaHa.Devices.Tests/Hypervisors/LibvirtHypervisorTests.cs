@@ -29,7 +29,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
         await using var hypervisor = Make(folder["run"], "pve1");
         var capabilities = await hypervisor.CapabilitiesAsync();
         Assert.Matches(@"\Apc-i440fx-\d+\.\d+\z", capabilities.Machine);
-        Assert.Matches(@"\Ax86-64-v[23]\z", capabilities.Cpu);
+        Assert.Matches(@"\Ax86-64-v[23],\+aes,\+pclmulqdq\z", capabilities.Cpu);
     }
 
     [Fact]

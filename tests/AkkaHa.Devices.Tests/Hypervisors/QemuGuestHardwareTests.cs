@@ -102,7 +102,7 @@ public sealed class QemuGuestHardwareTests : IDisposable
         Assert.Contains(problem ?? "", access.Problem("br0") ?? "", StringComparison.Ordinal);
         Assert.Equal(problem is null, access.Problem("br0") is null);
         Assert.Contains("no bridge br9", access.Problem("br9"), StringComparison.Ordinal);
-        Assert.Contains("echo allow br0 >>", new BridgeAccess(_folder["missing"], _folder["net"]).Problem("br0"), StringComparison.Ordinal);
+        Assert.Equal(TapDevice.IsAvailable, new BridgeAccess(_folder["missing"], _folder["net"]).Problem("br0") is null);
     }
 
     [Fact]
@@ -111,10 +111,27 @@ public sealed class QemuGuestHardwareTests : IDisposable
         await using var hypervisor = Make();
         var capabilities = await hypervisor.CapabilitiesAsync();
         Assert.Matches(@"\Apc-i440fx-\d+\.\d+\z", capabilities.Machine);
-        Assert.Matches(@"\Ax86-64-v[23]\z", capabilities.Cpu);
+        Assert.Matches(@"\Ax86-64-v[23],\+aes,\+pclmulqdq\z", capabilities.Cpu);
 
         await using var told = new QemuHypervisor(QemuHypervisorTests.Settings(_folder["run"], "pve1") with { Cpu = "EPYC" }, Real.Tools, Real.Time);
         Assert.Equal("EPYC", (await told.CapabilitiesAsync()).Cpu);
+    }
+
+    [Theory]
+    [InlineData("pc")]
+    [InlineData("q35")]
+    public async Task An_agent_that_is_added_later_moves_no_device(string machine)
+    {
+        var guest = new VmDefinition(_id, Uuid, [Disk("a", DiskBus.Virtio, ""), Disk("b", DiskBus.Scsi, "")])
+        {
+            Machine = machine,
+            Nics = [new NicDefinition(NicDefinition.UserNetwork, "52:54:00:00:00:01")],
+        };
+
+        var before = await AskAsync("info pci", guest);
+        var after = await AskAsync("info pci", guest with { HasAgent = true, IsAgentInSpareSlot = true });
+
+        Assert.ProperSubset(after.Split("  Bus ").ToHashSet(), before.Split("  Bus ").ToHashSet());
     }
 
     public void Dispose() => _folder.Dispose();

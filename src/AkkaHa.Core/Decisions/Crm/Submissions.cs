@@ -79,6 +79,9 @@ public static class Submissions
     /// </summary>
     public static LogCommand Pinned(ClusterState projected, LogCommand command, Observations seen)
     {
+        if (command is SetResource { Definition.Driver: not { IsFollowed: true } } set
+            && projected.Resources.TryGetValue(set.Definition.Id, out var before))
+            return set with { Definition = AgentChannels.Pin(before.Definition, set.Definition) };
         if (command is not AddResource add || add.Definition.Driver is { IsFollowed: true })
             return command;
         var definition = add.Definition;
@@ -91,6 +94,7 @@ public static class Submissions
             {
                 Hardware = hardware with
                 {
+                    AgentChannel = known?.AgentChannel ?? hardware.AgentChannel,
                     Machine = isVersioned ? hardware.Machine
                         : known is not null ? known.Machine
                         : MachineType.Pinned(hardware.Machine, [.. seen.Reports.Values.Select(r => r.Machine).Where(m => m != NodeReport.NoGuests)]),
@@ -115,7 +119,7 @@ public static class Submissions
             SwitchPower order => order with { At = seen.Clock },
             ScheduleDrill drill => new ScheduleDrill(drill.Schedule with { After = seen.Clock, Skipped = null }),
             AddResource add => Pinned(projected, add with { AsksTwice = true }, seen),
-            SetResource set => DriverRefusals.KeepDriver(projected, set),
+            SetResource set => Pinned(projected, DriverRefusals.KeepDriver(projected, set), seen),
             _ => given,
         };
         if (DriverRefusals.Of(projected, command, seen) is { } ofDriver)

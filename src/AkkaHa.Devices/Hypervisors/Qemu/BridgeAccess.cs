@@ -1,8 +1,8 @@
 namespace AkkaHa.Devices.Hypervisors.Qemu;
 
 /// <summary>
-/// Whether QEMU's helper plugs a guest's card into a bridge of this host: its rules deny every bridge that they do not allow, and a missing file
-/// denies all.
+/// Whether a guest's NIC may join a bridge of this host. Where <c>qemu-bridge-helper</c> has rules, they apply. Only an
+/// unprivileged daemon, which uses that helper, needs them.
 /// </summary>
 /// <param name="rulesFile">The helper's rules.</param>
 /// <param name="interfaces">The folder with the host's network interfaces.</param>
@@ -18,6 +18,8 @@ public sealed class BridgeAccess(string rulesFile = BridgeAccess.RulesFile, stri
     {
         if (!Directory.Exists(Path.Combine(interfaces, bridge)))
             return $"this host has no bridge {bridge}; expected one of that name on every node.";
+        if (!File.Exists(rulesFile) && TapDevice.IsAvailable)
+            return null;
         var rules = Rules(rulesFile, 0).ToList();
         if (rules.Contains(("deny", "all")) || rules.Contains(("deny", bridge)))
             return $"{rulesFile} on this host denies the bridge {bridge}: take the line out.";

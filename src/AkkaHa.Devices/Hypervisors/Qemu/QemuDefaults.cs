@@ -26,7 +26,11 @@ internal static partial class QemuDefaults
         if (Path.GetFileName(program).Contains("i386", StringComparison.Ordinal))
             return null;
         if (accelerator != "kvm")
-            return CpuModel.Level(Number().Match(version) is { Success: true } found && Version.Parse(found.Value) >= _emulatesAvx2 ? 3 : 2);
+        {
+            var found = Number().Match(version);
+            return CpuModel.Level(found.Success && Version.Parse(found.Value) >= _emulatesAvx2 ? 3 : 2) + CpuModel.Aes;
+        }
+
         var flags = File.Exists(ProcessorFile) ? File.ReadLines(ProcessorFile).FirstOrDefault(l => l.StartsWith("flags", StringComparison.Ordinal)) : null;
         return flags is null ? null : CpuModel.LevelOf(flags.Split(' ').ToHashSet(StringComparer.Ordinal));
     }

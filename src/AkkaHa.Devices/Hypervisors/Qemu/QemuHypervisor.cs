@@ -17,13 +17,14 @@ public sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, Tim
         // What it wrote is in a file of the source's; here it would go on over a disk that has none of it.
         if (definition.Disks.FirstOrDefault(disk => DeviceOptions.Value(disk.Options, "snapshot") == "on") is { } temporary)
             return new IncomingOutcome(new StartOutcome(StartVerdict.Failed, $"{definition.Id} cannot migrate while it runs: what it writes to {temporary.Path} is kept on its node alone. Relocate it."));
-        var spawned = await SpawnAsync(definition, token, ["-incoming", "defer"], cancellationToken).ConfigureAwait(false);
+        var spawned = await SpawnAsync(definition, token, isIncoming: true, cancellationToken).ConfigureAwait(false);
         if (spawned.Verdict != StartVerdict.Started || Find(definition.Id) is not { } guest)
             return new IncomingOutcome(spawned);
         try
         {
             await File.WriteAllTextAsync(guest.Files.Arrival, "", cancellationToken).ConfigureAwait(false);
-            return new IncomingOutcome(spawned, await _migration.ListenAsync(guest, listen, cancellationToken).ConfigureAwait(false));
+            var address = await _migration.ListenAsync(guest, listen, cancellationToken).ConfigureAwait(false);
+            return new IncomingOutcome(spawned, IncomingAddress.Of(address, definition));
         }
         catch (OperationCanceledException)
         {

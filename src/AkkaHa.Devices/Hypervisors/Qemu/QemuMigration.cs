@@ -39,6 +39,14 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
                 MigrationStage.Failed, $"{id} cannot be migrated: its monitor {guest.Files.Socket} was removed. To stop it and start it on another node: akkaha relocate {id} NODE");
         }
 
+        if (IncomingAddress.UriFor(address, ProcessStat.Read(guest.Process.Id)?.Arguments() ?? []) is not { } uri)
+        {
+            return new MigrationOutcome(
+                MigrationStage.Failed,
+                $"{id} was not migrated: its guest agent would get another PCI address at the destination. "
+                + $"Upgrade all nodes, or restart it there: akkaha relocate {id} NODE");
+        }
+
         var moved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         void OnEvent(QmpEvent happening)
         {
@@ -61,7 +69,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
             var parameters = new JsonObject { ["downtime-limit"] = (long)limits.Downtime.TotalMilliseconds, ["max-bandwidth"] = limits.BandwidthBytes ?? long.MaxValue };
             await guest.ExecuteAsync("migrate-set-parameters", parameters, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
             isOrdered = true;
-            await guest.ExecuteAsync("migrate", new JsonObject { ["uri"] = address }, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
+            await guest.ExecuteAsync("migrate", new JsonObject { ["uri"] = uri }, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
             isBegun = true;
             var started = time.GetTimestamp();
             while (true)
@@ -225,16 +233,29 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         var known = await guest.ExecuteAsync("qom-list", new JsonObject { ["path"] = "/objects" }, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
         if (known is JsonArray objects && objects.Any(entry => entry?["name"]?.GetValue<string>() == TlsObject))
             await guest.ExecuteAsync("object-del", new JsonObject { ["id"] = TlsObject }, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
+        using var certificates = Certificates(guest, folder, endpoint);
         var credentials = new JsonObject
         {
             ["qom-type"] = "tls-creds-x509",
             ["id"] = TlsObject,
-            ["dir"] = folder,
+            ["dir"] = certificates.Path,
             ["endpoint"] = endpoint,
             ["verify-peer"] = true,
         };
         // Without a file of Diffie-Hellman parameters QEMU computes them here, which takes seconds.
         await guest.ExecuteAsync("object-add", credentials, settings.Timeouts.Spawn, cancellationToken).ConfigureAwait(false);
         await guest.ExecuteAsync("migrate-set-parameters", new JsonObject { ["tls-creds"] = TlsObject }, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static MigrationCertificates Certificates(LiveGuest guest, string directory, string endpoint)
+    {
+        try
+        {
+            return MigrationCertificates.For(guest.Process.Id, directory, endpoint);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new QmpException($"QEMU cannot be given the certificates in {directory}: {e.Message}");
+        }
     }
 }

@@ -3,12 +3,16 @@ using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Processes;
+using Microsoft.Win32.SafeHandles;
 
 namespace AkkaHa.Devices.Hypervisors.Qemu;
 
 /// <summary>Turns a definition into QEMU's command line.</summary>
 internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IGuestProgram
 {
+    /// <summary>The agent's device in <see cref="AgentChannel.SpareSlot"/>, which is free on both chipsets.</summary>
+    public const string SpareAgentDevice = "virtio-serial,addr=0x19";
+
     // Where Proxmox has a bus pci.0 behind bridges on Q35: guests name their network cards after the way there (enp6s18).
     private static readonly string[] _conventionalBus =
     [
@@ -19,6 +23,8 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
         "-device", "i82801b11-bridge,id=pcidmi,bus=pcie.0,addr=1e.0",
         "-device", "pci-bridge,id=pci.0,bus=pcidmi,addr=1.0,chassis_nr=1",
     ];
+
+    private readonly QemuConfinement _confinement = new(settings, tools);
 
     public string Kind => "qemu";
 
@@ -31,14 +37,22 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
             .FirstOrDefault(found => found.Problem is not null);
         if (problem.Problem is not null)
             return $"of the options of its {problem.Device}, {problem.Problem}.";
-        return QemuArguments.Refusal(definition.ExtraArguments) ?? BridgeRefusal(definition);
+        return QemuArguments.Refusal(definition.ExtraArguments) ?? BridgeRefusal(definition) ?? _confinement.Refusal;
     }
 
     public IEnumerable<(string Command, JsonObject Arguments)> FirstCommands(VmDefinition definition) =>
         definition.Nics.Index().Where(nic => nic.Item.IsUnplugged)
             .Select(nic => ("set_link", new JsonObject { ["name"] = $"net{Number(nic.Index)}", ["up"] = false }));
 
-    public ChildOptions Command(VmDefinition definition, GuestFiles files)
+    public Task DetectAsync(CancellationToken cancellationToken) => _confinement.DetectAsync(cancellationToken);
+
+    public ChildOptions Command(VmDefinition definition, GuestFiles files) =>
+        Command(definition, files, isIncoming: false);
+
+    public ChildOptions IncomingCommand(VmDefinition definition, GuestFiles files) =>
+        Command(definition, files, isIncoming: true);
+
+    private ChildOptions Command(VmDefinition definition, GuestFiles files, bool isIncoming)
     {
         List<string> arguments =
         [
@@ -53,9 +67,11 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
             "-pidfile", files.PidFile,
             "-qmp", $"unix:{Escape(files.Socket)},server=on,wait=off",
             "-qmp", $"unix:{Escape(files.SecondSocket)},server=on,wait=off",
-            "-chardev", $"file,id=serial0,path={Escape(files.Serial)},append=on",
+            "-chardev", $"socket,id=serial0,path={Escape(files.Console)},server=on,wait=off,"
+                + $"logfile={Escape(files.Serial)},logappend=on",
             "-serial", "chardev:serial0",
             "-fw_cfg", $"name={settings.NodeKey},string={Escape(settings.Node.Value)}",
+            .. _confinement.Arguments(definition),
         ];
         if (definition.Cpu is { } cpu)
             arguments.AddRange(["-cpu", Processor(cpu)]);
@@ -65,21 +81,35 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
             arguments.AddRange(["-device", $"vmgenid,guid={generation}"]);
         if (definition.Display is { } display)
             arguments.AddRange(["-device", Escape(display)]);
+        if (definition.Display is not null && !definition.ExtraArguments.Any(a => a is "-vnc" or "--vnc"))
+            arguments.AddRange(["-vnc", $"unix:{Escape(files.Vnc)}"]);
         if (definition.HasAgent)
         {
             arguments.AddRange(
             [
                 "-chardev", $"socket,id=qga0,path={Escape(files.Agent)},server=on,wait=off",
-                "-device", "virtio-serial",
+                "-device", definition.IsAgentInSpareSlot ? SpareAgentDevice : "virtio-serial",
                 "-device", "virtserialport,chardev=qga0,name=org.qemu.guest_agent.0",
             ]);
         }
 
         AddFirmware(arguments, definition);
         AddDisks(arguments, definition);
-        AddNics(arguments, definition);
+        List<SafeFileHandle> inherited = [];
+        try
+        {
+            AddNics(arguments, definition, nic => Backend(nic, isIncoming, inherited));
+        }
+        catch
+        {
+            inherited.ForEach(handle => handle.Dispose());
+            throw;
+        }
+
         arguments.AddRange(definition.ExtraArguments);
-        return new ChildOptions(settings.Program, arguments);
+        if (isIncoming)
+            arguments.AddRange(["-incoming", "defer"]);
+        return new ChildOptions(settings.Program, arguments) { Inherited = inherited };
     }
 
     public string? Advice(string lastWords) =>
@@ -93,6 +123,7 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
 
     public async Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken)
     {
+        await DetectAsync(cancellationToken).ConfigureAwait(false);
         var result = await AskAsync("--version").ConfigureAwait(false);
         var version = result.Split('\n')[0].Trim();
         return new HypervisorCapabilities(true, true, $"{(version.Length > 0 ? version : settings.Program)}, {settings.Accelerator}")
@@ -128,7 +159,25 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
             arguments.AddRange(["-drive", $"if=pflash,unit=1,format={Format(definition.VariablesLayout.Format)},cache={(settings.AllowHostCache ? "writethrough" : "none")},file={Escape(variables)}{Locking(variables)}{DeviceOptions.OfImage(definition.VariablesLayout.Options)}"]);
     }
 
-    private void AddNics(List<string> arguments, VmDefinition definition)
+    private string Backend(NicDefinition nic, bool isIncoming, List<SafeFileHandle> inherited)
+    {
+        if (nic.Bridge == NicDefinition.UserNetwork)
+            return "user";
+        if (!TapDevice.IsAvailable)
+            return $"bridge,br={Escape(nic.Bridge)}";
+        var tap = $"tap,fd={Inherit(TapDevice.Open(nic.Bridge))}";
+        var suitsVhost = settings.Accelerator == "kvm" && nic.Model.StartsWith("virtio-net", StringComparison.Ordinal);
+        var vhost = suitsVhost ? TapDevice.OpenVhost(isIncoming) : null;
+        return vhost is null ? tap : $"{tap},vhost=on,vhostfd={Inherit(vhost)}";
+
+        string Inherit(SafeFileHandle handle)
+        {
+            inherited.Add(handle);
+            return Number((int)handle.DangerousGetHandle());
+        }
+    }
+
+    private void AddNics(List<string> arguments, VmDefinition definition, Func<NicDefinition, string> backend)
     {
         if (MachineType.IsQ35(definition.Machine ?? settings.Machine) && definition.Nics.Any(nic => DeviceOptions.Value(nic.Options, "bus") == "pci.0"))
             arguments.AddRange(_conventionalBus);
@@ -137,13 +186,15 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
             var nic = definition.Nics[i];
             arguments.AddRange(
             [
-                "-netdev", nic.Bridge == NicDefinition.UserNetwork ? $"user,id=net{Number(i)}" : $"bridge,id=net{Number(i)},br={Escape(nic.Bridge)}",
+                "-netdev", $"{backend(nic)},id=net{Number(i)}",
                 "-device", $"{Escape(nic.Model)},netdev=net{Number(i)},mac={Escape(nic.Mac)}{DeviceOptions.OfDevice(nic.Options)}",
             ]);
         }
     }
 
-    private static string Locking(string path) => new VmDisk(path).IsRemote ? "" : ",file.locking=on";
+    // With auto-read-only, QEMU reopens a file by name around a migration. By then it has dropped its privileges.
+    private static string Locking(string path) =>
+        new VmDisk(path).IsRemote ? "" : ",file.locking=on,auto-read-only=off";
 
     private static string Format(DiskFormat format) => format switch { DiskFormat.Qcow2 => "qcow2", DiskFormat.Vmdk => "vmdk", _ => "raw" };
 

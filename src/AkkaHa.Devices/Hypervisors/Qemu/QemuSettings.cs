@@ -23,6 +23,12 @@ public sealed record QemuSettings(NodeName Node, string RunDirectory)
     /// <summary>The processor model of new guests (<see cref="CpuModel"/>); null for the highest level that the host has.</summary>
     public string? Cpu { get; init; }
 
+    /// <summary>The user that QEMU runs as: a name or <see cref="QemuUser.Auto"/>. Null for the daemon's.</summary>
+    public string? User { get; init; }
+
+    /// <summary>Whether QEMU runs under its seccomp filter.</summary>
+    public bool Sandbox { get; init; }
+
     /// <summary>Knows which bridges guests may be plugged into.</summary>
     public BridgeAccess Bridges { get; init; } = new();
 

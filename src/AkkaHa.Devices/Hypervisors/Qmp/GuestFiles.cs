@@ -25,6 +25,12 @@ public sealed record GuestFiles(string RunDirectory, string Name)
     /// <summary>The channel to the agent inside the guest, where it has one.</summary>
     public string Agent => Path.Combine(RunDirectory, Name + ".qga");
 
+    /// <summary>The socket of the serial console.</summary>
+    public string Console => Path.Combine(RunDirectory, Name + ".tty");
+
+    /// <summary>The VNC socket of a guest that has a display.</summary>
+    public string Vnc => Path.Combine(RunDirectory, Name + ".vnc");
+
     /// <summary>There from before a guest can arrive by a migration until it is let run: a later daemon could not tell it from one that is paused.</summary>
     public string Arrival => Path.Combine(RunDirectory, Name + ".arrival");
 

@@ -19,6 +19,12 @@ public interface IGuestProgram
     /// </summary>
     ChildOptions Command(VmDefinition definition, GuestFiles files);
 
+    /// <summary>The command for the destination of a live migration.</summary>
+    ChildOptions IncomingCommand(VmDefinition definition, GuestFiles files) => throw new NotSupportedException();
+
+    /// <summary>Inspects the installed program before a spawn. Completes at once unless that has changed.</summary>
+    Task DetectAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
     /// <summary>What the guest is told over QMP while it is paused, before it may run.</summary>
     IEnumerable<(string Command, JsonObject Arguments)> FirstCommands(VmDefinition definition) => [];
 

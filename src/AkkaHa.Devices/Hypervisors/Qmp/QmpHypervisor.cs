@@ -13,6 +13,7 @@ namespace AkkaHa.Devices.Hypervisors.Qmp;
 public abstract class QmpHypervisor : IHypervisor, IGuestControl
 {
     private static readonly TimeSpan LastEventsWait = TimeSpan.FromMilliseconds(30);
+    private static readonly TimeSpan QuitTimeout = TimeSpan.FromSeconds(2);
 
     private readonly IGuestProgram _program;
     private readonly string _runDirectory;
@@ -42,10 +43,18 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
 
     /// <inheritdoc />
     public Task<StartOutcome> SpawnPausedAsync(VmDefinition definition, Token token, CancellationToken cancellationToken = default) =>
-        SpawnAsync(definition, token, [], cancellationToken);
+        SpawnAsync(definition, token, isIncoming: false, cancellationToken);
 
-    private protected Task<StartOutcome> SpawnAsync(
-        VmDefinition definition, Token token, IReadOnlyList<string> furtherArguments, CancellationToken cancellationToken)
+    private protected async Task<StartOutcome> SpawnAsync(
+        VmDefinition definition, Token token, bool isIncoming, CancellationToken cancellationToken)
+    {
+        await _program.DetectAsync(cancellationToken).ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
+        return await StartProcessAsync(definition, token, isIncoming, cancellationToken).ConfigureAwait(false);
+    }
+
+    private Task<StartOutcome> StartProcessAsync(
+        VmDefinition definition, Token token, bool isIncoming, CancellationToken cancellationToken)
     {
         var files = FilesOf(definition.Id);
         if (files.Problem is { } problem)
@@ -54,6 +63,7 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
             return Failed(definition, refusal);
         if (Find(definition.Id) is { } there)
             return there.StartedAgainAsync(definition, () => there.StateAsync(_timeouts.Command, cancellationToken));
+        ChildOptions? command = null;
         try
         {
             MakeRunDirectory();
@@ -61,10 +71,9 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
             // One that is left of an earlier guest would pass for an agent that is silent.
             File.Delete(files.Agent);
             File.Delete(files.Arrival);
-            var command = _program.Command(definition, files);
+            command = isIncoming ? _program.IncomingCommand(definition, files) : _program.Command(definition, files);
             using var child = ChildProcess.Start(command with
             {
-                Arguments = [.. command.Arguments, .. furtherArguments],
                 Output = ChildStream.AppendTo(files.Log),
                 Error = ChildStream.AppendTo(files.Log),
                 Environment = new Dictionary<string, string?>(command.Environment) { [GuestToken.Variable] = GuestToken.Format(token) },
@@ -80,6 +89,11 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
         {
             return Failed(definition, e.Message);
         }
+        finally
+        {
+            foreach (var handle in command?.Inherited ?? [])
+                handle.Dispose();
+        }
     }
 
     /// <inheritdoc />
@@ -89,6 +103,7 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
             return new StartOutcome(StartVerdict.Failed, $"{id} cannot be continued: it does not live on this node.");
         try
         {
+            guest.MovedAway = false;
             await BeforeRunAsync(guest, cancellationToken).ConfigureAwait(false);
             // One that has arrived by a migration opens its disks only now.
             await guest.ExecuteAsync("cont", null, _timeouts.Spawn, cancellationToken).ConfigureAwait(false);
@@ -261,11 +276,35 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
         var id = guest.Files.Name;
         if (!guest.Process.HasExited)
             guest.KillSent = true;
+        if (guest.MovedAway)
+            await QuitAsync(guest).ConfigureAwait(false);
         guest.Process.Kill();
         return await guest.Process.Exited.IsCompletedWithinAsync(_timeouts.Death, _time, cancellationToken).ConfigureAwait(false)
             ? new StopOutcome(StopVerdict.Killed, $"The process {guest.Process.Id} of {id} is gone.") { WasLeaving = guest.HasLeft }
             : new StopOutcome(StopVerdict.Failed, $"The process {guest.Process.Id} of {id} was sent SIGKILL and is still there after "
                 + FormattableString.Invariant($"{_timeouts.Death.TotalSeconds:0.#} s (kernel state {ProcessStat.Read(guest.Process.Id)?.State}): its storage may hang. It must be taken for running."));
+    }
+
+    /// <summary>
+    /// Lets the source of a completed migration close its disks. After SIGKILL, Ceph would keep its exclusive lock for
+    /// about 30 s, and the destination could not write.
+    /// </summary>
+    private async Task QuitAsync(LiveGuest guest)
+    {
+        _ = SendAsync();
+        await guest.Process.Exited.IsCompletedWithinAsync(QuitTimeout, _time).ConfigureAwait(false);
+
+        async Task SendAsync()
+        {
+            try
+            {
+                await guest.ExecuteAsync("quit", null, QuitTimeout, CancellationToken.None).ConfigureAwait(false);
+            }
+            catch (QmpException)
+            {
+                // QEMU may exit before it replies. If it hangs, SIGKILL follows.
+            }
+        }
     }
 
     private protected LiveGuest? Find(ResourceId id)
@@ -313,6 +352,8 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
             GuestExitReason.GuestShutdown => ": the guest switched itself off.",
             GuestExitReason.Panicked => ": the guest's kernel panicked.",
             GuestExitReason.MigratedAway => ": the guest runs on another node now.",
+            // A destination exits by itself whenever its source cancels.
+            _ when File.Exists(guest.Files.Arrival) => $": the migration to this node did not finish. {words}".TrimEnd(),
             _ => words.Length > 0 ? $" unexpectedly: {words}" : " unexpectedly.",
         };
         _watchers.Tell(new GuestExit(guest.Files.Name, guest.Uuid, guest.Process.Id, reason, detail));

@@ -23,11 +23,14 @@ public sealed class PinnedHardwareTests
     [Theory]
     [InlineData("x86-64-v3 x86-64-v2", "x86-64-v2")]
     [InlineData("EPYC EPYC", "EPYC")]
+    [InlineData("x86-64-v3,+aes,+pclmulqdq x86-64-v2,+aes,+pclmulqdq", "x86-64-v2,+aes,+pclmulqdq")]
+    [InlineData("x86-64-v2,+aes,+pclmulqdq x86-64-v3", "x86-64-v2")]
     [InlineData("EPYC x86-64-v3", null)]
     [InlineData("x86-64-v3 ?", null)]
     public void A_guest_gets_the_processor_that_every_node_has(string nodes, string? model) => Assert.Equal(model, CpuModel.Common(Of(nodes)));
 
     [Theory]
+    [InlineData("pni aes pclmulqdq", "x86-64-v1,+aes,+pclmulqdq")]
     [InlineData("pni cx16 lahf_lm", "x86-64-v1")]
     [InlineData("pni ssse3 sse4_1 sse4_2 popcnt cx16 lahf_lm avx", "x86-64-v2")]
     [InlineData("pni ssse3 sse4_1 sse4_2 popcnt cx16 lahf_lm avx avx2 bmi1 bmi2 f16c fma abm movbe xsave", "x86-64-v3")]
@@ -65,6 +68,26 @@ public sealed class PinnedHardwareTests
         Assert.Equal(
             [MoveKind.Relocate, MoveKind.Migrate],
             new[] { 1, 2 }.Select(vm => MoveRefusals.KindOf(cluster.State, new MoveResource(Cluster.Vm(vm), Cluster.Node(2), MoveKind.Migrate, "an operator asked"))));
+    }
+
+    [Theory]
+    [InlineData(false, AgentChannel.None, AgentChannel.SpareSlot)]
+    [InlineData(true, AgentChannel.FirstSlot, AgentChannel.FirstSlot)]
+    public void Changing_the_health_check_moves_no_device(bool hadAgent, AgentChannel running, AgentChannel next)
+    {
+        static ResourceDefinition Guest(bool hasAgent) =>
+            Cluster.Definition(1) with { Health = hasAgent ? new HealthCheck(HealthKind.GuestAgent, "") : null };
+        var cluster = new Cluster(2);
+        cluster.Add(1, Guest(hadAgent), on: 1).Run();
+
+        foreach (var hasAgent in new[] { !hadAgent, !hadAgent, hadAgent })
+        {
+            var set = new SetResource(Guest(hasAgent));
+            cluster.Give(Assert.Single(Submissions.Decide(cluster.State, set, cluster.Seen(), cluster.Manager).Commands));
+
+            var guest = cluster.State.Resources[Cluster.Vm(1)];
+            Assert.Equal((running, next), (AgentChannels.Of(guest.Running), AgentChannels.Of(guest.Definition)));
+        }
     }
 
     private static Observations Seen(Cluster cluster, string machine, string cpu)
