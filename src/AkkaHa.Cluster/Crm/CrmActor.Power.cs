@@ -71,7 +71,7 @@ public sealed partial class CrmActor
     {
         foreach (var host in hosts.Where(_probing.Add))
         {
-            _node.AskHostAsync(host, HostAnswers.Patience, CancellationToken.None)
+            _node.AskHostAndBmcAsync(host, _leadership?.Committed ?? ClusterState.Empty, CancellationToken.None)
                 .PipeTo(Self, Self, word => new HostProbed(host, asOf, word.IsOn), _ => new HostProbed(host, asOf, Answers: false));
         }
     }

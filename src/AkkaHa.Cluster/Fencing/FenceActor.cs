@@ -155,7 +155,8 @@ public sealed class FenceActor : ReceiveActor, IWithTimers
                 break;
             case FenceStep.Read(var level, var others) read:
                 ImmutableList<Use> uses = [.. read.Against.Where(l => l < _levels.Count).Prepend(level).SelectMany(l => _levels[l].Select(d => new Use(Target, l, d))), .. others.SelectMany(UsesOf).Where(u => IsReadAlong(level, u))];
-                Task.WhenAll(uses.Select(u => u.Device.StatusAsync(u.Node, _stopped.Token))).WithHostAsync(_node, Target, _stopped.Token).PipeTo(
+                var own = uses.TakeWhile(u => u.Node == Target).Select(u => u.Device);
+                Task.WhenAll(uses.Select(u => u.Device.StatusAsync(u.Node, _stopped.Token))).WithHostAsync(_node, Target, own, _stopped.Token).PipeTo(
                     Self, Self, all => new LevelRead(level, uses, [.. all.Read], all.Host), cause => new LevelBroken(level, cause));
                 break;
             case FenceStep.Call(var nodes, var round):

@@ -61,12 +61,19 @@ public sealed class FenceRelayActor : ReceiveActor
             _underWay[order.Node] = work = new CancellationTokenSource();
         var withdrawn = work.Token;
         var words = order.IsReading
-            ? Task.WhenAll(devices.Select(async d => FenceActor.Word(await d.StatusAsync(order.Node, withdrawn).ConfigureAwait(false)))
-                .Append(_node.AskHostAsync(order.Node, HostAnswers.ShortPatience, withdrawn)))
+            ? ReadAsync(order.Node, devices, withdrawn)
             : Task.WhenAll(devices.Select(async d => FenceActor.Word(await d.OffAsync(order.Node, withdrawn).ConfigureAwait(false), d.ReadsMachine)));
         words.PipeTo(
             Sender, Self, said => new FenceRelayed(order.Number, 0, [.. said]),
             cause => Failure(order, cause.Message));
+    }
+
+    private async Task<DeviceWord[]> ReadAsync(
+        NodeName target, ImmutableList<IFenceDevice> devices, CancellationToken stop)
+    {
+        var (read, host) = await Task.WhenAll(devices.Select(d => d.StatusAsync(target, stop)))
+            .WithHostAsync(_node, target, devices, stop).ConfigureAwait(false);
+        return [.. read.Select(FenceActor.Word), host];
     }
 
     private static FenceRelayed Failure(FenceRelay order, string reason) => new(order.Number, 0, [new DeviceWord(IsOff: false, IsOn: false, reason)]);

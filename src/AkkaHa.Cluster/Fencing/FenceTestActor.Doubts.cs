@@ -70,12 +70,24 @@ public sealed partial class FenceTestActor
         foreach (var node in others)
             Context.ActorSelection(_node.PathOn(node, ActorNames.Membership)).Tell(new Identify(Question(number, node)));
         foreach (var node in others.Where(_away.ContainsKey))
-            _node.AskHostAsync(node, FencePursuit.CallPatience, _stopped.Token).PipeTo(Self, Self, word => new HostAsked(number, node, word.IsOn), _ => new HostAsked(number, node, Answers: false));
+        {
+            var outranksReset = IsOffByOwnBmc(m, node);
+            _node.ProbeHostAsync(node, FencePursuit.CallPatience, _stopped.Token).PipeTo(
+                Self,
+                Self,
+                reply => new HostAsked(
+                    number, node, HostReading.Word(node, reply).IsOn && !(reply == HostReply.Reset && outranksReset)),
+                _ => new HostAsked(number, node, Answers: false));
+        }
+
         if (others.Count == 0)
             Self.Tell(new CallEnds(number));
         else
             Timers.StartSingleTimer(new CallEnds(number), new CallEnds(number), FencePursuit.CallPatience);
     }
+
+    private bool IsOffByOwnBmc(Read m, NodeName node) => m.Checked.Uses.Zip(m.Readings).Any(r =>
+        r.First.Node == node && r.Second.State == PowerState.Off && _node.PowerOwners.IsOwnBmc(node, r.First.Device));
 
     private void OnAlive(ActorIdentity answer)
     {

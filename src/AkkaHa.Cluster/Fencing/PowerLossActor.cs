@@ -66,7 +66,7 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         // A replica that does not say whom the log believes leaves the reading out.
-        Context.SetReceiveTimeout(PowerLoss.Patience);
+        Context.SetReceiveTimeout(_asksHost ? PowerLoss.LongPatience : PowerLoss.Patience);
         Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(ReplicaStatusRequest.Instance);
     }
 
@@ -91,7 +91,7 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
     {
         var reading = Task.WhenAll(_levels[level].Select(d => d.StatusAsync(Target, _stopped.Token)));
         if (_asksHost)
-            reading.WithHostAsync(_node, Target, _stopped.Token).PipeTo(Self, Self, all => new LevelRead(level, [.. all.Read], number, all.Host));
+            reading.WithHostAsync(_node, Target, _levels[level], _stopped.Token).PipeTo(Self, Self, all => new LevelRead(level, [.. all.Read], number, all.Host));
         else
             reading.PipeTo(Self, Self, readings => new LevelRead(level, [.. readings], number));
     }

@@ -18,7 +18,7 @@ internal sealed class PowerReturnActor : ReceiveActor
 {
     private sealed record DeviceRead(IFenceDevice Device, PowerReading Reading) : INoSerializationVerificationNeeded;
 
-    private sealed record HostAsked(bool Answers) : INoSerializationVerificationNeeded;
+    private sealed record HostAsked(HostReply Reply) : INoSerializationVerificationNeeded;
 
     private readonly NodeContext _node;
     private readonly NodeName _host;
@@ -36,7 +36,10 @@ internal sealed class PowerReturnActor : ReceiveActor
         _devices = [.. node.ProvingLevels(_host, committed).SelectMany(level => level).Distinct().Where(d => PowerReturn.Tells(host.Proof!, d.Name, d.ReadsMachine))];
         _power = new PowerReturn(_devices.Count + 1);
         Receive<DeviceRead>(m => Know(_power.Hear(m.Device.Name, m.Device.ReadsMachine, FenceActor.Word(m.Reading))));
-        Receive<HostAsked>(m => Know(_power.HearHost(m.Answers)));
+        var hasOwnBmc = _devices.Exists(d => node.PowerOwners.IsOwnBmc(_host, d));
+        Receive<HostAsked>(m => Know(m.Reply == HostReply.Reset && hasOwnBmc
+            ? _power.HearReset()
+            : _power.HearHost(HostReading.Word(_host, m.Reply).IsOn)));
         Receive<ReceiveTimeout>(_ => End());
     }
 
@@ -44,7 +47,8 @@ internal sealed class PowerReturnActor : ReceiveActor
     protected override void PreStart()
     {
         Context.SetReceiveTimeout(PowerReturn.Patience);
-        _node.AskHostAsync(_host, HostAnswers.Patience, _stopped.Token).PipeTo(Self, Self, word => new HostAsked(word.IsOn), _ => new HostAsked(Answers: false));
+        _node.ProbeHostAsync(_host, HostAnswers.Patience, _stopped.Token)
+            .PipeTo(Self, Self, reply => new HostAsked(reply), _ => new HostAsked(HostReply.Silent));
         foreach (var device in _devices)
             device.StatusAsync(_host, _stopped.Token).PipeTo(Self, Self, reading => new DeviceRead(device, reading), error => new DeviceRead(device, PowerReading.Unknown(error.Message)));
     }

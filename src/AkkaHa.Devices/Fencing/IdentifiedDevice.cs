@@ -18,7 +18,7 @@ public sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, Ti
     // A silent device must not hold up the next level for long. A slow one is asked again before its "off" counts.
     private static readonly TimeSpan OrderPatience = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<NodeName, long> _toldAt = new();
+    private readonly ConcurrentDictionary<NodeName, (long At, TimeSpan Took)> _told = new();
 
     /// <inheritdoc />
     public string Name => device.Name;
@@ -105,11 +105,13 @@ public sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, Ti
 
     private async Task<string?> MismatchAsync(NodeName node, CancellationToken cancellationToken)
     {
-        var isFresh = _toldAt.TryGetValue(node, out var at) && time.GetElapsedTime(at) < Fresh;
+        // For a slow device the answer must outlast one more call, or each reading would cost two.
+        var isFresh = _told.TryGetValue(node, out var last) && time.GetElapsedTime(last.At) < Fresh + last.Took;
+        var asked = time.GetTimestamp();
         if (!isFresh && await device.IdentifyAsync(node, cancellationToken).ConfigureAwait(false) is { } told)
         {
             owners.Note(node, this, told);
-            _toldAt[node] = time.GetTimestamp();
+            _told[node] = (time.GetTimestamp(), time.GetElapsedTime(asked));
         }
 
         return owners.Mismatch(node, this);

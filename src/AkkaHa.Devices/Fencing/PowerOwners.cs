@@ -142,6 +142,13 @@ public sealed class PowerOwners
     public bool AreConfirmed(NodeName node, IReadOnlyCollection<IFenceDevice> level, IReadOnlyCollection<SystemUuid?> told) =>
         told.Count == level.Count && level.Zip(told).All(d => Confirms(node, d.First, d.Second));
 
+    /// <summary>Whether a device is a BMC that named this very node when it was last asked.</summary>
+    internal bool IsOwnBmc(NodeName node, IFenceDevice device)
+    {
+        lock (_lock)
+            return device.ReadsMachine && Confirms(node, device, _named.GetValueOrDefault((node, device.Name)));
+    }
+
     private bool Confirms(NodeName node, IFenceDevice device, SystemUuid? told)
     {
         lock (_lock)

@@ -1,3 +1,4 @@
+using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Fencing;
@@ -20,7 +21,7 @@ internal sealed class PowerSwitch(
     Func<NodeName, PowerState, CancellationToken, Task<PowerReply>> order)
 {
     /// <summary>A controller that starts over reads off for some seconds, whatever its machine does.</summary>
-    public static readonly TimeSpan Settling = TimeSpan.FromSeconds(8);
+    public static readonly TimeSpan Settling = HostAnswers.BmcSettling;
 
     private static readonly TimeSpan SettlingPause = TimeSpan.FromSeconds(2);
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Network;
@@ -15,41 +16,56 @@ public sealed class HostProbe(ILookup<NodeName, ProbeAddress> nodes, TimeProvide
     private static readonly TimeSpan NamePatience = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc />
-    public async Task<bool> AnswersAsync(NodeName node, TimeSpan patience, CancellationToken cancellationToken = default)
+    public async Task<bool> AnswersAsync(NodeName node, TimeSpan patience, CancellationToken cancellationToken = default) =>
+        await ProbeAsync(node, patience, cancellationToken).ConfigureAwait(false) != HostReply.Silent;
+
+    /// <inheritdoc />
+    public async Task<HostReply> ProbeAsync(
+        NodeName node, TimeSpan timeout, CancellationToken cancellationToken = default)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        await foreach (var answer in Task.WhenEach(nodes[node].Select(place => AnswersAsync(place, patience, stop.Token))).ConfigureAwait(false))
+        var probes = nodes[node].Select(place => ConnectAsync(place, timeout, stop.Token));
+        var result = HostReply.Silent;
+        await foreach (var probe in Task.WhenEach(probes).ConfigureAwait(false))
         {
-            if (await answer.ConfigureAwait(false))
+            var reply = await probe.ConfigureAwait(false);
+            if (reply == HostReply.Accepted)
             {
                 await stop.CancelAsync().ConfigureAwait(false);
-                return true;
+                return reply;
+            }
+
+            if (reply == HostReply.Reset)
+            {
+                // The host may still accept on its other link.
+                result = reply;
+                stop.CancelAfter(HostAnswers.ShortPatience);
             }
         }
 
-        return false;
+        return result;
     }
 
-    private async Task<bool> AnswersAsync(ProbeAddress place, TimeSpan patience, CancellationToken stop)
+    private async Task<HostReply> ConnectAsync(ProbeAddress place, TimeSpan patience, CancellationToken stop)
     {
         try
         {
             var addresses = await Dns.GetHostAddressesAsync(place.Host, stop).WaitAsync(NamePatience, time, stop).ConfigureAwait(false);
             // Nodes that share this host's network, as in a lab, would be answered for by this host's own kernel.
             if (addresses.Length == 0 || addresses.Any(address => IPAddress.IsLoopback(address) || Interfaces.With(address) is not null))
-                return false;
+                return HostReply.Silent;
             using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
             var first = addresses.MinBy(address => address.AddressFamily != AddressFamily.InterNetwork)!;
             await socket.ConnectAsync(first, place.Port, stop).AsTask().WaitAsync(patience, time, stop).ConfigureAwait(false);
-            return true;
+            return HostReply.Accepted;
         }
         catch (SocketException e)
         {
-            return e.SocketErrorCode == SocketError.ConnectionRefused;
+            return e.SocketErrorCode == SocketError.ConnectionRefused ? HostReply.Reset : HostReply.Silent;
         }
         catch (Exception e) when (e is TimeoutException or OperationCanceledException or ArgumentException)
         {
-            return false;
+            return HostReply.Silent;
         }
     }
 }

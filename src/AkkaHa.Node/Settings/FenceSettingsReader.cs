@@ -90,15 +90,17 @@ internal static class FenceSettingsReader
         var (host, port) = PowerPlace.Split(section.Text("host"));
         if (port is not null && section.Has("port") && section.Number("port", 1, MaxPort) != port)
             throw section.Wrong("host", FormattableString.Invariant($"names the port {port}, and port another one"));
+        var detectsCipher = !section.Has("cipher") || section.Text("cipher") == "auto";
         return new(name, host, section.Text("user"), section.Text("password-file"))
         {
             Port = port ?? (section.Has("port") ? section.Number("port", 1, MaxPort) : 623),
-            Cipher = section.Has("cipher") ? section.Number("cipher", 0, 17) : 3,
+            Cipher = detectsCipher ? 3 : section.Number("cipher", 0, 17),
+            DetectsCipher = detectsCipher,
             Interface = section.Has("interface") ? section.Choice("interface", "lanplus", "lan") : "lanplus",
             Privilege = section.Has("privilege") ? section.Choice("privilege", "ADMINISTRATOR", "OPERATOR") : "ADMINISTRATOR",
             PacketRetries = section.Has("packet-retries") ? section.Number("packet-retries", 2, 20) : 2,
             Uuid = section.Has("uuid") ? SystemUuid.Parse(section.Text("uuid")) ?? throw section.Wrong("uuid", "is no UUID of one machine; 'akkaha fence test' says what the BMC tells") : null,
-            Timing = Timing(section, new FenceTiming()),
+            Timing = Timing(section, IpmiSettings.DefaultTiming),
         };
     }
 

@@ -191,4 +191,38 @@ public sealed class IpmiDeviceTests : IAsyncLifetime
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Device().OffAsync(Real.Pve1, cancel.Token));
         _lab.Bmc.SetFault(BmcFault.None);
     }
+
+    [Theory]
+    [InlineData(true, "3 17 17")]
+    [InlineData(false, "3 3 3 3 3 3")]
+    public async Task Cipher_17_is_found_and_remembered_unless_a_cipher_is_configured(bool detects, string tried)
+    {
+        // ipmi_sim has no suite 17.
+        var program = _lab.Folder.Script("ipmitool", $"""
+            while [ "$1" != -C ]; do shift; done
+            echo "$2" >>"{_lab.Folder["tried"]}"
+            [ "$2" = 17 ] && exec echo Chassis Power is on
+            echo "Error in open session response message : no matching cipher suite" >&2
+            exit 1
+            """);
+        var device = Device(s => s with { Program = program, DetectsCipher = detects });
+
+        await device.StatusAsync(Real.Pve1);
+
+        Assert.Equal(detects, (await device.StatusAsync(Real.Pve1)).State == PowerState.On);
+        Assert.Equal(tried.Split(' '), await File.ReadAllLinesAsync(_lab.Folder["tried"]));
+    }
+
+    [Fact]
+    public async Task A_real_refusal_of_a_cipher_is_recognized() => Assert.Equal(
+        PowerState.On,
+        (await Device(s => s with { Cipher = 17, DetectsCipher = true }).StatusAsync(Real.Pve1)).State);
+
+    [Fact]
+    public async Task A_BMC_that_takes_six_seconds_a_call_is_read()
+    {
+        var program = _lab.Folder.Script("slow", "sleep 6; exec ipmitool \"$@\"");
+
+        Assert.Equal(PowerState.On, (await Device(s => s with { Program = program }).StatusAsync(Real.Pve1)).State);
+    }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Network;
 using AkkaHa.Lab.Machines;
@@ -26,7 +27,7 @@ public sealed class HostProbeTests : IAsyncLifetime
         var (plugged, nobody) = (_network.Address(LabLink.Cluster, 1), _network.Address(LabLink.Cluster, 2));
 
         Assert.True(await Probe(Port, plugged).AnswersAsync(_node, Real.Patience));
-        Assert.True(await Probe(Port, nobody, plugged).AnswersAsync(_node, Real.Patience));
+        Assert.Equal(HostReply.Reset, await Probe(Port, nobody, plugged).ProbeAsync(_node, Real.Patience));
         Assert.False(await Probe(Port, nobody).AnswersAsync(_node, _short));
 
         await _network.SetCarrierAsync(LabLink.Cluster, 1, up: false);

@@ -79,6 +79,9 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
 
     private TimeSpan? HostAnsweredAt { get; init; }
 
+    // Since when the node's own BMC has read off while connections to the node were refused.
+    private TimeSpan? DisputedSince { get; init; }
+
     // Levels whose devices took the order and read on all the same.
     private ImmutableSortedSet<int> StillOn { get; init; } = [];
 
@@ -117,7 +120,7 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
     public (FencePursuit Next, ImmutableList<FenceStep> Steps) Fail(int level, string reason, FenceSight sight)
     {
         var before = FormattableString.Invariant($"; before that, level {level + 1} failed: {reason}");
-        var next = this with { Before = before, Level = level + 1, IsBusy = false, OutletsRead = OutletsRead.Without(level) };
+        var next = this with { Before = before, Level = level + 1, IsBusy = false, OutletsRead = OutletsRead.Without(level), DisputedSince = null };
         ImmutableList<FenceStep> steps =
         [
             new FenceStep.Record(FormattableString.Invariant($"fence level {level + 1} ({Names(level)}) failed: {reason}"), IsExhausted: false),
@@ -226,6 +229,20 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
         // The answer to an attempt that broke off: nothing is known yet of who else may be what was read.
         if (!IsBusy)
             return (this, []);
+        var reset = HostAnswers.DisputedReset(Target);
+        if (words.Contains(reset) && words.TrueForAll(w => w.IsOff || w == reset))
+        {
+            var since = DisputedSince ?? sight.Now;
+            var settledAt = since + HostAnswers.BmcSettling;
+            if (sight.Now < settledAt)
+            {
+                var waiting = this with { DisputedSince = since, IsBusy = false, NotBefore = settledAt };
+                return (waiting, [new FenceStep.Tell($"{reset.Detail} The BMC is asked again in a few seconds")]);
+            }
+
+            words = words.Remove(reset);
+        }
+
         var host = HostAnswers.Word(Target, answers: true);
         if (words.Contains(host) && words.TrueForAll(w => w.IsOff || w == host))
             return Contradict(level, sight);

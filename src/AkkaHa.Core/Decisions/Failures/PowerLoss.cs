@@ -32,6 +32,12 @@ public sealed record PowerLoss(int Levels, int Times)
     /// <summary>Nothing has come for so long: the reading is given up.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
+    /// <summary>The same where no fence follows that would ask again. A slow BMC needs two calls a reading.</summary>
+    public static readonly TimeSpan LongPatience = TimeSpan.FromSeconds(45);
+
+    // With two seconds between readings, these outlast HostAnswers.BmcSettling.
+    private const int DisputedReadings = 6;
+
     private int Ended { get; init; }
 
     /// <summary>Whether all other nodes answer, those that the log does not know included.</summary>
@@ -47,10 +53,17 @@ public sealed record PowerLoss(int Levels, int Times)
     /// <param name="words">What its devices say.</param>
     /// <param name="othersAnswer">Whether all other nodes answer: if cables are crossed, what reads off is another node, and one that answers is not.</param>
     /// <param name="host">What the host itself says; null where it was not asked.</param>
-    public (PowerLoss Next, PowerLossStep Step) WasRead(int number, IReadOnlyCollection<PowerWord> words, bool othersAnswer, DeviceWord? host = null) =>
-        host is { IsOn: true } || words.Any(w => w.IsMachineOn) ? (this, PowerLossStep.GiveUp)
-        : words.Any(w => !w.Word.IsOff) ? Fail()
-        : (this, number < Times ? PowerLossStep.ReadAgain : othersAnswer ? PowerLossStep.Found : PowerLossStep.Identify);
+    public (PowerLoss Next, PowerLossStep Step) WasRead(int number, IReadOnlyCollection<PowerWord> words, bool othersAnswer, DeviceWord? host = null)
+    {
+        var isDisputed = words.Any(w => host == HostAnswers.DisputedReset(w.Node));
+        if ((host is { IsOn: true } && !isDisputed) || words.Any(w => w.IsMachineOn))
+            return (this, PowerLossStep.GiveUp);
+        if (words.Any(w => !w.Word.IsOff))
+            return Fail();
+        if (number < Times || (isDisputed && number < DisputedReadings))
+            return (this, PowerLossStep.ReadAgain);
+        return (this, othersAnswer ? PowerLossStep.Found : PowerLossStep.Identify);
+    }
 
     /// <summary>The devices of a level were asked whose power they switch.</summary>
     /// <param name="isTarget">Whether each of them has named this very node.</param>

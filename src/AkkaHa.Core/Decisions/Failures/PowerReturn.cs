@@ -32,4 +32,7 @@ public sealed record PowerReturn(int Awaited)
 
     /// <summary>The host was probed. One that answers is on, whatever its devices would read.</summary>
     public PowerReturn HearHost(bool answers) => answers ? new PowerReturn(0) { OnBy = NoticePower.ByNetwork } : this with { Awaited = Awaited - 1 };
+
+    /// <summary>A connection was refused, and the host has a BMC that names its UUID. It is on unless that reads off.</summary>
+    public PowerReturn HearReset() => new(Awaited - 1) { OnBy = NoticePower.ByNetwork };
 }

@@ -15,6 +15,7 @@ public sealed class IpmiDevice : IFenceDevice
     private readonly PowerSwitch _switch;
     private readonly DeviceQuestions _questions;
     private readonly BmcRestart _restart;
+    private volatile SessionOptions _session;
 
     /// <summary>Makes the device; nothing is called before the first use.</summary>
     public IpmiDevice(IpmiSettings settings, IToolRunner tools, TimeProvider time)
@@ -24,6 +25,7 @@ public sealed class IpmiDevice : IFenceDevice
         _switch = new PowerSwitch(this, settings.Timing, time, OrderAsync);
         _questions = new DeviceQuestions(time);
         _restart = new BmcRestart(time);
+        _session = new SessionOptions(settings.Cipher, IsPatient: false);
     }
 
     /// <inheritdoc />
@@ -113,7 +115,7 @@ public sealed class IpmiDevice : IFenceDevice
             return (null, $"{node}: the BMC of device '{Name}' ({Address}) was not asked: {problem}.");
         try
         {
-            var result = await _tools.RunAsync(Command(order), cancellationToken).ConfigureAwait(false);
+            var result = await CallAsync(order, cancellationToken).ConfigureAwait(false);
             // A BMC that is busy with another node refuses at once.
             if (!result.Succeeded && result.Elapsed >= TimeSpan.FromSeconds(_settings.PacketSeconds))
                 _restart.NoteSilence();
@@ -125,24 +127,38 @@ public sealed class IpmiDevice : IFenceDevice
         }
     }
 
-    private ToolCommand Command(string[] order)
+    private async Task<ToolResult> CallAsync(string[] order, CancellationToken cancellationToken)
     {
-        List<string> arguments =
-        [
-            "-I", _settings.Interface, "-H", _settings.Host, "-p", Number(_settings.Port), "-U", _settings.User, "-f", _settings.PasswordFile,
-            "-L", _settings.Privilege, "-N", Number(_settings.PacketSeconds), "-R", Number(_settings.PacketRetries),
-        ];
-        if (_settings.Cipher is { } cipher && _settings.Interface == "lanplus")
-            arguments.AddRange(["-C", Number(cipher)]);
-        return new ToolCommand(_settings.Program, [.. arguments, .. order], _settings.Timing.CallTimeout);
+        var session = _session;
+        var result = await _tools.RunAsync(Command(session, order), cancellationToken).ConfigureAwait(false);
+        var next = session.After(result, _settings);
+        if (next.Cipher != session.Cipher)
+        {
+            result = await _tools.RunAsync(Command(next, order), cancellationToken).ConfigureAwait(false);
+            // A BMC without a free session refuses as well. Only success shows that the cipher was the cause.
+            next = result.Succeeded ? next : session;
+        }
+
+        _session = next;
+        return result;
     }
+
+    private ToolCommand Command(SessionOptions session, string[] order) => new(
+        _settings.Program,
+        [
+            "-I", _settings.Interface, "-H", _settings.Host, "-p", Number(_settings.Port),
+            "-U", _settings.User, "-f", _settings.PasswordFile, "-L", _settings.Privilege,
+            .. session.Arguments(_settings),
+            .. order,
+        ],
+        _settings.Timing.CallTimeout);
 
     // ipmitool prints the same line for a closed port, a wrong password and a wrong cipher: all that is known is what to check.
     private string Failure(NodeName node, string action, ToolResult result) =>
         $"{node}: the BMC of device '{Name}' ({Address}) did not answer '{action}' "
         + string.Create(CultureInfo.InvariantCulture, $"within {result.Elapsed.TotalSeconds:0.0} s. ")
         + $"Check that the BMC has power and network and that address, port, user '{_settings.User}', the password in {_settings.PasswordFile}, "
-        + $"cipher {_settings.Cipher?.ToString(CultureInfo.InvariantCulture) ?? "(by the tool)"} and privilege {_settings.Privilege} are right"
+        + $"cipher {_session.Cipher?.ToString(CultureInfo.InvariantCulture) ?? "(by the tool)"} and privilege {_settings.Privilege} are right"
         + (result.TimedOut ? " (ipmitool hung and was killed)." : $" (ipmitool: {result.LastWords}).");
 
     private static string Number(int value) => value.ToString(CultureInfo.InvariantCulture);

@@ -9,6 +9,9 @@ namespace AkkaHa.Devices.Fencing.Ipmi;
 /// <param name="PasswordFile">File with the password, mode 0600.</param>
 public sealed record IpmiSettings(string Name, string Host, string User, string PasswordFile)
 {
+    /// <summary>Allows for slow BMCs. ipmitool gives up on a dead one by itself, long before the call timeout.</summary>
+    public static FenceTiming DefaultTiming { get; } = new() { CallTimeout = TimeSpan.FromSeconds(20) };
+
     /// <summary>UDP port.</summary>
     public int Port { get; init; } = 623;
 
@@ -17,6 +20,9 @@ public sealed record IpmiSettings(string Name, string Host, string User, string 
 
     /// <summary>Cipher suite; named because its negotiation costs ten seconds with some BMCs. Null leaves it to the tool.</summary>
     public int? Cipher { get; init; } = 3;
+
+    /// <summary>Whether the other one of the suites 3 and 17 is tried when the BMC refuses a session.</summary>
+    public bool DetectsCipher { get; init; }
 
     /// <summary>Privilege level of the session; <c>OPERATOR</c> may switch power, too.</summary>
     public string Privilege { get; init; } = "ADMINISTRATOR";
@@ -31,7 +37,7 @@ public sealed record IpmiSettings(string Name, string Host, string User, string 
     public SystemUuid? Uuid { get; init; }
 
     /// <summary>How long it may take.</summary>
-    public FenceTiming Timing { get; init; } = new();
+    public FenceTiming Timing { get; init; } = DefaultTiming;
 
     /// <summary>The program.</summary>
     public string Program { get; init; } = "ipmitool";

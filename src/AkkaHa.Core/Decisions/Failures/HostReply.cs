@@ -1,0 +1,14 @@
+namespace AkkaHa.Core.Decisions.Failures;
+
+/// <summary>What came of a TCP connection to a node's port.</summary>
+public enum HostReply
+{
+    /// <summary>No reply in time.</summary>
+    Silent,
+
+    /// <summary>Refused: by the host's kernel while the daemon is down, or by a firewall on the way.</summary>
+    Reset,
+
+    /// <summary>Accepted.</summary>
+    Accepted,
+}
