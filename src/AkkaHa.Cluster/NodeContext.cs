@@ -65,6 +65,9 @@ public sealed record NodeContext
     /// <summary>The bounds of a live migration.</summary>
     public MigrationLimits Migration { get; init; } = new();
 
+    /// <summary>Ends this node's migrations when its host cannot wait for them.</summary>
+    public MigrationDeadline MigrationDeadline { get; init; } = new();
+
     /// <summary>The probes of this node's storages; none where it looks at none.</summary>
     public ImmutableList<IStorageProbe> Storages { get; init; } = [];
 

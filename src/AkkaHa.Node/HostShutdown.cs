@@ -20,13 +20,15 @@ internal sealed class HostShutdown(NodeName node, Func<object, TimeSpan, Task<ob
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(12);
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RelocationTime = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns when no guest lives here, or when none of them can be helped any more.</summary>
     /// <param name="kind">How the host goes.</param>
     /// <param name="isArmed">Whether the cluster does anything about guests.</param>
     /// <param name="stopWithin">How long a guest may take to shut down.</param>
-    public async Task AwaitAsync(LeaveKind kind, bool isArmed, TimeSpan stopWithin)
+    /// <param name="migrations">Expired while there is still time to relocate the guests instead.</param>
+    public async Task AwaitAsync(LeaveKind kind, bool isArmed, TimeSpan stopWithin, MigrationDeadline migrations)
     {
         var guests = await vmHost.ListAsync().ConfigureAwait(false);
         if (guests.Count == 0)
@@ -39,7 +41,11 @@ internal sealed class HostShutdown(NodeName node, Func<object, TimeSpan, Task<ob
         if (isArmed && await IsAnnouncedAsync(kind).ConfigureAwait(false))
         {
             while (time.GetElapsedTime(began) < Limit - patience && await IsBeingEmptiedAsync().ConfigureAwait(false))
+            {
+                if (time.GetElapsedTime(began) >= Limit - patience - RelocationTime)
+                    migrations.Expire();
                 await Task.Delay(LookAgain, time).ConfigureAwait(false);
+            }
         }
 
         var left = await vmHost.ListAsync().ConfigureAwait(false);

@@ -245,7 +245,7 @@ public sealed class NodeDaemon
         try
         {
             await new HostShutdown(_settings.Node, (message, timeout) => Gateway.AskAsync(message, timeout, CancellationToken.None), context.VmHost, _time, text => Console.Error.WriteLine(text))
-                .AwaitAsync(kind, isArmed: context.LeaseGuard.LeaseFreeSince is null, _settings.Timing.StopTimeout).ConfigureAwait(false);
+                .AwaitAsync(kind, isArmed: context.LeaseGuard.LeaseFreeSince is null, _settings.Timing.StopTimeout, context.MigrationDeadline).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or InvalidOperationException)
         {

@@ -15,6 +15,7 @@ public sealed class HostShutdownTests
 
     private readonly ManualTime _time = new();
     private readonly Guests _guests = new(_web, _ignored);
+    private readonly MigrationDeadline _migrations = new();
     private readonly List<object> _asked = [];
     private readonly List<string> _told = [];
 
@@ -32,6 +33,7 @@ public sealed class HostShutdownTests
         _time.Advance(TimeSpan.FromSeconds(1));
         await shutdown;
         Assert.Equal([_ignored], _guests.Stopped);
+        Assert.False(_migrations.HasExpired);
     }
 
     [Fact]
@@ -43,6 +45,21 @@ public sealed class HostShutdownTests
         _time.Advance(TimeSpan.FromSeconds(3));
         await shutdown;
         Assert.Equal([_web, _ignored], _guests.Stopped);
+    }
+
+    [Fact]
+    public void Migrations_end_while_there_is_time_to_relocate()
+    {
+        _ = Begin(LeaveKind.Reboot, isArmed: true, question =>
+        {
+            if (question is Submit)
+                return new CommandAccepted(7);
+            _time.Advance(TimeSpan.FromMinutes(9));
+            return Status();
+        });
+
+        Assert.True(_migrations.HasExpired);
+        Assert.Empty(_guests.Stopped);
     }
 
     [Fact]
@@ -77,7 +94,7 @@ public sealed class HostShutdownTests
         },
         _guests,
         _time,
-        _told.Add).AwaitAsync(kind, isArmed, _stopWithin);
+        _told.Add).AwaitAsync(kind, isArmed, _stopWithin, _migrations);
 
     private static ClusterStatus Status() => new()
     {

@@ -129,12 +129,18 @@ internal static class MaintenanceCommands
             {
                 var now = status.Nodes.FirstOrDefault(n => n.Name == node);
                 if (now is not null && now.Reason != last)
-                    Console.Out.WriteLine($"{node}: {last = now.Reason}{(now.Reason.Contains("; still there: ", StringComparison.Ordinal) ? " ('akkaha explain' says what keeps one)" : "")}");
+                {
+                    var hint = IsOccupied(now.Reason) && !IsOccupied(last) ? " ('akkaha explain' says what keeps one)" : "";
+                    Console.Out.WriteLine($"{node}: {last = now.Reason}{hint}");
+                }
+
                 return now is null || now.Reason.EndsWith("; empty", StringComparison.Ordinal);
             },
             $"{node} to be empty",
             stop).ConfigureAwait(false);
     }
+
+    private static bool IsOccupied(string reason) => reason.Contains("; still there: ", StringComparison.Ordinal);
 
     private static Argument<string> Target() => new("name") { Description = "The node." };
 

@@ -8,6 +8,7 @@ using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Lifecycle;
 using AkkaHa.Core.Decisions.Maintenance;
+using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Decisions.Rules;
 using AkkaHa.Core.Decisions.Storages;
@@ -59,7 +60,7 @@ internal static class StatusReport
 
     /// <summary>What is to be said of a guest beside its state; null where only its placement tells more.</summary>
     public static string? Reason(ResourceRecord resource, ClusterState state, Observations? seen) =>
-        Still(resource, state, seen) ?? Asked(resource, state, seen) ?? (seen is null ? null : WaitingGuests.HeldUpBy(state, resource, seen)) ?? resource.Reason ?? Sent(resource, seen);
+        Still(resource, state, seen) ?? Asked(resource, state, seen) ?? (seen is null ? null : WaitingGuests.HeldUpBy(state, resource, seen)) ?? Sent(resource, seen) ?? resource.Reason;
 
     private static IEnumerable<string> Unguarded(NodeContext context, ClusterState state)
     {
@@ -83,9 +84,8 @@ internal static class StatusReport
 
     /// <summary>How far a live migration is, as its source told last.</summary>
     private static string? Sent(ResourceRecord resource, Observations? seen) =>
-        resource.Actual == ActualState.Migrating && seen is not null
-            && seen.Reports.Values.Select(report => report.Guests.GetValueOrDefault(resource.Id)?.SentPercent).FirstOrDefault(sent => sent is not null) is { } percent
-            ? FormattableString.Invariant($"{percent} % of its memory is sent")
+        resource.Migration is { } migration
+            ? MigrationText.Progress(seen?.Reports.GetValueOrDefault(migration.Source.Node)?.Of(resource.Id))
             : null;
 
     /// <summary>

@@ -94,6 +94,10 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
             case GuestEffect.Killed killed:
                 Context.ActorSelection($"/user/{ActorNames.Events}").Tell(new RecordEvent(EventKinds.GuestKilled, _id.ToString(), killed.Text));
                 break;
+            case GuestEffect.NotSent failure:
+                Context.ActorSelection($"/user/{ActorNames.Events}")
+                    .Tell(new RecordEvent(EventKinds.ResourceMoveFailed, _id.ToString(), failure.Reason));
+                break;
             case GuestEffect.LookAfter look:
                 if (_health is not null)
                     Context.Stop(_health);
@@ -142,6 +146,7 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
                 _sending?.Dispose();
                 _sending = CancellationTokenSource.CreateLinkedTokenSource(_stopped);
                 var limits = _node.Migration with { Disks = send.ReceivedAs is { } received ? DiskUse.Written(received) : null };
+                limits = limits with { Deadline = _node.MigrationDeadline };
                 Await(Host!.Migration!.CopyToSwitchOverAsync(_id, send.Address, limits, progress => self.Tell(progress), _sending.Token));
                 break;
             case GuestEffect.Complete:

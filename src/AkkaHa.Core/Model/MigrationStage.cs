@@ -34,7 +34,26 @@ public sealed record MigrationOutcome(MigrationStage Stage, string Detail);
 /// <param name="TransferredBytes">Memory sent so far.</param>
 /// <param name="RemainingBytes">Memory still to send, as of now.</param>
 /// <param name="TotalBytes">The guest's memory.</param>
-public sealed record MigrationProgress(long TransferredBytes, long RemainingBytes, long TotalBytes);
+public sealed record MigrationProgress(long TransferredBytes, long RemainingBytes, long TotalBytes)
+{
+    /// <summary>The pass over the guest's memory, from 1. Each further pass sends what has changed meanwhile.</summary>
+    public long Pass { get; init; }
+
+    /// <summary>How much of the guest's CPU time auto-converge takes away.</summary>
+    public long ThrottlePercent { get; init; }
+
+    /// <summary>The allowed downtime, once it has been raised.</summary>
+    public TimeSpan? RaisedDowntime { get; init; }
+
+    /// <summary>What is being done to make the migration converge; null while nothing is.</summary>
+    public string? Tuning => (ThrottlePercent, RaisedDowntime?.TotalMilliseconds) switch
+    {
+        (0, null) => null,
+        (var cpu, null) => FormattableString.Invariant($"CPU throttled by {cpu} %"),
+        (0, var ms) => FormattableString.Invariant($"downtime raised to {ms:0} ms"),
+        var (cpu, ms) => FormattableString.Invariant($"CPU throttled by {cpu} %, downtime raised to {ms:0} ms"),
+    };
+}
 
 /// <summary>A destination that waits for its guest.</summary>
 /// <param name="Outcome">How its start ended.</param>

@@ -23,6 +23,8 @@ public sealed partial record GuestDriver
     // How much has been sent; null while nothing is being sent.
     private int? Sent { get; init; }
 
+    private string? Tuning { get; init; }
+
     private int? SentPercent => Sent > 0 ? Sent : null;
 
     private bool MayMove => Migrates && Stand is GuestState.AtSwitchOver or GuestState.Running;
@@ -34,7 +36,9 @@ public sealed partial record GuestDriver
             return Do();
         // What the guest changes is sent again: what is left tells how far it is, not what was sent.
         var percent = (int)(100 * (progress.TotalBytes - progress.RemainingBytes) / progress.TotalBytes);
-        return percent < sent + ProgressStep ? Do() : (this with { Sent = percent }).Tell(GuestState.Sending);
+        return percent < sent + ProgressStep && progress.Tuning == Tuning
+            ? Do()
+            : (this with { Sent = percent, Tuning = progress.Tuning }).Tell(GuestState.Sending, progress.Tuning);
     }
 
     private GuestStep Receive(Order.Receive order) => Stand switch
@@ -63,12 +67,16 @@ public sealed partial record GuestDriver
 
     private GuestStep Send(Order.Send order) => Stand != GuestState.Running || !Migrates
         ? Stay(Migrates ? null : $"the hypervisor of {Node} does not migrate")
-        : (this with { Sent = 0, MayBeSent = true }).Ask<MigrationOutcome>(
+        : (this with { Sent = 0, Tuning = null, MayBeSent = true }).Ask<MigrationOutcome>(
             new GuestEffect.Send(order.Address, order.ReceivedAs),
             (g, outcome) => outcome.Stage == MigrationStage.AtSwitchOver
                 ? (g with { Sent = null }).Done(g.Process, GuestState.AtSwitchOver, null)
-                : (g with { Sent = null }).RunOn(outcome.Detail),
+                : (g with { Sent = null }).NotSent(outcome.Detail),
             (g, why) => (g with { Sent = null }).RunOn(why));
+
+    // The CRM often hears first that the destination has exited, which is only the consequence.
+    private GuestStep NotSent(string reason) =>
+        (Waiting is null ? Do(new GuestEffect.NotSent(reason)) : Do()).Then(g => g.RunOn(reason));
 
     private GuestStep HandOver() => !MayMove
         ? Stay()

@@ -14,6 +14,9 @@ public abstract record GuestEffect
     /// <summary>Record that the node had to kill it.</summary>
     public sealed record Killed(string Text) : GuestEffect;
 
+    /// <summary>Record why this node could not send it to another one.</summary>
+    public sealed record NotSent(string Reason) : GuestEffect;
+
     /// <summary>Look after the guest in this process from now on, and after no other; null for none.</summary>
     public sealed record LookAfter((int Process, HealthCheck Check)? Guest) : GuestEffect;
 

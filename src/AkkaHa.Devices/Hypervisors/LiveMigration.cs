@@ -11,6 +11,15 @@ public sealed record MigrationLimits
     /// <summary>How long the guest may stand still at the switch-over; the copying goes on until this can be kept.</summary>
     public TimeSpan Downtime { get; init; } = TimeSpan.FromMilliseconds(300);
 
+    /// <summary>How far <see cref="Downtime"/> is raised for a guest that does not converge; null for never.</summary>
+    public TimeSpan? MaxDowntime { get; init; }
+
+    /// <summary>Whether the CPUs of a guest that changes its memory too quickly are throttled.</summary>
+    public bool AutoConverge { get; init; } = true;
+
+    /// <summary>Ends migrations early when their host must shut down.</summary>
+    public MigrationDeadline? Deadline { get; init; }
+
     /// <summary>For reaching the switch-over; after it the migration is cancelled and the guest runs on where it was.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(10);
 

@@ -225,7 +225,17 @@ public static class SettingsReader
         BandwidthBytes = section.IsOff("bandwidth") ? null : section.Bytes("bandwidth"),
         Downtime = section.Duration("downtime", TimeSpan.FromMilliseconds(1), Hour),
         Timeout = section.Duration("timeout", TimeSpan.FromSeconds(1), TimeSpan.FromHours(24)),
+        MaxDowntime = MaxDowntime(section),
+        AutoConverge = section.Flag("auto-converge"),
     };
+
+    // Whoever has changed downtime alone means it as the limit.
+    private static TimeSpan? MaxDowntime(Section section)
+    {
+        var downtime = section.Duration("downtime", TimeSpan.FromMilliseconds(1), Hour);
+        return section.DurationOrAuto("max-downtime", downtime, TimeSpan.FromMinutes(30))
+            ?? (downtime == new MigrationLimits().Downtime ? TimeSpan.FromSeconds(3) : null);
+    }
 
     private static ImmutableList<string> Command(Section exec)
     {

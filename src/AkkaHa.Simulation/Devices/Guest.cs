@@ -47,6 +47,9 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     /// <summary>Whether it changes its memory as fast as a migration copies it.</summary>
     public bool IsCopyHeldUp { get; set; }
 
+    /// <summary>The downtime that a migration must allow before it converges; null for an ordinary guest.</summary>
+    public TimeSpan? NeededDowntime { get; set; }
+
     /// <summary>Whether it is only the source of a migration, and may run on the other host.</summary>
     public bool HasLeft => IsLeftPaused || (State, Stage) is (RunState.Stopped, MigrationStage.Completed);
 

@@ -1,3 +1,4 @@
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Simulation.World;
 
@@ -45,6 +46,9 @@ internal sealed class PowerControl(Machine machine, Coroutines loop, string name
     /// <summary>Whether it answers when the machine's mains are cut.</summary>
     public bool HasOwnPower { get; set; } = true;
 
+    /// <summary>How long every call takes; null for a random time.</summary>
+    public TimeSpan? CallTime { get; set; }
+
     private bool Answers => Health != ControlHealth.Dead && (HasOwnPower || !machine.MainsCut);
 
     /// <param name="user">The machine that asks.</param>
@@ -55,6 +59,13 @@ internal sealed class PowerControl(Machine machine, Coroutines loop, string name
         return isReached && Health != ControlHealth.Late
             ? Reading(Health == ControlHealth.Starting ? PowerState.Off : read())
             : PowerReading.Unknown($"{name} does not answer");
+    });
+
+    public Task<SystemUuid?> Identify(Machine user, SystemUuid uuid) => loop.Run(async () =>
+    {
+        var isReached = Answers && !user.IsFencePathCut;
+        await loop.Delay(isReached ? AnswerTime() : CallTimeout);
+        return isReached ? uuid : null;
     });
 
     public Task<FenceOutcome> Switch(Machine user, PowerState wanted, CancellationToken stop) => loop.Run(async () =>
@@ -78,7 +89,7 @@ internal sealed class PowerControl(Machine machine, Coroutines loop, string name
             turn(wanted);
         for (var end = machine.World.Elapsed + Deadline; machine.World.Elapsed < end;)
         {
-            await loop.Delay(Poll);
+            await loop.Delay(CallTime ?? Poll);
             stop.ThrowIfCancellationRequested();
             if (Answers && Health != ControlHealth.Late && read() == wanted)
                 return Ended(FenceVerdict.Verified, $"{name} is read back as {wanted}");
@@ -89,7 +100,9 @@ internal sealed class PowerControl(Machine machine, Coroutines loop, string name
 
     private PowerReading Reading(PowerState state) => new(state, $"{name} reads {state}");
 
-    private TimeSpan AnswerTime() => Health == ControlHealth.Slow
+    private TimeSpan AnswerTime() => CallTime ?? RandomTime();
+
+    private TimeSpan RandomTime() => Health == ControlHealth.Slow
         ? machine.World.Chance.Span(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(15))
         : machine.World.Chance.Span(TimeSpan.FromMilliseconds(100), TimeSpan.FromMilliseconds(700));
 }

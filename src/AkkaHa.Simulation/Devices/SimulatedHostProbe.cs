@@ -1,3 +1,4 @@
+using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Network;
 using AkkaHa.Simulation.World;
@@ -9,11 +10,23 @@ internal sealed class SimulatedHostProbe(Machine machine, Coroutines loop) : IHo
 {
     private static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(1);
 
-    public Task<bool> AnswersAsync(NodeName node, TimeSpan patience, CancellationToken cancellationToken = default) => loop.Run(async () =>
+    public Task<bool> AnswersAsync(NodeName node, TimeSpan patience, CancellationToken cancellationToken = default) =>
+        loop.Run(async () => await ProbeAsync(node, patience, cancellationToken) != HostReply.Silent);
+
+    public Task<HostReply> ProbeAsync(NodeName node, TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        loop.Run(async () =>
+        {
+            var reply = ReplyOf(machine.World.Machine(node));
+            await loop.Delay(reply == HostReply.Silent ? timeout : RoundTrip);
+            return reply;
+        });
+
+    private HostReply ReplyOf(Machine host)
     {
-        var world = machine.World;
-        var answers = world.Machine(node) is { IsOn: true, IsPaused: false } && !world.Links.IsCut(machine.Name, node) && !world.Links.IsCut(node, machine.Name);
-        await loop.Delay(answers ? RoundTrip : patience);
-        return answers;
-    });
+        var links = machine.World.Links;
+        var isCut = links.IsCut(machine.Name, host.Name) || links.IsCut(host.Name, machine.Name);
+        if (host is { IsOn: true, IsPaused: false } && !isCut)
+            return host.Daemon is null ? HostReply.Reset : HostReply.Accepted;
+        return host.IsBehindRejectingFirewall ? HostReply.Reset : HostReply.Silent;
+    }
 }

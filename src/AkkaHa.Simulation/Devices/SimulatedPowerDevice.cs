@@ -17,6 +17,11 @@ internal sealed class SimulatedPowerDevice(Machine user, PowerControl control) :
 
     public Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default) => control.Status(user);
 
+    public Task<SystemUuid?> IdentifyAsync(NodeName node, CancellationToken cancellationToken = default) =>
+        ReadsMachine && (control.Machine.BmcWiredTo ?? control.Machine).SystemUuid is { } uuid
+            ? control.Identify(user, uuid)
+            : Task.FromResult<SystemUuid?>(null);
+
     public Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default)
     {
         user.World.Oracles.FenceBegins(user, node);

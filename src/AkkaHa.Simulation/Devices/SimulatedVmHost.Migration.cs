@@ -81,10 +81,17 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, ILiveMigration
         var fails = World.BehaviourOf(id).FailsMigration(machine.Name);
         World.Trace.Add(machine.Name.Value, $"{id} is being copied to {address}");
         _ = World.Loop.Run(() => Copy(guest, length, fails));
+        var (tuner, began) = (new MigrationTuner(id, limits), World.Elapsed);
         return process.Run(async () =>
         {
             while (IsStill(guest) && guest.Stage == MigrationStage.Copying)
             {
+                if (Tune(guest, tuner, World.Elapsed - began, onProgress) is { } reason)
+                {
+                    RunOn(guest);
+                    return StageOf(id) with { Detail = reason };
+                }
+
                 await process.Delay(Poll);
                 if (cancellationToken.IsCancellationRequested && IsStill(guest) && guest.Stage is MigrationStage.Copying or MigrationStage.AtSwitchOver)
                     RunOn(guest);
@@ -117,6 +124,16 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, ILiveMigration
     }
 
     public Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default) => Task.FromResult(StageOf(id));
+
+    /// <summary>A busy guest takes one pass a second. Returns the reason to give up, if there is one.</summary>
+    private static string? Tune(Guest guest, MigrationTuner tuner, TimeSpan elapsed, Action<MigrationProgress> report)
+    {
+        if (guest.NeededDowntime is not { } needed)
+            return null;
+        report(tuner.Observe(new MigrationProgress(9, 1, 10) { Pass = 1 + (long)elapsed.TotalSeconds }, elapsed));
+        guest.IsCopyHeldUp = tuner.Downtime < needed;
+        return tuner.ReasonToGiveUp(elapsed);
+    }
 
     private StartOutcome LetArrivedRun(ResourceId id)
     {

@@ -3,6 +3,7 @@ using Akka.Actor;
 using AkkaHa.Cluster;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Node;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.Engine;
@@ -42,6 +43,8 @@ internal sealed class Daemon
     }
 
     public SimulatedVmHost VmHost { get; }
+
+    public MigrationDeadline MigrationDeadline { get; } = new();
 
     public bool IsFrozen => _process.IsFrozen;
 
@@ -126,6 +129,9 @@ internal sealed class Daemon
             _machine.Chance.NextGuid, () => (long)(_machine.Chance.NextBits() >> 1))) with
         {
             MigratesLive = true,
+            Migration = settings.Hypervisor.Migration,
+            MigrationDeadline = MigrationDeadline,
+            SystemUuid = _machine.SystemUuid,
             Witness = new SimulatedLinkWitness(_machine, settings.Timing.AcceptablePause),
             HostProbe = new SimulatedHostProbe(_machine, _devices),
             DiskSight = new SimulatedDiskSight(_machine, _devices),

@@ -19,6 +19,9 @@ internal sealed record WorldSettings
     /// <summary>Whether each machine has a power device.</summary>
     public bool HasBmcs { get; init; } = true;
 
+    /// <summary>Whether machines and their BMCs report system UUIDs.</summary>
+    public bool HasSystemUuids { get; init; }
+
     /// <summary>Whether each machine hangs on two PDUs that can switch it off, as the last level.</summary>
     public bool HasPdus { get; init; }
 

@@ -63,6 +63,7 @@ public sealed class GuestTranscript
         GuestEffect.Tell { Guest: var guest } => $"tells: {LocalTranscript.Text(guest)}{(guest.Cause == FailureCause.Guest ? "" : $" cause {guest.Cause}")}"
             + $"{(guest.IsStartingUp ? " starting up" : "")}{(guest.Address is { } address ? $" at {address}" : "")}{(guest.SentPercent is { } sent ? $" {sent} %" : "")}",
         GuestEffect.Killed killed => $"records: {killed.Text}",
+        GuestEffect.NotSent failure => $"records: {failure.Reason}",
         GuestEffect.Warn warn => $"warns: {warn.Text}",
         GuestEffect.LookAfter look => look.Guest is var (process, _) ? $"looks after process {process}" : "looks after nothing",
         GuestEffect.AskAbout ask => $"-> ask whether {ask.Holder.Guest} may still run with the disk",

@@ -76,6 +76,21 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_busy_guest_is_throttled_until_it_converges()
+    {
+        BusyDisk.Create(_folder["disk"]);
+        Assert.True((await _source.SpawnPausedAsync(_guest, Real.Token(1))).Runs);
+        Assert.True((await _source.ContinueAsync(Id)).Runs);
+        await BusyDisk.BootedAsync(Directory.GetFiles(_folder.Path, "vm-103.serial", SearchOption.AllDirectories)[0]);
+        var progress = new List<MigrationProgress>();
+
+        var copied = await _source.CopyToSwitchOverAsync(Id, await AwaitedAsync(5), BusyDisk.Limits, progress.Add);
+
+        Assert.True(copied.Stage == MigrationStage.AtSwitchOver, copied.Detail);
+        Assert.Contains(progress, step => step is { ThrottlePercent: > 0, RaisedDowntime: not null });
+    }
+
+    [Fact]
     public async Task It_runs_on_where_it_was_when_its_destination_dies_or_the_move_is_given_up()
     {
         await RunsAsync(LargeMib);

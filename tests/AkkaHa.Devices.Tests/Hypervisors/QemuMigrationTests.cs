@@ -215,7 +215,7 @@ public sealed partial class QemuMigrationTests : IAsyncLifetime
     [Fact]
     public async Task A_guest_moves_back_and_forth_encrypted_between_nodes_that_know_each_other()
     {
-        var tls = await CertificatesAsync();
+        var tls = await CertificatesAsync(_folder["tls"]);
         var (one, two) = (Node("pve1", tls), Node("pve2", tls));
         await StartAsync(one);
         foreach (var (source, target) in new[] { (one, two), (two, one) })
@@ -370,9 +370,8 @@ public sealed partial class QemuMigrationTests : IAsyncLifetime
         return false;
     }
 
-    private async Task<string> CertificatesAsync()
+    internal static async Task<string> CertificatesAsync(string tls)
     {
-        var tls = _folder["tls"];
         Directory.CreateDirectory(tls);
         await Real.RunAsync("openssl", "genpkey", "-genparam", "-algorithm", "DH", "-pkeyopt", "group:ffdhe2048", "-out", $"{tls}/dh-params.pem");
         await Real.RunAsync("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", "/CN=lab CA",

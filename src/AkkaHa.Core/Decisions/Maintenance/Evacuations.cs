@@ -1,3 +1,4 @@
+using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
@@ -24,6 +25,8 @@ public static class Evacuations
         if (what is null || !node.IsOnline || node is { Leaving: null, Maintenance: false, Condemned: null })
             return what;
         var left = Left(state, node).Union(report?.Guests.Values.Where(guest => !guest.IsReleased).Select(guest => guest.Id) ?? []).ToList();
-        return left.Count == 0 ? $"{what}; empty" : $"{what}; still there: {string.Join(", ", left.Take(5))}{(left.Count > 5 ? $" and {left.Count - 5} more" : "")}";
+        var named = left.Take(5)
+            .Select(id => MigrationText.Progress(report?.Of(id)) is { } sent ? $"{id} ({sent})" : id.ToString());
+        return left.Count == 0 ? $"{what}; empty" : $"{what}; still there: {string.Join(", ", named)}{(left.Count > 5 ? $" and {left.Count - 5} more" : "")}";
     }
 }

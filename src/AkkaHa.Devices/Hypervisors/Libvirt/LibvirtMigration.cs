@@ -59,17 +59,21 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
     {
         var sending = virsh.RunAsync(ArrivingDomain.Of(described, target), limits.Timeout + LongestEnd, CancellationToken.None, Command(guest, target, limits));
         var started = time.GetTimestamp();
-        while (!sending.IsCompleted && !cancellationToken.IsCancellationRequested && time.GetElapsedTime(started) < limits.Timeout)
+        var tuner = new MigrationTuner(id, limits);
+        var tuning = new LibvirtTuning(virsh, guest.Domain, tuner, settings.Timeouts.Command);
+        string? Overdue() => tuner.ReasonToGiveUp(time.GetElapsedTime(started));
+        while (!sending.IsCompleted && !cancellationToken.IsCancellationRequested && Overdue() is null)
         {
             // Cancelled, it is looked at once more above.
             await sending.IsCompletedWithinAsync(ProgressInterval, time, cancellationToken).ContinueWith(_ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default).ConfigureAwait(false);
-            if (!sending.IsCompleted && await ProgressAsync(guest).ConfigureAwait(false) is { } progress)
+            if (!sending.IsCompleted
+                && await tuning.StepAsync(time.GetElapsedTime(started)).ConfigureAwait(false) is { } progress)
                 onProgress(progress);
         }
 
         var givenUp = sending.IsCompleted ? null
             : cancellationToken.IsCancellationRequested ? "it was cancelled"
-            : FormattableString.Invariant($"it did not come to an end within {limits.Timeout.TotalSeconds:0.#} s");
+            : Overdue();
         // Not at every moment does libvirt let go of it.
         while (!await sending.IsCompletedWithinAsync(AbortInterval, time, CancellationToken.None).ConfigureAwait(false))
             await AskAsync("domjobabort", guest.Domain).ConfigureAwait(false);
@@ -129,23 +133,17 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
         "migrate", "--live", "--p2p", "--suspend", "--abort-on-error", "--xml", "/dev/stdin",
         "--migrateuri", $"tcp://{target.Host}", "--listen-address", target.Host.Trim('[', ']'),
         .. limits.BandwidthBytes is { } bytes ? ["--bandwidth", Math.Max(1, bytes / BytesPerMib).ToString(CultureInfo.InvariantCulture)] : Array.Empty<string>(),
+        .. limits.AutoConverge ? ["--auto-converge"] : Array.Empty<string>(),
         .. settings.MigratesOverTls ? ["--tls"] : Array.Empty<string>(),
         guest.Domain, target.Uri,
     ];
-
-    private async Task<MigrationProgress?> ProgressAsync(LibvirtGuest guest)
-    {
-        var job = await AskAsync("domjobinfo", guest.Domain, "--rawstats").ConfigureAwait(false);
-        return Number(job.Output, "memory_total") is { } total && Number(job.Output, "memory_remaining") is { } remaining
-            ? new MigrationProgress(Number(job.Output, "memory_processed") ?? 0, remaining, total)
-            : null;
-    }
 
     // What has begun here is brought to its end, whoever gives up waiting for it.
     private Task<VirshAnswer> AskAsync(params IReadOnlyList<string> arguments) =>
         virsh.RunAsync(settings.Timeouts.Command, CancellationToken.None, arguments);
 
-    private static long? Number(string output, string name) =>
+    /// <summary>A value in the output of <c>domjobinfo --rawstats</c>.</summary>
+    public static long? Number(string output, string name) =>
         output.Split('\n').FirstOrDefault(line => line.StartsWith(name + ":", StringComparison.Ordinal)) is { } line
         && long.TryParse(line.AsSpan(name.Length + 1).Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

@@ -65,26 +65,32 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
             }
 
             await SetCapabilitiesAsync(guest, ["events", "pause-before-switchover"], cancellationToken).ConfigureAwait(false);
+            await SetCapabilitiesAsync(guest, ["auto-converge"], limits.AutoConverge, cancellationToken)
+                .ConfigureAwait(false);
             await SetUpTlsAsync(guest, "client", cancellationToken).ConfigureAwait(false);
             var parameters = new JsonObject { ["downtime-limit"] = (long)limits.Downtime.TotalMilliseconds, ["max-bandwidth"] = limits.BandwidthBytes ?? long.MaxValue };
             await guest.ExecuteAsync("migrate-set-parameters", parameters, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
             isOrdered = true;
             await guest.ExecuteAsync("migrate", new JsonObject { ["uri"] = uri }, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
             isBegun = true;
+            var tuner = new MigrationTuner(id, limits);
             var started = time.GetTimestamp();
             while (true)
             {
                 // Taken before the look, so that what happens during it is not missed.
                 var next = Volatile.Read(ref moved).Task;
                 var (outcome, progress) = await ReadAsync(guest, id, cancellationToken).ConfigureAwait(false);
+                var (elapsed, downtime) = (time.GetElapsedTime(started), tuner.Downtime);
                 if (progress is not null)
-                    onProgress(progress);
+                    onProgress(tuner.Observe(progress, elapsed));
                 if (outcome.Stage is MigrationStage.AtSwitchOver && await WrittenSinceStartAsync(guest, cancellationToken).ConfigureAwait(false) is { } since)
                     return await GiveUpAsync(guest, id, $"it has begun to write {since} meanwhile").ConfigureAwait(false);
                 if (outcome.Stage is not MigrationStage.Copying)
                     return outcome;
-                if (time.GetElapsedTime(started) > limits.Timeout)
-                    return await GiveUpAsync(guest, id, FormattableString.Invariant($"it did not reach the switch-over within {limits.Timeout.TotalSeconds:0.#} s")).ConfigureAwait(false);
+                if (tuner.ReasonToGiveUp(elapsed) is { } reason)
+                    return await GiveUpAsync(guest, id, reason).ConfigureAwait(false);
+                if (tuner.Downtime != downtime)
+                    await SetDowntimeAsync(guest, tuner.Downtime, cancellationToken).ConfigureAwait(false);
                 await next.IsCompletedWithinAsync(ProgressInterval, time, cancellationToken).ConfigureAwait(false);
             }
         }
@@ -107,6 +113,13 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         {
             guest.Happened -= OnEvent;
         }
+    }
+
+    private async Task SetDowntimeAsync(LiveGuest guest, TimeSpan downtime, CancellationToken cancellationToken)
+    {
+        var parameters = new JsonObject { ["downtime-limit"] = (long)downtime.TotalMilliseconds };
+        await guest.ExecuteAsync("migrate-set-parameters", parameters, settings.Timeouts.Command, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     private async Task<string?> WrittenSinceStartAsync(LiveGuest guest, CancellationToken cancellationToken) => BlockDevices.WrittenSinceStart(
@@ -200,6 +213,10 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         };
         return (outcome, info?["ram"] is JsonObject ram
             ? new MigrationProgress(Number(ram, "transferred"), Number(ram, "remaining"), Number(ram, "total"))
+            {
+                Pass = Number(ram, "dirty-sync-count"),
+                ThrottlePercent = Number(info.AsObject(), "cpu-throttle-percentage"),
+            }
             : null);
 
         async Task<MigrationOutcome> FailedAsync()
@@ -219,9 +236,13 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
     /// <summary>Has QEMU tell of every migration, also of one that somebody orders on another monitor.</summary>
     public Task WatchAsync(LiveGuest guest, CancellationToken cancellationToken) => SetCapabilitiesAsync(guest, ["events"], cancellationToken);
 
-    private Task SetCapabilitiesAsync(LiveGuest guest, IEnumerable<string> capabilities, CancellationToken cancellationToken)
+    private Task SetCapabilitiesAsync(LiveGuest guest, string[] capabilities, CancellationToken cancellationToken) =>
+        SetCapabilitiesAsync(guest, capabilities, isOn: true, cancellationToken);
+
+    private Task SetCapabilitiesAsync(
+        LiveGuest guest, string[] capabilities, bool isOn, CancellationToken cancellationToken)
     {
-        var list = new JsonArray([.. capabilities.Select(name => new JsonObject { ["capability"] = name, ["state"] = true })]);
+        var list = new JsonArray([.. capabilities.Select(name => new JsonObject { ["capability"] = name, ["state"] = isOn })]);
         return guest.ExecuteAsync("migrate-set-capabilities", new JsonObject { ["capabilities"] = list }, settings.Timeouts.Command, cancellationToken);
     }
 
