@@ -120,6 +120,17 @@ public enum StorageFailurePolicy
     Nothing,
 }
 
+/// <summary>What follows a clean shutdown that AkkaHa did not order. A crash is always followed by a restart.</summary>
+[JsonConverter(typeof(WordConverter<GuestShutdownPolicy>))]
+public enum GuestShutdownPolicy
+{
+    /// <summary>The guest is started again.</summary>
+    Restart,
+
+    /// <summary>The guest's requested state becomes stopped.</summary>
+    Stop,
+}
+
 /// <summary>How a guest is asked whether it is well.</summary>
 [JsonConverter(typeof(WordConverter<HealthKind>))]
 public enum HealthKind

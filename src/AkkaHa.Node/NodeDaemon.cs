@@ -12,6 +12,7 @@ using AkkaHa.Core.State;
 using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Events;
 using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
@@ -20,6 +21,7 @@ using AkkaHa.Devices.Network;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Node.Checks;
+using AkkaHa.Node.Guard;
 using AkkaHa.Node.Remoting;
 using AkkaHa.Node.Settings;
 using AkkaHa.Node.State;
@@ -95,7 +97,10 @@ public sealed class NodeDaemon
         var volumes = _devices.SharedVolumes(_settings);
         using var released = hypervisor.Watch(exit => _ = exit.Id is { } id ? volumes.EndedAsync(id) : Task.CompletedTask);
         var departures = DepartureFile.Open(_settings.Hypervisor.RunDirectory, (bootFolder, _time));
-        var vmHost = new VmHost(hypervisor, _time, ownership: ownership, known: new TraitFile(_settings.Hypervisor.RunDirectory, (bootFolder, _time)), volumes: volumes, departures: departures);
+        var vmHost = new VmHost(hypervisor, _time, ownership: ownership, known: new TraitFile(_settings.Hypervisor.RunDirectory, (bootFolder, _time)), volumes: volumes, departures: departures)
+        {
+            PendingStarts = new PendingStarts(_settings.Hypervisor.RunDirectory),
+        };
         vmHost.Recall();
         // Its programs take their time on a busy host, and the guests that live here wait for their lease.
         var asked = vmHost.CapabilitiesAsync(stop);
@@ -121,10 +126,14 @@ public sealed class NodeDaemon
         var events = new SqliteEventStore(Path.Combine(_settings.DataDirectory, "events.db"), _settings.EventRetention, _time);
         var migrationHost = _settings.Network.MigrationHost(_settings.Self);
         await using var sentry = _devices.Sentry(_settings, vmHost);
+        await using var startGuard = NodeGuard.Applies(_settings)
+            ? new GuardService(boot, NodeGuard.Files(_settings), NodeGuard.Hook(_settings, _time), vmHost, Gateway, _time)
+            : null;
         var systemUuid = HostFacts.ReadSystemUuid(_settings.SystemUuidFile);
         var concerns = new Concerns(_settings.Tls is null ? () => [] : new CertificateCheck(_settings, _time).All)
         {
             OfGuests = () => DriverSet.Find<CommandHypervisor>(hypervisor)?.Doubts(_settings.Node) ?? [],
+            OfGuard = () => startGuard?.Problems ?? [],
         };
         var isFirst = true;
         while (!stop.IsCancellationRequested)

@@ -41,6 +41,7 @@ internal static class ResourceText
         yield return ("rto", d.Rto is { } rto ? Time(rto) : "-");
         yield return ("on stop failure", d.OnStopFailure.Word());
         yield return ("on storage failure", d.OnStorageFailure.Word());
+        yield return ("on shutdown", d.OnShutdown.Word());
         yield return ("health", d.Health is { } check
             ? FormattableString.Invariant($"{check.Describe()} every {Time(check.Interval)}, {Time(check.Timeout)} each, grace {Time(check.Grace)}; hung after {check.Failures} failures, at most {check.Resets} resets in {Time(check.Window)}")
             : "-");

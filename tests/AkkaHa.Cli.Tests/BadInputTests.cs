@@ -93,8 +93,9 @@ public sealed class BadInputTests : IDisposable
     [InlineData("group", "add", "web", "pve_1", "--node", "127.0.0.1:1")]
     [InlineData("group", "add", "w b", "pve1", "--node", "127.0.0.1:1")]
     [InlineData("affinity", "add", "rule", "beside", "vm:100", "vm:101", "--node", "127.0.0.1:1")]
-    [InlineData("affinity", "add", "rule", "apart", "vm100", "--node", "127.0.0.1:1")]
-    [InlineData("explain", "web", "--node", "127.0.0.1:1")]
+    [InlineData("affinity", "add", "rule", "apart", "vm:", "--node", "127.0.0.1:1")]
+    [InlineData("explain", "vm:web", "--node", "127.0.0.1:1")]
+    [InlineData("set", "vm:100", "--on-shutdown", "off", "--node", "127.0.0.1:1")]
     [InlineData("plan", "--fail", "pve_1", "--node", "127.0.0.1:1")]
     [InlineData("lab", "up", "--nodes", "2", "--folder", "lab")]
     public async Task A_wrong_word_is_told_with_what_was_expected_and_exit_code_2(params string[] arguments)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Failures;
+using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
@@ -68,6 +69,7 @@ internal static class Samples
             Rto = TimeSpan.FromSeconds(5),
             OnStopFailure = StopFailurePolicy.Fence,
             OnStorageFailure = StorageFailurePolicy.Nothing,
+            OnShutdown = GuestShutdownPolicy.Stop,
             Health = _check,
             IsCanary = true,
         };
@@ -97,7 +99,7 @@ internal static class Samples
         _session, "machine-1", 9, 2048,
         new[]
         {
-            new GuestReport(_vm, _uuid, GuestState.Incoming, _token) { Address = "tcp:10.0.0.2:49152", IsSeenRunning = true, KnowsNoCopy = true, EndedEarlier = true, HasMovedDisk = true },
+            new GuestReport(_vm, _uuid, GuestState.Incoming, _token) { Address = "tcp:10.0.0.2:49152", IsSeenRunning = true, KnowsNoCopy = true, EndedEarlier = true, HasMovedDisk = true, IsShutDown = true },
             new GuestReport(new ResourceId(ResourceKind.Vm, 8), _uuid, GuestState.Sending, _token) { SearchedAsOf = 12, SearchRound = 13, DiskWriter = "vm:9", SentPercent = 40, IsMovedByHand = true },
             new GuestReport(new ResourceId(ResourceKind.Ct, 7), _uuid, GuestState.Failed, Token.None, "no disk") { Cause = FailureCause.Storage, IsStartingUp = true, Standstill = Standstill.DiskError },
         }.ToImmutableSortedDictionary(g => g.Id, g => g))
@@ -177,6 +179,7 @@ internal static class Samples
         DisarmedSince = 39,
         LeftOut = [_pve1],
         WasRestored = true,
+        Guards = ImmutableSortedDictionary<NodeName, GuardRecord>.Empty.Add(_pve1, new GuardRecord("machine-1", [-1, 2])),
         Nodes = ImmutableSortedDictionary<NodeName, NodeRecord>.Empty.Add(_pve1, new NodeRecord(_pve1, "machine-1", NodeCondition.Lost)
         {
             Admitted = _boot,
@@ -298,7 +301,8 @@ internal static class Samples
         new BeginWait(_vm, _time),
         new SeekGuest(_vm),
         new NoteDiskWriter(_vm, _session),
-        new NoteCopy(_vm, _session),
+        new NoteCopy(_vm, _session) { IsPermit = true },
+        new AcknowledgeGuard(_pve1, [-1, 2], [3]),
         new NoteDeparture(_vm, _session),
         new MarkPausedSource(_vm, _session, IsPaused: true),
         new PutGroup(_group) { MustBeNew = true, AllowOffline = true },
@@ -384,6 +388,11 @@ internal static class Samples
         new DiskSights(ImmutableDictionary<string, ImmutableArray<DiskIdentity>>.Empty.Add("/dev/disk/by-id/wwn-1", [new DiskIdentity("nbd vm-100", ["san1"]) { IsBelow = true, Path = "/vm/100.raw" }])),
         new KnownGuestsRequest(4711),
         new KnownGuests(4712, [_definition]),
+        new GuardReport(_boot, -7, IsEnforcing: true, [_vm]),
+        new GuardReport(_boot, 0, IsEnforcing: false, Copies: null),
+        new GuardReply([new GuardEntry(_vm, _uuid, ["/mnt/vm/a.raw"])], IsSettled: false),
+        new GuardReply(List: null, IsSettled: true),
+        new PermitRequest(_boot, _vm, IsMigration: true),
         new LeaseRule(_session, IsArmed: true, 39),
         new LeaveAccepted(_session),
         new LeaseRequest(_boot, 77),

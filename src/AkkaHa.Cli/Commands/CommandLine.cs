@@ -67,6 +67,7 @@ internal static class CommandLine
             ResourceCommands.Clear(),
             ConsoleCommand.Create(),
             FenceCommand.Create(),
+            GuardCommand.Create(),
             StorageCommand.Create(),
             MoveCommands.Migrate(),
             MoveCommands.Relocate(),

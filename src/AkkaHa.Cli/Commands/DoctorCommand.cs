@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AkkaHa.Cli.Setup;
 using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Network;
 using AkkaHa.Devices.Processes;
@@ -31,6 +32,7 @@ internal static class DoctorCommand
         var settings = SettingsReader.ReadFile(config.FullName);
         var (networks, fencing, spare) = (Networks(settings), await FenceCheck.Look(settings).ConfigureAwait(false), await SpareCheck.Look(settings).ConfigureAwait(false));
         IReadOnlyList<Finding> findings = [.. networks, .. Tools(settings), .. Node(settings), .. Records(settings), .. await Agent(settings).ConfigureAwait(false), .. fencing, .. await QemuCheck.Look(settings).ConfigureAwait(false), .. spare];
+        findings = [.. findings, .. await LibvirtSetup.Check(settings).ConfigureAwait(false)];
         foreach (var finding in findings)
             await Console.Out.WriteLineAsync($"{(finding.IsProblem ? "!!" : finding.IsOpen ? "??" : "ok")}  {finding.Text}").ConfigureAwait(false);
         var readiness = new ReadinessCheck(settings, new ToolRunner(SystemClock.Instance), SystemClock.Instance);

@@ -21,7 +21,7 @@ internal static class EventsCommand
         return OperatorCommand.Asking("events", "What happened, on all nodes, oldest first.", [subject], [since, follow, json], parsed =>
         {
             var from = parsed.GetValue(since) is { } text ? Time(text, SystemClock.Instance.GetUtcNow()) : DateTimeOffset.UnixEpoch;
-            var about = parsed.GetValue(subject);
+            var about = parsed.GetValue(subject) is { } typed ? GuestNames.Subject(typed) : null;
             return async (client, endpoint, stop) =>
             {
                 var told = new HashSet<(NodeName, long)>();

@@ -27,6 +27,7 @@ internal static class OperatorCommand
         node.AddTo(command);
         command.SetAction((parsed, stop) => CommandRunner.Run(async () =>
         {
+            GuestNames.Use(() => node.Endpoint(parsed));
             var act = read(parsed);
             var endpoint = node.Endpoint(parsed);
             await using var client = OperatorClient.Start(endpoint);

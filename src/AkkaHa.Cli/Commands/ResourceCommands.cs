@@ -90,7 +90,7 @@ internal static class ResourceCommands
     }
 
     /// <summary>The resource's argument.</summary>
-    public static Argument<string> Id() => new("id") { Description = "The guest: vm:N or ct:N." };
+    public static Argument<string> Id() => new("id") { Description = "The guest: its name, vm:N or ct:N." };
 
     /// <summary>The state that is wanted.</summary>
     public static Option<string?> State(string? standard) => new("--state")

@@ -28,11 +28,15 @@ internal sealed class ResourceOptions
     private readonly Option<string?> _rto = new("--rto") { Description = "The recovery time it is promised; none for no promise." };
     private readonly Option<string?> _onStopFailure = new("--on-stop-failure") { Description = "error or fence: what a stop that failed leads to." };
     private readonly Option<string?> _onStorageFailure = new("--on-storage-failure") { Description = "relocate, stop or nothing: what becomes of it where its node has lost its storage." };
+    private readonly Option<string?> _onShutdown = new("--on-shutdown")
+    {
+        Description = "restart or stop: what follows a clean shutdown from inside the guest or by virsh.",
+    };
 
     private readonly HealthOptions _health = new();
 
     private ImmutableList<Option> All =>
-        [_from, _disk, _memory, _cpus, _machine, _cpu, _name, _group, _failback, _maxRestart, _maxRelocate, _bootOrder, _startDelay, _after, _readiness, _rto, _onStopFailure, _onStorageFailure, .. _health.All];
+        [_from, _disk, _memory, _cpus, _machine, _cpu, _name, _group, _failback, _maxRestart, _maxRelocate, _bootOrder, _startDelay, _after, _readiness, _rto, _onStopFailure, _onStorageFailure, _onShutdown, .. _health.All];
 
     public void AddTo(Command command)
     {
@@ -74,6 +78,13 @@ internal sealed class ResourceOptions
         Rto = parsed.GetValue(_rto) is { } rto ? rto == NoLimit ? null : Words.Duration(rto, _rto.Name) : to.Rto,
         OnStopFailure = parsed.GetValue(_onStopFailure) is { } policy ? Policy(policy) : to.OnStopFailure,
         OnStorageFailure = parsed.GetValue(_onStorageFailure) is { } lost ? StoragePolicy(lost) : to.OnStorageFailure,
+        OnShutdown = parsed.GetValue(_onShutdown) switch
+        {
+            null => to.OnShutdown,
+            "restart" => GuestShutdownPolicy.Restart,
+            "stop" => GuestShutdownPolicy.Stop,
+            var other => throw new FormatException($"--on-shutdown is '{other}': expected restart or stop."),
+        },
         Health = _health.Apply(parsed, to.Health),
     };
 
@@ -85,7 +96,7 @@ internal sealed class ResourceOptions
         : throw new FormatException($"--boot-order is '{text}': expected a whole number from 0 on, or none.");
 
     private static ImmutableSortedSet<ResourceId> After(string text) =>
-        text == NoLimit ? [] : [.. text.Split(',').Select(id => ResourceId.Parse(id.Trim()))];
+        text == NoLimit ? [] : [.. text.Split(',').Select(Words.Resource)];
 
     private static StopFailurePolicy Policy(string text) => text switch
     {

@@ -21,11 +21,15 @@ internal static class Words
             ? new DiskDefinition(storage, path) { Format = DiskDefinition.FormatOfName(path) }
             : throw new FormatException($"'{text}' is no disk: expected STORAGE:PATH.");
 
-    /// <summary>A resource as people write it; a number alone is a VM's.</summary>
+    /// <summary>A guest by its id or its name; a number alone is a VM's id.</summary>
     public static ResourceId Resource(string text)
     {
         var id = text.Trim().ToLowerInvariant();
-        return ResourceId.TryParse(id.All(char.IsAsciiDigit) ? "vm:" + id : id, out var resource) ? resource : ResourceId.Parse(text);
+        if (id.All(char.IsAsciiDigit))
+            id = "vm:" + id;
+        if (id.Split(':') is not ["vm" or "ct", _, ..])
+            return GuestNames.Resolve(text.Trim());
+        return ResourceId.TryParse(id, out var resource) ? resource : ResourceId.Parse(text);
     }
 
     public static NodeName Node(string text) => new(text.Trim());

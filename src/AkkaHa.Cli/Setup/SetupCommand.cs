@@ -23,7 +23,10 @@ internal static class SetupCommand
         var nodes = new Option<string[]>("--nodes") { Description = "Every node with its address: pve1=10.0.0.1,pve2=10.0.0.2,pve3=10.0.0.3.", AllowMultipleArgumentsPerToken = true };
         var arbiter = new Option<string?>("--arbiter") { Description = "Which of them only votes, and runs no guests: the third vote of two hypervisors." };
         var name = new Option<string?>("--name") { Description = "Which of them this host is. Default: its host name." };
-        var hypervisor = new Option<string>("--hypervisor") { Description = "qemu or libvirt.", DefaultValueFactory = _ => "qemu" };
+        var hypervisor = new Option<string?>("--hypervisor")
+        {
+            Description = "qemu or libvirt. Default: libvirt if it runs on this host.",
+        };
         hypervisor.AcceptOnlyFromAmong("qemu", "libvirt");
         var storages = new Option<string[]>("--storage") { Description = "A folder that all nodes share, with a name for it: nfs=/mnt/vm.", AllowMultipleArgumentsPerToken = true };
         var switches = new Option<string[]>("--bmc") { Description = "The address of each node's BMC: pve1=10.0.1.1,pve2=10.0.1.2.", AllowMultipleArgumentsPerToken = true };
@@ -55,7 +58,7 @@ internal static class SetupCommand
             {
                 Nodes = SetupAnswers.Addresses(Given(parsed, nodes, "Every node with its address (pve1=10.0.0.1, pve2=10.0.0.2, pve3=10.0.0.3):"), nodes.Name),
                 Arbiter = parsed.GetValue(arbiter) is { } voter ? Commands.Words.Node(voter) : null,
-                Hypervisor = parsed.GetValue(hypervisor)!,
+                Hypervisor = parsed.GetValue(hypervisor) ?? (LibvirtSetup.IsPresent ? "libvirt" : "qemu"),
                 Storages = SetupAnswers.Folders(Given(parsed, storages, "Folders that all nodes share (nfs=/mnt/vm), empty for none:"), storages.Name),
                 Bmcs = SetupAnswers.Addresses(Given(parsed, switches, "The BMC of each node (pve1=10.0.1.1, …), empty for none:"), switches.Name),
                 PowerUser = parsed.GetValue(user)!,
@@ -69,6 +72,9 @@ internal static class SetupCommand
             {
                 // Written all the same: what is missing can be mended there.
                 await check(new FileInfo(files.Node)).ConfigureAwait(false);
+                // A configuration in another directory is not the one that this host's service runs.
+                if (files.Node == NodeOption.DefaultFile)
+                    await LibvirtSetup.Run(Node.Settings.SettingsReader.ReadFile(files.Node), stopping).ConfigureAwait(false);
                 await new FirstStart(files.Node, SystemClock.Instance).Run(starts, next, stopping).ConfigureAwait(false);
                 return ExitCodes.Ok;
             }
@@ -97,6 +103,7 @@ internal static class SetupCommand
         SecretFile.Write(files.Cluster, Encoding.UTF8.GetBytes(files.ClusterText(answers)));
         SecretFile.Write(files.Node, Encoding.UTF8.GetBytes(files.NodeText(own, address, HostFacts.MemoryMib() ?? 2048, HostFacts.HasKvm)));
         await Console.Out.WriteLineAsync($"The page of the cluster will be https://{address}:{SetupAnswers.PagePort}/; sign in as admin with {page}").ConfigureAwait(false);
+        await Console.Out.WriteLineAsync($"Hypervisor: {answers.Hypervisor}").ConfigureAwait(false);
         foreach (var doubt in answers.Doubts())
             await Console.Out.WriteLineAsync($"!!  {doubt}").ConfigureAwait(false);
     }

@@ -38,6 +38,8 @@ internal sealed class SetupFiles(string folder)
         foreach (var (name, address) in answers.Nodes)
             text.Append(CultureInfo.InvariantCulture, $"    {name} {{ address = {Quoted($"{address}:{SetupAnswers.Port}")}, {(name == answers.Arbiter ? "role = arbiter" : "votes = 1")} }}\n");
         text.Append(CultureInfo.InvariantCulture, $"  }}\n  hypervisor.type = {answers.Hypervisor}\n");
+        if (answers.Hypervisor == "libvirt")
+            text.Append("  hypervisor.libvirt.migration-uri = ").Append(Quoted(LibvirtSetup.MigrationUri)).Append('\n');
         text.Append(CultureInfo.InvariantCulture, $"  tls.authority = {Quoted(Authority)}\n  api.users = {Quoted(Users)}\n");
         if (!answers.Storages.IsEmpty)
         {

@@ -10,6 +10,7 @@ using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Failures;
+using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Decisions.Placement;
@@ -102,6 +103,8 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
         ReceiveVotes();
         ReceivePower();
         ReceiveDrills();
+        Receive<GuardReport>(OnGuardReport);
+        Receive<PermitRequest>(OnPermitRequest);
         Receive<ResourceQuery>(m => Sender.Tell(Answer(state => PlacementAnswers.Of(m, state))));
         Receive<ExplainRequest>(m => Sender.Tell(Answer(state => PlacementAnswers.Of(m, state, Seen(), _node.Manager.Placement))));
         Receive<PlanRequest>(m => Sender.Tell(Answer(state => PlacementAnswers.Of(m, state, Seen(), _node.Manager.Placement))));
@@ -204,6 +207,32 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
         Offer(commands, Sender, submit.By);
         _seen = _seen.WithArming(before, _leadership?.Projected, Now);
         Advance();
+    }
+
+    private void OnGuardReport(GuardReport report) => Sender.Tell(Answer(committed =>
+    {
+        var (command, reply) = GuardLists.Decide(_leadership!.Projected, committed, report);
+        if (command is not null)
+            Offer([command]);
+        return reply;
+    }));
+
+    private void OnPermitRequest(PermitRequest request)
+    {
+        if (!HasAuthority)
+        {
+            Sender.Tell(NoCrm);
+            return;
+        }
+
+        var committed = _leadership!.Committed;
+        var decision = StartPermits.Decide(_leadership.Projected, committed, request, Seen(), _node.Manager.Placement);
+        if (decision.Refusal is { } refusal)
+            Sender.Tell(new CommandRefused(refusal) { IsInputWrong = decision.IsFinal });
+        else if (decision.Commands.IsEmpty)
+            Sender.Tell(new CommandAccepted(committed.AppliedIndex));
+        else
+            Offer(decision.Commands, Sender, $"start-guard@{request.Boot.Node}");
     }
 
     /// <summary>Looks at all that is known and does what is due: proposals first, then what the committed state asks for.</summary>

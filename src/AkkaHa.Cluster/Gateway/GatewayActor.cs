@@ -7,6 +7,7 @@ using AkkaHa.Cluster.Lrm;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Decisions.Crm;
+using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
@@ -74,6 +75,8 @@ public sealed class GatewayActor : ReceiveActor
         Receive<ExplainRequest>(Ask);
         Receive<PlanRequest>(Ask);
         Receive<DrillQuery>(Ask);
+        Receive<GuardReport>(Ask);
+        Receive<PermitRequest>(Ask);
         Receive<StatusRequest>(_ => AskBootstrap(Sender));
         Receive<Formed>(AskCrm);
         Receive<CrmAnswered>(m => m.Asker.Tell(m.Status));

@@ -90,6 +90,9 @@ public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Tok
     /// <summary>Whether it had ended before the order that was to confirm it, perhaps long before.</summary>
     public bool EndedEarlier { get; init; }
 
+    /// <summary>Whether it shut down cleanly without an order.</summary>
+    public bool IsShutDown { get; init; }
+
     /// <summary>Whether it has <see cref="GuestState.Departed"/> by a migration that HA did not order.</summary>
     public bool IsMovedByHand { get; init; }
 

@@ -18,6 +18,16 @@ public enum RequestedState
     Ignored,
 }
 
+/// <summary>What follows a clean shutdown that AkkaHa did not order. A crash is always followed by a restart.</summary>
+public enum GuestShutdownPolicy
+{
+    /// <summary>The guest is started again.</summary>
+    Restart,
+
+    /// <summary>The guest's requested state becomes stopped.</summary>
+    Stop,
+}
+
 /// <summary>What a stop that failed leads to.</summary>
 public enum StopFailurePolicy
 {
@@ -112,6 +122,9 @@ public sealed record ResourceDefinition(
 
     /// <summary>What becomes of it where its node has lost one of its storages.</summary>
     public StorageFailurePolicy OnStorageFailure { get; init; }
+
+    /// <summary>What follows a clean shutdown that AkkaHa did not order.</summary>
+    public GuestShutdownPolicy OnShutdown { get; init; }
 
     /// <summary>How its guest is looked after while it runs; null where nobody asks it.</summary>
     public HealthCheck? Health { get; init; }

@@ -87,7 +87,7 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
             // Nobody here has ordered it: that was the end of the node's lease.
             Cause = exit.Reason == GuestExitReason.Killed ? FailureCause.SelfFence : FailureCause.Guest,
         };
-        return next.LookAfter().Then(g => g.Do(new GuestEffect.Warn($"{Id} ended: {exit.Detail}"))).Then(g => exit.Reason == GuestExitReason.Killed ? g.Do(WasKilled(exit.Detail)) : g.Do()).Then(g => g.Tell(g.Stand, exit.Detail));
+        return next.LookAfter().Then(g => g.Do(new GuestEffect.Warn($"{Id} ended: {exit.Detail}"))).Then(g => exit.Reason == GuestExitReason.Killed ? g.Do(WasKilled(exit.Detail)) : g.Do()).Then(g => g.Tell(g.Stand, exit.Detail, exit.Reason));
     }
 
     private GuestStep Proceed()
@@ -260,13 +260,14 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         return Waiting is null ? Ask<object?>(new GuestEffect.Wait(pause ?? LookAgain), (g, _) => GoOn(g), (g, _) => GoOn(g)) : Stay();
     }
 
-    private GuestStep Tell(GuestState state, string? reason = null) => Do(new GuestEffect.Tell(new GuestReport(Id, Uuid, state, Token, reason)
+    private GuestStep Tell(GuestState state, string? reason = null, GuestExitReason? exit = null) => Do(new GuestEffect.Tell(new GuestReport(Id, Uuid, state, Token, reason)
     {
         Address = state == GuestState.Incoming ? Address : null,
         SentPercent = state == GuestState.Sending ? SentPercent : null,
         // Else the order would pass for a copy, and the guest that runs elsewhere for a split brain.
         KnowsNoCopy = state is GuestState.Stopping or GuestState.Sending && Stand is GuestState.Stopped or GuestState.Failed or GuestState.Departed or GuestState.Incoming,
         EndedEarlier = EndedBefore == Token,
+        IsShutDown = state == GuestState.Stopped && exit == GuestExitReason.GuestShutdown,
         IsMovedByHand = state == GuestState.Departed && !MayBeSent,
         IsStartingUp = state == GuestState.Running && IsStartingUp,
         Cause = state is GuestState.Failed or GuestState.Stopped ? Cause : FailureCause.Guest,

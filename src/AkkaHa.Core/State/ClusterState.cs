@@ -50,6 +50,10 @@ public sealed record ClusterState : IStateSnapshot
     /// <summary>The affinity rules.</summary>
     public RuleBook Affinity { get; init; } = RuleBook.Empty;
 
+    /// <summary>What the hosts' start guards have acknowledged.</summary>
+    public ImmutableSortedDictionary<NodeName, GuardRecord> Guards { get; init; } =
+        ImmutableSortedDictionary<NodeName, GuardRecord>.Empty;
+
     /// <summary>What becomes of the guests of a node that goes away on purpose.</summary>
     public ShutdownPolicy ShutdownPolicy { get; init; }
 

@@ -64,6 +64,7 @@ public static class ClusterStateMachine
             MarkPausedSource c => ResourceTransitions.Apply(state, c),
             NoteDeparture c => ResourceTransitions.Apply(state, c),
             NoteCopy c => ResourceTransitions.Apply(state, entry, c),
+            AcknowledgeGuard c => GuardedHosts.Apply(state, c),
             PutGroup c => RuleTransitions.Apply(state, c),
             RemoveGroup c => RuleTransitions.Apply(state, c),
             PutAffinity c => RuleTransitions.Apply(state, c),
@@ -122,6 +123,8 @@ public static class ClusterStateMachine
 
     private static ClusterState Doubt(ClusterState state, LogEntry entry, ImmutableSortedSet<NodeName> off, bool voidsOrders, bool disarms)
     {
+        // The missing entries may have withdrawn acknowledgements.
+        state = state with { Guards = state.Guards.Clear() };
         var doubted = MayRunTransitions.Doubt(voidsOrders ? StaleOrders.Void(state, entry, off) : state, entry.Index, off);
         return disarms ? MaintenanceTransitions.Apply(doubted, entry, new SetArmed(false, "--disarm was given, since the state log may lack later commands")).State : doubted;
     }

@@ -138,7 +138,11 @@ public sealed record MarkPausedSource(ResourceId Id, Session Session, bool IsPau
 /// <summary>A node reports a copy beside the owner's, as during a migration by hand. It joins may-run, so that the log still knows of it when that node is lost.</summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Session">Who reports it.</param>
-public sealed record NoteCopy(ResourceId Id, Session Session) : LogCommand;
+public sealed record NoteCopy(ResourceId Id, Session Session) : LogCommand
+{
+    /// <summary>Whether the node's start guard has asked before the copy exists. The guest may have no owner.</summary>
+    public bool IsPermit { get; init; }
+}
 
 /// <summary>A node says that somebody has migrated a guest away that the log does not place there, as one that was started by hand while HA left it alone.</summary>
 /// <param name="Id">The resource.</param>

@@ -227,8 +227,10 @@ internal static class ResourceTransitions
     {
         if (Find(state, command.Id, out var resource) is { } refusal)
             return new Applied(state, refusal);
-        return resource is { IsHeldByOwner: true, Migration: null } && !resource.MayRun.Contains(command.Session.Boot) && IsOpen(state, command.Session)
-            ? state.With(MayRunTransitions.Reported(resource, command.Session.Boot, entry.Index))
+        var isNew = resource.IsHeldByOwner && !resource.MayRun.Contains(command.Session.Boot);
+        return (isNew || command.IsPermit) && resource.Migration is null && IsOpen(state, command.Session)
+            ? GuardedHosts.Withdraw(state, command.Session.Node, resource)
+                .With(MayRunTransitions.Reported(resource, command.Session.Boot, entry.Index))
             : new Applied(state, $"{command.Id}: a copy on {command.Session.Node} is no news.");
     }
 

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Hypervisors.Libvirt;
@@ -14,7 +15,8 @@ public static class LivingGuests
     /// <param name="runDirectory">The run directory.</param>
     /// <param name="libvirtNode">The node whose guests are libvirt's, where that is known: they are found by it, whatever the run directory says.</param>
     public static bool AnyIn(string runDirectory, NodeName? libvirtNode = null) =>
-        GuestProcess.FindAll(runDirectory).Count > 0
+        new PendingStarts(runDirectory).List().Count > 0
+        || GuestProcess.FindAll(runDirectory).Count > 0
         || LibvirtProcess.AnyOf(runDirectory)
         || (libvirtNode is not null && LibvirtProcess.FindAll(new TraitFile(runDirectory).Names()).Count > 0)
         || AnyRecorded(runDirectory);

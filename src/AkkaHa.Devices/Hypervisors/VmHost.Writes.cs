@@ -15,11 +15,15 @@ public sealed partial class VmHost
 
     private async Task<IReadOnlyList<RunningGuest>> ListAsync(IReadOnlyList<(int Process, GuestTraits Guest)> copies, CancellationToken cancellationToken)
     {
+        // Read first: a start that stops being pending has a process by then.
+        var pending = PendingStarts?.List() ?? [];
         var found = _departures.Look();
         var guests = Strays.Join(await hypervisor.ListAsync(cancellationToken).ConfigureAwait(false), copies);
         await Strays.EndsToldAsync().ConfigureAwait(false);
         found(guests);
         guests = Sender is { } sender ? await sender.JudgeAsync(guests, cancellationToken).ConfigureAwait(false) : guests;
+        if (pending.Count > 0)
+            guests = [.. guests, .. pending.ExceptBy(guests.Select(guest => guest.Id), start => start.Id)];
         if (guests.Count == 0)
             return guests;
         // A copy that waits for its guest writes nothing.

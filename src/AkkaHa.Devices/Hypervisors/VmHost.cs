@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Volumes;
@@ -19,6 +20,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
 
     private readonly Lock _gate = new();
     private readonly HashSet<Task> _starting = [];
+    private readonly Dictionary<ResourceId, Task<StartOutcome>> _spawns = [];
     private CancellationTokenSource _closed = new();
     private readonly Func<TimeSpan> _bootTime = bootTime ?? HostClock.BootTime;
     private readonly Departures _departures = Watched(hypervisor, departures ?? new Departures(ImmutableSortedDictionary<ResourceId, Leaving>.Empty, _ => { }));
@@ -39,6 +41,26 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
 
     /// <inheritdoc />
     public IEnumerable<ResourceId> MovedByHand => _departures.ByHand;
+
+    /// <summary>The starts that have reached the start guard; null on a host without one.</summary>
+    public PendingStarts? PendingStarts { get; init; }
+
+    /// <summary>Whether the lease has run out, and the guests were not killed for it.</summary>
+    public bool HasLapsedLease
+    {
+        get
+        {
+            lock (_gate)
+                return _open && !IsOpen();
+        }
+    }
+
+    /// <summary>Whether the driver is creating the guest on the cluster's order right now.</summary>
+    public bool IsSpawning(ResourceId id)
+    {
+        lock (_gate)
+            return _spawns.TryGetValue(id, out var spawn) && !spawn.IsCompleted;
+    }
 
     /// <inheritdoc />
     public IEnumerable<string> Drivers => DriverSet.Members(hypervisor).Select(driver => driver.Kind);
@@ -133,7 +155,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
         async Task<StartOutcome> SpawnAsync()
         {
             NoteWriter(definition);
-            if (Begin(admission, abort => hypervisor.SpawnPausedAsync(definition, token, abort)) is not { } spawning)
+            if (Begin(admission, abort => _spawns[definition.Id] = hypervisor.SpawnPausedAsync(definition, token, abort)) is not { } spawning)
                 return ClosedMeanwhile(definition.Id);
             var spawned = await spawning.ConfigureAwait(false);
             // Again: a look in between did not find it yet, and took it for ended.
@@ -393,6 +415,15 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
 
     private async Task<StopOutcome> EndAsync(ResourceId id, Func<Task<StopOutcome>> byDriver, TimeSpan timeout, CancellationToken cancellationToken)
     {
+        if (PendingStarts is { } pending && pending.List().Any(start => start.Id == id))
+        {
+            // A process that exists already is killed at once, which also ends a start that hangs in it.
+            if (timeout == TimeSpan.Zero)
+                await byDriver().ConfigureAwait(false);
+            if (!await pending.WaitAsync(id, time, cancellationToken).ConfigureAwait(false))
+                return new StopOutcome(StopVerdict.Failed, $"The hypervisor has not finished a start of {id}.");
+        }
+
         Strays.NoteEnding(id);
         var outcome = await byDriver().ConfigureAwait(false) is { Verdict: not StopVerdict.NotRunning } ended ? ended : await EndStraysAsync(id, timeout, cancellationToken).ConfigureAwait(false);
         await Strays.EndsToldAsync().ConfigureAwait(false);

@@ -52,6 +52,7 @@ internal static class Guests
         RtoSeconds = d.Rto?.TotalSeconds,
         OnStopFailure = (Client.StopFailurePolicy)d.OnStopFailure,
         OnStorageFailure = (Client.StorageFailurePolicy)d.OnStorageFailure,
+        OnShutdown = (Client.GuestShutdownPolicy)d.OnShutdown,
         Canary = d.IsCanary,
         Health = d.Health is { } h
             ? new Client.HealthCheck
@@ -98,6 +99,7 @@ internal static class Guests
         Rto = Time.Taken(g.RtoSeconds, "rtoSeconds"),
         OnStopFailure = (Model.StopFailurePolicy)g.OnStopFailure,
         OnStorageFailure = (Model.StorageFailurePolicy)g.OnStorageFailure,
+        OnShutdown = (Model.GuestShutdownPolicy)g.OnShutdown,
         IsCanary = g.Canary,
         Health = g.Health is { } h
             ? new Model.HealthCheck((Model.HealthKind)h.Kind, h.Target)

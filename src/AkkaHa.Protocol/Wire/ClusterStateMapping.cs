@@ -20,6 +20,7 @@ internal static class ClusterStateMapping
         wire.Resources.AddRange(state.Resources.Values.Select(r => r.ToWire()));
         wire.Groups.AddRange(state.Groups.Values.Select(g => g.ToWire()));
         wire.Affinity.AddRange(state.Affinity.Select(r => r.ToWire()));
+        wire.Guards.AddRange(GuardMapping.Write(state.Guards));
         wire.ShutdownPolicy = (int)state.ShutdownPolicy;
         wire.LeftOut.AddRange(state.LeftOut.Select(n => n.Value));
         wire.Drills.AddRange(state.Drills.Select(d => d.ToWire()));
@@ -42,6 +43,7 @@ internal static class ClusterStateMapping
             Resources = wire.Resources.Select(r => r.FromWire()).ToImmutableSortedDictionary(r => r.Id, r => r),
             Groups = wire.Groups.Select(g => g.FromWire()).ToImmutableSortedDictionary(g => g.Name, g => g),
             Affinity = RuleBook.Of(wire.Affinity.Select(r => r.FromWire())),
+            Guards = GuardMapping.Read(wire.Guards),
             ShutdownPolicy = ModelMapping.Enum<ShutdownPolicy>(wire.ShutdownPolicy),
             LeftOut = [.. wire.LeftOut.Select(ModelMapping.Node)],
             DisarmedSince = wire.HasDisarmedSince ? wire.DisarmedSince : null,

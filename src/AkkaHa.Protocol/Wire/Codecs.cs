@@ -20,6 +20,7 @@ internal static class Codecs
         .. LeaseMapping.Codecs,
         .. StorageMapping.Codecs,
         .. HealthMapping.Codecs,
+        .. GuardMapping.Codecs,
         .. DrillMapping.Codecs,
         .. FoundGuestMapping.Codecs,
         .. FenceRelayMapping.Codecs,

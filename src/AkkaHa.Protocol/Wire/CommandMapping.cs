@@ -15,6 +15,7 @@ internal static class CommandMapping
     public static LogCommandPb ToWire(this LogCommand command) => command switch
     {
         NoOp => new LogCommandPb { NoOp = new NoOpPb() },
+        AcknowledgeGuard c => GuardMapping.Write(c),
         MarkRestore c => new LogCommandPb { MarkRestore = new MarkRestorePb { VoidsOrders = c.VoidsOrders, Disarms = c.Disarms } },
         Genesis c => new LogCommandPb { Genesis = new GenesisPb { ClusterId = c.ClusterId.ToWire(), Voters = { c.Voters.Values.Select(ModelMapping.ToWire) } } },
         SetConfiguration c => new LogCommandPb
@@ -69,7 +70,7 @@ internal static class CommandMapping
         BeginWait c => new LogCommandPb { BeginWait = new BeginWaitPb { Id = c.Id.ToString(), AtTicks = c.At.UtcTicks } },
         MarkPausedSource c => new LogCommandPb { MarkPausedSource = new MarkPausedSourcePb { Id = c.Id.ToString(), Session = c.Session.ToWire(), Paused = c.IsPaused } },
         NoteDeparture c => new LogCommandPb { NoteDeparture = new NoteDeparturePb { Id = c.Id.ToString(), Session = c.Session.ToWire() } },
-        NoteCopy c => new LogCommandPb { NoteCopy = new NoteCopyPb { Id = c.Id.ToString(), Session = c.Session.ToWire() } },
+        NoteCopy c => new LogCommandPb { NoteCopy = new NoteCopyPb { Id = c.Id.ToString(), Session = c.Session.ToWire(), Permit = c.IsPermit } },
         NoteDiskWriter c => new LogCommandPb { NoteDiskWriter = new NoteDiskWriterPb { Id = c.Id.ToString(), Session = c.Session.ToWire() } },
         SeekGuest c => new LogCommandPb { SeekGuest = new SeekGuestPb { Id = c.Id.ToString(), AsksAwaited = c.AsksAwaited } },
         ClearError c => new LogCommandPb { ClearError = new ClearErrorPb { Id = c.Id.ToString() } },
@@ -91,6 +92,7 @@ internal static class CommandMapping
 
     public static LogCommand FromWire(this LogCommandPb? wire) => wire?.CommandCase switch
     {
+        LogCommandPb.CommandOneofCase.NoOp when wire.AcknowledgeGuard is { } guard => GuardMapping.Read(guard),
         LogCommandPb.CommandOneofCase.NoOp => new NoOp(),
         LogCommandPb.CommandOneofCase.MarkRestore => new MarkRestore { VoidsOrders = wire.MarkRestore.VoidsOrders, Disarms = wire.MarkRestore.Disarms },
         LogCommandPb.CommandOneofCase.Genesis => new Genesis(ModelMapping.Uuid(wire.Genesis.ClusterId), wire.Genesis.Voters.FromWire()),
@@ -152,7 +154,7 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.MarkPausedSource => new MarkPausedSource(
             ResourceId.Parse(wire.MarkPausedSource.Id), wire.MarkPausedSource.Session.FromWire(), wire.MarkPausedSource.Paused),
         LogCommandPb.CommandOneofCase.NoteDeparture => new NoteDeparture(ResourceId.Parse(wire.NoteDeparture.Id), wire.NoteDeparture.Session.FromWire()),
-        LogCommandPb.CommandOneofCase.NoteCopy => new NoteCopy(ResourceId.Parse(wire.NoteCopy.Id), wire.NoteCopy.Session.FromWire()),
+        LogCommandPb.CommandOneofCase.NoteCopy => new NoteCopy(ResourceId.Parse(wire.NoteCopy.Id), wire.NoteCopy.Session.FromWire()) { IsPermit = wire.NoteCopy.Permit },
         LogCommandPb.CommandOneofCase.NoteDiskWriter => new NoteDiskWriter(ResourceId.Parse(wire.NoteDiskWriter.Id), wire.NoteDiskWriter.Session.FromWire()),
         LogCommandPb.CommandOneofCase.SeekGuest => new SeekGuest(ResourceId.Parse(wire.SeekGuest.Id)) { AsksAwaited = wire.SeekGuest.AsksAwaited },
         LogCommandPb.CommandOneofCase.BeginWait => new BeginWait(ResourceId.Parse(wire.BeginWait.Id), TimeMapping.Time(wire.BeginWait.AtTicks)),

@@ -69,6 +69,7 @@ internal static class ModelMapping
             ReadinessTimeoutTicks = definition.ReadinessTimeout.Ticks,
             OnStopFailure = (int)definition.OnStopFailure,
             OnStorageFailure = (int)definition.OnStorageFailure,
+            OnShutdown = (int)definition.OnShutdown,
             Health = definition.Health.ToWire(),
             Canary = definition.IsCanary,
         };
@@ -104,6 +105,7 @@ internal static class ModelMapping
                 OnStopFailure = Enum<StopFailurePolicy>(wire.OnStopFailure),
                 Hardware = wire.Hardware.FromWire(),
                 OnStorageFailure = Enum<StorageFailurePolicy>(wire.OnStorageFailure),
+                OnShutdown = Enum<GuestShutdownPolicy>(wire.OnShutdown),
                 Health = wire.Health.FromWire(),
                 IsCanary = wire.Canary,
             }).WithCarriedDriver();
@@ -161,6 +163,7 @@ internal static class ModelMapping
                 KnowsNoCopy = guest.KnowsNoCopy,
                 EndedEarlier = guest.EndedEarlier,
                 MovedDisk = guest.HasMovedDisk,
+                ShutDown = guest.IsShutDown,
                 Standstill = (int)guest.Standstill,
             };
             if (guest.Reason is not null)
@@ -241,6 +244,7 @@ internal static class ModelMapping
         KnowsNoCopy = wire.KnowsNoCopy,
         EndedEarlier = wire.EndedEarlier,
         HasMovedDisk = wire.MovedDisk,
+        IsShutDown = wire.ShutDown,
         // Earlier versions say no more than that it does, and later ones may know more reasons.
         Standstill = !wire.Still ? Standstill.None : wire.Standstill > 0 && System.Enum.IsDefined((Standstill)wire.Standstill) ? (Standstill)wire.Standstill : Standstill.Unsaid,
         Address = wire.HasAddress ? wire.Address : null,

@@ -27,6 +27,9 @@ internal static class NextStep
         var answered = guest is not null && guest.Token >= resource.Token;
         return resource.Actual switch
         {
+            // Released without a stop order, so that the history says who shut it down.
+            ActualState.Started when answered && guest!.IsShutDown && resource.Requested == RequestedState.Stopped =>
+                Release(state, resource, owner!, guest!, ReleaseCause.Stopped, seen),
             ActualState.Started when resource.Requested == RequestedState.Stopped && owner is not null => new OrderStop(resource.Id),
             // A start that nobody confirmed yet is called back, whatever else is wanted now: whether it was carried out must be answered.
             ActualState.Starting when resource.Requested != RequestedState.Started && owner is not null => new OrderStop(resource.Id),
@@ -35,6 +38,8 @@ internal static class NextStep
             // Where a copy may have been alive elsewhere, no start was ordered that could have failed.
             ActualState.Starting when answered && guest!.IsReleased =>
                 Release(state, resource, owner!, guest!, resource.MayRun.Count > 1 ? ReleaseCause.Stopped : ReleaseCause.StartFailed, seen),
+            ActualState.Started when answered && StaysOff(resource, guest!) =>
+                new SetRequested(resource.Id, RequestedState.Stopped),
             ActualState.Started when answered && guest!.IsReleased =>
                 Release(state, resource, owner!, guest!, guest!.State == GuestState.Departed ? ReleaseCause.Departed : ReleaseCause.Died, seen),
             ActualState.Stopping or ActualState.Relocating when answered && guest!.IsReleased => Release(state, resource, owner!, guest!, ReleaseCause.Stopped, seen),
@@ -85,6 +90,9 @@ internal static class NextStep
 
     private static bool RunsByHand(ResourceRecord resource, NodeSights nodes) => nodes.Alive(resource.Id).Any(sight =>
         sight.Node is { IsOnline: true, Admitted: { } boot } && !resource.MayRun.Contains(boot) && sight.Report!.Of(resource.Id) is { State: GuestState.Running });
+
+    private static bool StaysOff(ResourceRecord resource, GuestReport guest) =>
+        guest.IsShutDown && resource is { IsWanted: true, Definition.OnShutdown: GuestShutdownPolicy.Stop };
 
     private static bool MustWait(ResourceDefinition definition) => !definition.After.IsEmpty || definition.StartDelay > TimeSpan.Zero;
 

@@ -1,0 +1,43 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Operator;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Cli.Commands;
+
+/// <summary>Resolves guest names for the running command. The cluster is asked only if a name was typed.</summary>
+internal static class GuestNames
+{
+    private static readonly AsyncLocal<Lazy<Task<ClusterStatus>>> _status = new();
+
+    /// <summary>Sets the node that the current command asks.</summary>
+    public static void Use(Func<NodeEndpoint> node) => _status.Value = new(async () =>
+    {
+        var endpoint = node();
+        await using var client = OperatorClient.Start(endpoint);
+        return await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+    });
+
+    /// <summary>The guest with this name.</summary>
+    /// <exception cref="FormatException">No guest has the name, or several have.</exception>
+    public static ResourceId Resolve(string name) => _status.Value is not { } status
+        ? ResourceId.Parse(name)
+        : Find(status.Value.GetAwaiter().GetResult().Resources, name) ?? throw new FormatException(
+            $"No managed guest is named '{name}': expected vm:N, ct:N or a name from 'akkaha resource list'.");
+
+    /// <summary>The id if the text names a guest and no node; otherwise the text itself.</summary>
+    public static string Subject(string text)
+    {
+        if (ResourceId.TryParse(text, out _) || _status.Value?.Value.GetAwaiter().GetResult() is not { } status)
+            return text;
+        return status.Nodes.Any(node => node.Name.Value == text) ? text : Find(status.Resources, text)?.ToString() ?? text;
+    }
+
+    /// <summary>Names are case-sensitive, as in libvirt.</summary>
+    internal static ResourceId? Find(IEnumerable<ResourceStatus> guests, string name) =>
+        guests.Where(guest => guest.Name == name).Select(guest => guest.Id).ToList() switch
+        {
+            [] => null,
+            [var id] => id,
+            var ids => throw new FormatException($"Several guests are named '{name}'. Use {string.Join(" or ", ids)}."),
+        };
+}

@@ -1,0 +1,56 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Core.Decisions.Guard;
+
+/// <summary>A start guard reports to the CRM. It changes its list only on the reply to its latest report.</summary>
+/// <param name="Boot">The host.</param>
+/// <param name="Digest">The digest of the list on its disk.</param>
+/// <param name="IsEnforcing">Whether its hook is installed and was seen to fire.</param>
+/// <param name="Copies">The guests found there after the list was stored; null if the host did not scan.</param>
+public sealed record GuardReport(Boot Boot, long Digest, bool IsEnforcing, ImmutableSortedSet<ResourceId>? Copies);
+
+/// <summary>The reply to a <see cref="GuardReport"/>.</summary>
+/// <param name="List">The list to store; null to keep the present one.</param>
+/// <param name="IsSettled">Whether the committed acknowledgements match the report.</param>
+public sealed record GuardReply(ImmutableList<GuardEntry>? List, bool IsSettled);
+
+/// <summary>
+/// Keeps the guards' lists current. What the log records as acknowledged is always on the host's disk: an entry is
+/// acknowledged after the host has stored it, and the host drops it after the withdrawal is committed.
+/// </summary>
+internal static class GuardLists
+{
+    private static readonly GuardReply _unsettled = new(null, IsSettled: false);
+
+    public static (AcknowledgeGuard? Command, GuardReply Reply) Decide(
+        ClusterState projected, ClusterState committed, GuardReport report)
+    {
+        var node = report.Boot.Node;
+        var acknowledged = GuardedHosts.Acknowledged(projected, node);
+        var isAdmitted = projected.Nodes.GetValueOrDefault(node) is { IsOnline: true } host
+            && host.Admitted == report.Boot;
+        if (!isAdmitted || !acknowledged.SetEquals(GuardedHosts.Acknowledged(committed, node)))
+            return (null, _unsettled);
+
+        var guests = committed.Resources.Values.Where(guest => GuardedHosts.IsListed(committed, guest)).ToList();
+        var list = guests.ConvertAll(GuardedHosts.EntryOf);
+        var stale = report.IsEnforcing ? acknowledged.Except(list.Select(entry => entry.Fingerprint)) : acknowledged;
+        if (!stale.IsEmpty)
+            return (new AcknowledgeGuard(node, [], stale), _unsettled);
+        if (report.Digest != GuardEntry.Digest(list))
+            return (null, new GuardReply([.. list], IsSettled: false));
+        if (!report.IsEnforcing || acknowledged.Count == list.Count)
+            return (null, new GuardReply(null, IsSettled: true));
+
+        var added = list.Where(entry => IsAccountedFor(projected.Resources.GetValueOrDefault(entry.Id), report))
+            .Select(entry => entry.Fingerprint).ToImmutableSortedSet().Except(acknowledged);
+        return (added.IsEmpty ? null : new AcknowledgeGuard(node, added, []), _unsettled);
+    }
+
+    // A list does nothing about a copy that started before it arrived, or that has a permit.
+    private static bool IsAccountedFor(ResourceRecord? guest, GuardReport report) =>
+        guest is not null && report.Copies is { } copies && !guest.Unheard.Contains(report.Boot)
+        && (!copies.Contains(guest.Id) || guest.Owner?.Boot == report.Boot);
+}

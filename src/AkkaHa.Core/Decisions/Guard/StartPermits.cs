@@ -1,0 +1,119 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Decisions.Moves;
+using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Log;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Core.Decisions.Guard;
+
+/// <summary>A start guard asks whether a guest may start on its host.</summary>
+/// <param name="Boot">The host. It reports a copy of the guest from before it asks until the attempt ends.</param>
+/// <param name="Id">The guest.</param>
+/// <param name="IsMigration">Whether the guest arrives by live migration.</param>
+public sealed record PermitRequest(Boot Boot, ResourceId Id, bool IsMigration);
+
+/// <summary>The answer to a <see cref="PermitRequest"/>.</summary>
+/// <param name="Commands">What must be committed before the start is permitted.</param>
+/// <param name="Refusal">Why the start is not permitted; null if it is.</param>
+/// <param name="IsFinal">False if the refusal may end within seconds, so that the guard should ask again.</param>
+internal sealed record PermitDecision(ImmutableArray<LogCommand> Commands, string? Refusal = null, bool IsFinal = true);
+
+/// <summary>
+/// Decides on starts and migrations made with the platform's own tools. A permit adds the host to may-run, and the
+/// guest is adopted once it runs there. The requesting host's hypervisor is blocked meanwhile, so nothing here may wait
+/// for a report from it.
+/// </summary>
+internal static class StartPermits
+{
+    public static PermitDecision Decide(
+        ClusterState projected, ClusterState committed, PermitRequest request, Observations seen,
+        PlacementSettings settings)
+    {
+        var (id, node) = (request.Id, request.Boot.Node);
+        if (Listed(projected, id) is not { } guest)
+            return Listed(committed, id) is null ? new([]) : Wait($"A change to {id} is not committed yet.");
+        if (projected.Nodes.GetValueOrDefault(node) is not { IsOnline: true, Session: { } session }
+            || session.Boot != request.Boot)
+            return Wait($"{node} is not online in the cluster. See: akkaha status");
+        var isOrdered = guest.Migration is { Phase: MigrationPhase.Preparing } move && move.Target.Boot == request.Boot;
+        if (request.IsMigration && isOrdered)
+            return Listed(committed, id)?.Migration == guest.Migration ? new([]) : Wait($"{id} is being migrated.");
+
+        var refusal = request.IsMigration
+            ? MigrationRefusal(projected, guest, node, seen, settings)
+            : StartRefusal(projected, guest, node, seen, settings);
+        if ((refusal ?? OtherCopyRefusal(projected, guest, node, seen)) is { } refused)
+            return refused;
+        var permit = new NoteCopy(id, session) { IsPermit = true };
+        return guest is { IsWanted: true, Actual: not ActualState.Error }
+            ? new([permit])
+            : new([new SetRequested(id, RequestedState.Started), permit]);
+    }
+
+    private static PermitDecision? MigrationRefusal(
+        ClusterState state, ResourceRecord guest, NodeName node, Observations seen, PlacementSettings settings)
+    {
+        if (guest is not { Actual: ActualState.Started, IsWanted: true, Owner: { } owner } || owner.Node == node)
+            return Busy(guest);
+        var move = new MoveResource(guest.Id, node, MoveKind.Migrate, "a manual migration");
+        return MoveChecks.Refusal(state, move, seen, settings) is { } reason ? Refuse(reason) : null;
+    }
+
+    private static PermitDecision? StartRefusal(
+        ClusterState state, ResourceRecord guest, NodeName node, Observations seen, PlacementSettings settings)
+    {
+        var id = guest.Id;
+        if (guest is { Actual: ActualState.Started, Owner: { } owner } && owner.Node != node)
+            return Refuse($"{id} is running on {owner.Node}. To move it: akkaha migrate {id} {node}");
+        if (guest.IsElsewhere || guest.IsMovedByHand)
+            return Refuse($"{id} was migrated away and may be running elsewhere. See: akkaha explain {id}");
+        // Reverting to a snapshot stops the guest and starts it again on its owner.
+        if (guest is { Actual: ActualState.Started, IsWanted: true })
+            return null;
+        if (guest is not { Owner: null, Actual: ActualState.Stopped or ActualState.Recovery or ActualState.Error })
+            return Busy(guest);
+        // A definition on any other host is a stale copy, and may name outdated disks.
+        if (guest.LastNode is { } home && home != node)
+            return Refuse($"{id} belongs to {home}. Start it there, or move it first: akkaha relocate {id} {node}");
+        var placeable = MoveChecks.Placeable(guest);
+        return new PlacementRound(state.With(placeable), seen, settings).UnitRefusal(placeable, node) is { } reason
+            ? Refuse($"{id} cannot run on {node}: {reason}. To start it elsewhere: akkaha set {id} --state started")
+            : null;
+    }
+
+    private static PermitDecision? OtherCopyRefusal(
+        ClusterState state, ResourceRecord guest, NodeName node, Observations seen)
+    {
+        var id = guest.Id;
+        foreach (var host in state.Nodes.Values.Where(host => host.Name != node && host.Name != guest.Owner?.Node))
+        {
+            var report = seen.ReportOf(host);
+            if (guest.Occupies(host.Name) || report?.Of(id) is { IsReleased: false } or { DiskWriter: not null })
+                return Wait($"{host.Name} may be running {id} or writing its disks. See: akkaha explain {id}");
+            if (!GuardedHosts.IsGuarded(state, host.Name, guest) && !HasNoCopy(host, report, guest))
+                return Wait($"{host.Name} has not confirmed that {id} is not running there. See: akkaha status");
+        }
+
+        return null;
+    }
+
+    private static bool HasNoCopy(NodeRecord host, NodeReport? report, ResourceRecord guest)
+    {
+        if (guest.Unheard.Any(boot => boot.Node == host.Name))
+            return report is not null && report.AsOf >= guest.UnheardSince && GuestSearch.IsAnswered(guest, report);
+        var isOff = host is { Condition: NodeCondition.Offline, HostMayBeOn: false };
+        return guest.Owner is not null || isOff || report is not null;
+    }
+
+    private static ResourceRecord? Listed(ClusterState state, ResourceId id) =>
+        state.Resources.TryGetValue(id, out var guest) && GuardedHosts.IsListed(state, guest) ? guest : null;
+
+    private static PermitDecision Busy(ResourceRecord guest) => Wait(
+        $"{guest.Id} is in the state '{guest.Actual.Word()}'{(guest.Owner is { } owner ? $" on {owner.Node}" : "")}. "
+        + $"See: akkaha explain {guest.Id}");
+
+    private static PermitDecision Refuse(string reason) => new([], reason);
+
+    private static PermitDecision Wait(string reason) => new([], reason, IsFinal: false);
+}

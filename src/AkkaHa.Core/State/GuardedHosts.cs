@@ -1,0 +1,60 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Log;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Core.State;
+
+/// <summary>What a host's start guard has acknowledged.</summary>
+/// <param name="Identity">The machine that holds the list. Its replacement does not inherit the record.</param>
+/// <param name="Entries">The fingerprints of the list entries.</param>
+public sealed record GuardRecord(string Identity, ImmutableSortedSet<long> Entries);
+
+/// <summary>Changes a host's <see cref="GuardRecord"/>. Earlier versions read this command as a no-op.</summary>
+/// <param name="Node">The host.</param>
+/// <param name="Added">The entries that its guard now enforces.</param>
+/// <param name="Removed">The entries that its guard may drop.</param>
+public sealed record AcknowledgeGuard(NodeName Node, ImmutableSortedSet<long> Added, ImmutableSortedSet<long> Removed)
+    : LogCommand;
+
+/// <summary>Which hosts cannot start which guests without the CRM's permit.</summary>
+public static class GuardedHosts
+{
+    /// <summary>
+    /// Whether the host has no copy of the guest and cannot start one, even after a reboot or with its daemon down.
+    /// For decisions only: replicas of earlier versions lack the records, so no state transition may depend on it.
+    /// </summary>
+    public static bool IsGuarded(ClusterState state, NodeName node, ResourceRecord resource)
+    {
+        if (!IsListed(state, resource) || Acknowledged(state, node) is not { IsEmpty: false } entries)
+            return false;
+        // Without quorum, a running daemon lets the guest's last owner restart it.
+        var mayRestart = resource.LastNode == node && state.Nodes[node].Condition != NodeCondition.Offline;
+        return !mayRestart && !resource.Occupies(node) && entries.Contains(EntryOf(resource).Fingerprint);
+    }
+
+    /// <summary>Whether the guest belongs on the guards' lists.</summary>
+    internal static bool IsListed(ClusterState state, ResourceRecord resource) =>
+        state.IsArmed && resource is { Removed: false, Requested: RequestedState.Started or RequestedState.Stopped };
+
+    internal static GuardEntry EntryOf(ResourceRecord resource) => GuardEntry.Of(resource.Recognized);
+
+    internal static ImmutableSortedSet<long> Acknowledged(ClusterState state, NodeName node) =>
+        state.Guards.TryGetValue(node, out var guard) && state.Nodes.GetValueOrDefault(node)?.Identity == guard.Identity
+            ? guard.Entries
+            : [];
+
+    internal static Applied Apply(ClusterState state, AcknowledgeGuard command) => state.Nodes.ContainsKey(command.Node)
+        ? With(state, command.Node, Acknowledged(state, command.Node).Except(command.Removed).Union(command.Added))
+        : new Applied(state, state.NoSuchHost(command.Node));
+
+    /// <summary>The host may have a copy from now on.</summary>
+    internal static ClusterState Withdraw(ClusterState state, NodeName node, ResourceRecord resource) =>
+        With(state, node, Acknowledged(state, node).Remove(EntryOf(resource).Fingerprint));
+
+    private static ClusterState With(ClusterState state, NodeName node, ImmutableSortedSet<long> entries) => state with
+    {
+        Guards = entries.IsEmpty
+            ? state.Guards.Remove(node)
+            : state.Guards.SetItem(node, new GuardRecord(state.Nodes[node].Identity, entries)),
+    };
+}

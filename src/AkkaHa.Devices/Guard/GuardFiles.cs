@@ -1,0 +1,29 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Guard;
+
+/// <summary>The files that a node's daemon shares with its start guard.</summary>
+/// <param name="DataDirectory">Holds the list of managed guests, which must survive a reboot.</param>
+/// <param name="RunDirectory">Holds the socket and the pending starts.</param>
+public sealed record GuardFiles(string DataDirectory, string RunDirectory)
+{
+    /// <summary>The list: one line per guest, with its id, its UUID and its percent-encoded disks.</summary>
+    public string List => Path.Combine(DataDirectory, "guarded-guests");
+
+    /// <summary>Where the daemon answers the guard.</summary>
+    public string Socket => Path.Combine(RunDirectory, "guard.sock");
+
+    /// <summary>Reads the list; empty if there is none.</summary>
+    /// <exception cref="FormatException">The file is damaged.</exception>
+    public ImmutableList<GuardEntry> ReadList() => File.Exists(List) ? [.. File.ReadAllLines(List).Select(Parse)] : [];
+
+    /// <summary>Replaces the list durably.</summary>
+    public void WriteList(IEnumerable<GuardEntry> entries) => DurableFile.Replace(List, string.Concat(
+        entries.Select(e => $"{e.Id} {e.Uuid}{string.Concat(e.Disks.Select(d => " " + Uri.EscapeDataString(d)))}\n")));
+
+    private GuardEntry Parse(string line) => line.Split(' ') is [var id, var uuid, .. var disks]
+        ? new GuardEntry(ResourceId.Parse(id), Guid.Parse(uuid), [.. disks.Select(d => Uri.UnescapeDataString(d))])
+        : throw new FormatException($"{List} is damaged. A running daemon rewrites it.");
+}

@@ -1,0 +1,12 @@
+namespace AkkaHa.Devices.Guard;
+
+/// <summary>A platform's hook, as the daemon sees it.</summary>
+public interface IGuardHook
+{
+    /// <summary>Whether the hook is in place for this node.</summary>
+    bool IsInstalled { get; }
+
+    /// <summary>Makes the platform run the hook, which sends <see cref="GuardSocket.Probe"/> to the daemon.</summary>
+    /// <returns>What the platform answered, to explain a probe that did not arrive.</returns>
+    Task<string> FireAsync(CancellationToken cancellationToken);
+}

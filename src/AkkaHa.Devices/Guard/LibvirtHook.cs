@@ -1,0 +1,105 @@
+using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Guard;
+
+/// <summary>The script through which libvirt calls the start guard.</summary>
+/// <param name="files">The node's files.</param>
+/// <param name="uri">The connection to libvirt.</param>
+/// <param name="tools">Runs virsh.</param>
+/// <param name="path">The script's location.</param>
+public sealed class LibvirtHook(GuardFiles files, string uri, IToolRunner tools, string path = LibvirtHook.DefaultPath)
+    : IGuardHook
+{
+    /// <summary>Libvirt 6.5 and later runs every script in this directory, so the administrator's hooks stay.</summary>
+    public const string DefaultPath = "/etc/libvirt/hooks/qemu.d/akkaha";
+
+    /// <summary>The exit code of a refusal. Any other failure means that the program itself is broken.</summary>
+    public const int Refused = 10;
+
+    internal const string ProbeDomain = "akkaha-guard-probe";
+    internal const string IncomingSuffix = ".incoming";
+
+    private const UnixFileMode Executable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(30);
+
+    /// <inheritdoc />
+    public bool IsInstalled
+    {
+        get
+        {
+            try
+            {
+                return File.Exists(path) && !OperatingSystem.IsWindows()
+                    && File.GetUnixFileMode(path).HasFlag(UnixFileMode.UserExecute)
+                    && File.ReadAllText(path).Contains(Directories, StringComparison.Ordinal);
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                return false;
+            }
+        }
+    }
+
+    private string Directories => $"{Quoted(files.DataDirectory)} {Quoted(files.RunDirectory)}";
+
+    /// <summary>A domain without devices, which every host can run.</summary>
+    public static string EmptyDomain(string name) =>
+        $"<domain type='qemu'><name>{name}</name><memory unit='MiB'>16</memory><os><type>hvm</type></os>"
+        + "<devices><controller type='usb' model='none'/><memballoon model='none'/></devices></domain>";
+
+    /// <summary>Writes the script. Libvirt notices its first hook only after a reload or restart.</summary>
+    /// <param name="program">The command that runs <c>akkaha</c>.</param>
+    public void Install(IEnumerable<string> program)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        var script = Script(string.Join(' ', program.Select(Quoted)));
+        if (!File.Exists(path) || File.ReadAllText(path) != script)
+            DurableFile.Replace(path, script);
+        using var file = File.OpenHandle(path);
+        if (!OperatingSystem.IsWindows())
+            File.SetUnixFileMode(file, Executable);
+        RandomAccess.FlushToDisk(file);
+    }
+
+    /// <inheritdoc />
+    public async Task<string> FireAsync(CancellationToken cancellationToken)
+    {
+        string[] create = ["create", "/dev/stdin", "--paused", "--autodestroy"];
+        var answer = await new Virsh(uri, tools)
+            .RunAsync(EmptyDomain(ProbeDomain), ProbeTimeout, cancellationToken, create).ConfigureAwait(false);
+        return answer.Problem ?? "libvirt has not loaded the hook";
+    }
+
+    private string Script(string program) => $"""
+        #!/bin/sh
+        # AkkaHa's start guard. Written by 'akkaha guard install'; remove it with 'akkaha guard uninstall'.
+        list={Quoted(files.List)}
+        pending={Quoted(new PendingStarts(files.RunDirectory).Folder)}
+        umask 077
+        xml=$(cat)
+        case "$2" in
+        migrate)
+            [ -s "$list" ] && mkdir -p "$pending" && touch "$pending/$1{IncomingSuffix}" ;;
+        started | release)
+            rm -f "$pending/$1{PendingStarts.Suffix}" "$pending/$1{IncomingSuffix}" ;;
+        prepare)
+            [ -s "$list" ] || [ "$1" = {ProbeDomain} ] || exit 0
+            # AppArmor lets libvirtd run programs in /usr/bin only, hence env.
+            printf '%s\n' "$xml" | /usr/bin/env {program} guard libvirt-hook {Directories} "$PPID"
+            case $? in 0) exit 0 ;; {Refused}) exit 1 ;; esac
+            # The program is broken. Unmanaged domains must still start.
+            uuid=$(printf '%s\n' "$xml" | sed -n 's,^ *<uuid>\(.*\)</uuid>$,\1,p' | head -n 1)
+            if grep -qsF " $uuid" "$list"; then
+                echo "AkkaHa manages this domain, and its start guard failed. Run: akkaha guard install" >&2
+                exit 1
+            fi ;;
+        esac
+        # Nothing else may fail: libvirt kills a running guest whose 'reconnect' hook fails.
+        exit 0
+
+        """;
+
+    private static string Quoted(string word) => $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+}

@@ -1,0 +1,85 @@
+using System.Xml;
+using System.Xml.Linq;
+
+namespace AkkaHa.Devices.Guard;
+
+/// <summary>Handles libvirt's <c>prepare</c> hook, which precedes every start, restore and incoming migration.</summary>
+/// <param name="files">The node's files.</param>
+/// <param name="time">The clock.</param>
+/// <param name="configuration">Libvirt's configuration directory.</param>
+public sealed class LibvirtPrepare(GuardFiles files, TimeProvider time, string configuration = "/etc/libvirt")
+{
+    private static readonly TimeSpan MarkerLifetime = TimeSpan.FromSeconds(10);
+
+    /// <summary>Returns why the domain must not start, or null if it may.</summary>
+    /// <param name="xml">The domain.</param>
+    /// <param name="libvirt">The process id of libvirt's daemon.</param>
+    /// <exception cref="FormatException">The domain or the list cannot be read.</exception>
+    public async Task<string?> CheckAsync(string xml, int libvirt)
+    {
+        var domain = Parse(xml);
+        if (domain.Element("name")?.Value is not { } name || name.Contains('/', StringComparison.Ordinal))
+            throw new FormatException("The domain has no valid name.");
+        if (name == LibvirtHook.ProbeDomain)
+        {
+            return await GuardSocket.AskAsync(files.Socket, GuardSocket.Probe).ConfigureAwait(false)
+                ?? "AkkaHa tested its start guard. This refusal is expected.";
+        }
+
+        var uuid = Guid.Parse(domain.Element("uuid")?.Value ?? "");
+        var disks = domain.Elements("devices").Elements("disk").Where(disk => disk.Element("readonly") is null)
+            .Elements("source").Select(NameOf).OfType<string>();
+        var attempt = new StartAttempt(name, uuid, [.. disks], libvirt, TakeIncomingMarker(name));
+        return await StartGuard.CheckAsync(files, attempt).ConfigureAwait(false);
+    }
+
+    // Only the 'migrate' hook just before tells a migration from a start. 'virsh migrate --offline' fires it too, but
+    // then saves a definition instead of going on to 'prepare'.
+    private bool TakeIncomingMarker(string name)
+    {
+        var marker = Path.Combine(new PendingStarts(files.RunDirectory).Folder, name + LibvirtHook.IncomingSuffix);
+        if (!File.Exists(marker))
+            return false;
+        var marked = File.GetLastWriteTimeUtc(marker);
+        File.Delete(marker);
+        var defined = File.GetLastWriteTimeUtc(Path.Combine(configuration, "qemu", name + ".xml"));
+        return defined < marked && (time.GetUtcNow().UtcDateTime - marked).Duration() < MarkerLifetime;
+    }
+
+    private string? NameOf(XElement source)
+    {
+        if ((source.Attribute("file") ?? source.Attribute("dev")) is { } path)
+            return path.Value;
+        if (source.Attribute("pool") is { } pool)
+            return VolumePath(pool.Value, source.Attribute("volume")?.Value);
+        var name = source.Attribute("name")?.Value;
+        var host = source.Element("host");
+        var port = host?.Attribute("port") is { } number ? ":" + number.Value : "";
+        return source.Attribute("protocol")?.Value switch
+        {
+            null => null,
+            "rbd" => $"rbd:{name}",
+            var protocol => $"{protocol}://{host?.Attribute("name")?.Value}{port}/{name}",
+        };
+    }
+
+    // Read from libvirt's files, since a hook that calls libvirt can deadlock it.
+    private string? VolumePath(string pool, string? volume)
+    {
+        var file = Path.Combine(configuration, "storage", pool + ".xml");
+        var directory = File.Exists(file) ? Parse(File.ReadAllText(file)).Element("target")?.Element("path") : null;
+        return directory is null ? null : $"{directory.Value}/{volume}";
+    }
+
+    private static XElement Parse(string xml)
+    {
+        try
+        {
+            return XElement.Parse(xml);
+        }
+        catch (XmlException e)
+        {
+            throw new FormatException($"Libvirt's XML cannot be read: {e.Message}", e);
+        }
+    }
+}

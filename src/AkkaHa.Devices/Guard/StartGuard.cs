@@ -1,0 +1,46 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Guard;
+
+/// <summary>A start, as a platform's hook sees it.</summary>
+/// <param name="Name">The guest's name on the platform; usable as a file name.</param>
+/// <param name="Uuid">The guest's UUID.</param>
+/// <param name="Disks">The disks that it will write.</param>
+/// <param name="Starter">The process that carries out the start.</param>
+/// <param name="IsMigration">Whether the guest arrives by live migration.</param>
+internal sealed record StartAttempt(string Name, Guid Uuid, IReadOnlyList<string> Disks, int Starter, bool IsMigration);
+
+/// <summary>The platform-independent part of a hook. It runs in the hook's process, and never calls the hypervisor.</summary>
+internal static class StartGuard
+{
+    /// <summary>Returns why the start must not go ahead, or null if it may.</summary>
+    public static async Task<string?> CheckAsync(GuardFiles files, StartAttempt attempt)
+    {
+        var list = files.ReadList();
+        if (list.Find(entry => entry.Uuid == attempt.Uuid) is not { } guest)
+            return DiskRefusal(list, attempt);
+
+        // Recorded before asking: every scan that follows the permit, or the end of the lease, must see this start.
+        var pending = new PendingStarts(files.RunDirectory);
+        pending.Add(attempt.Name, guest, attempt.Starter);
+        var request = $"{(attempt.IsMigration ? GuardSocket.Migrate : GuardSocket.Start)} {guest.Id}";
+        if (await GuardSocket.AskAsync(files.Socket, request).ConfigureAwait(false) is not { } reason)
+            return null;
+        pending.Remove(attempt.Name);
+        return $"AkkaHa manages {attempt.Name} as {guest.Id} and refuses to run it here. {reason}";
+    }
+
+    // Of managed disks only device links are resolved: a hung share must not hold up a guest that does not use it.
+    private static string? DiskRefusal(IReadOnlyList<GuardEntry> list, StartAttempt attempt) => (
+        from disk in attempt.Disks
+        from written in Identities(disk, LibC.RealPath(disk) ?? disk)
+        from guest in list
+        where guest.Disks.Any(own => Identities(own, TraitBook.Resolved(own)).Any(written.ClashesWith))
+        select $"AkkaHa refuses to start {attempt.Name}: its disk {disk} belongs to the managed guest {guest.Id}. "
+            + $"Use a copy of the disk, or release it: akkaha remove {guest.Id}").FirstOrDefault();
+
+    private static IEnumerable<DiskIdentity> Identities(params string[] names) =>
+        names.Distinct().SelectMany(name => DiskNames.Read("", name));
+}

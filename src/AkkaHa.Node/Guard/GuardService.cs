@@ -1,0 +1,164 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Decisions.Guard;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Hypervisors;
+
+namespace AkkaHa.Node.Guard;
+
+/// <summary>The daemon's side of the start guard: serves its socket, tests its hook and keeps its list current.</summary>
+internal sealed class GuardService : IAsyncDisposable
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan UpdateInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly Boot _boot;
+    private readonly GuardFiles _files;
+    private readonly IGuardHook _hook;
+    private readonly VmHost _vmHost;
+    private readonly NodeGateway _gateway;
+    private readonly TimeProvider _time;
+    private readonly PermitBroker _permits;
+    private readonly CancellationTokenSource _stop = new();
+    private readonly Task _running;
+    private GuardSocket? _socket;
+    private long? _probedAt;
+    private volatile bool _hasFired;
+    private volatile string? _problem;
+    private volatile GuardReport? _settled;
+
+    public GuardService(
+        Boot boot, GuardFiles files, IGuardHook hook, VmHost vmHost, NodeGateway gateway, TimeProvider time)
+    {
+        (_boot, _files, _hook, _vmHost, _gateway, _time) = (boot, files, hook, vmHost, gateway, time);
+        _permits = new PermitBroker(vmHost, AskCrmAsync, time);
+        _running = RunAsync();
+    }
+
+    /// <summary>Warnings for the cluster's status.</summary>
+    public IEnumerable<string> Problems => _problem is { } problem ? [problem] : [];
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _socket?.Dispose();
+        _stop.Dispose();
+    }
+
+    private async Task RunAsync()
+    {
+        using var exits = _vmHost.Watch(_permits.NoteExit);
+        GuardReply? reply = null;
+        while (true)
+        {
+            var wasSettled = reply?.IsSettled == true;
+            try
+            {
+                // A list without a hook is left from an uninstalled guard, whose acknowledgements must be withdrawn.
+                if (_hook.IsInstalled || File.Exists(_files.List))
+                {
+                    Listen();
+                    await ProbeAsync().ConfigureAwait(false);
+                    reply = await ReportAsync(scans: reply is { IsSettled: false }).ConfigureAwait(false);
+                }
+            }
+            catch (Exception e) when (e is not OutOfMemoryException && !_stop.IsCancellationRequested)
+            {
+                Warn(e.Message);
+            }
+
+            var isUpdating = reply is { IsSettled: false } && (wasSettled || reply.List is not null);
+            await Task.Delay(isUpdating ? UpdateInterval : PollInterval, _time, _stop.Token).ConfigureAwait(false);
+        }
+    }
+
+    private void Listen()
+    {
+        if (_socket is { IsListening: true })
+            return;
+        _socket?.Dispose();
+        _socket = null;
+        _socket = new GuardSocket(_files.Socket, AnswerAsync);
+    }
+
+    private async Task ProbeAsync()
+    {
+        if (!_hook.IsInstalled)
+        {
+            (_hasFired, _probedAt, _problem) = (false, null, null);
+            return;
+        }
+
+        if (_hasFired || (_probedAt is { } last && _time.GetElapsedTime(last) < ProbeInterval))
+            return;
+        var answer = await _hook.FireAsync(_stop.Token).ConfigureAwait(false);
+        _probedAt = _time.GetTimestamp();
+        if (!_hasFired)
+            Warn(answer);
+    }
+
+    private async Task<GuardReply?> ReportAsync(bool scans)
+    {
+        var digest = StoredDigest();
+        var guests = scans ? await _vmHost.ListAsync(_stop.Token).ConfigureAwait(false) : null;
+        var copies = guests?.Select(guest => guest.Id).OfType<ResourceId>().ToImmutableSortedSet();
+        var report = new GuardReport(_boot, digest ?? -1, _hasFired && digest is not null, copies);
+        var reply = await AskCrmAsync(report).ConfigureAwait(false) as GuardReply;
+        _settled = reply is { IsSettled: true } ? report : null;
+        if (reply?.List is { } list)
+            _files.WriteList(list);
+        if (_hasFired)
+            _problem = null;
+        return reply;
+    }
+
+    // Read each time, so that a deleted or damaged list is replaced.
+    private long? StoredDigest()
+    {
+        try
+        {
+            return File.Exists(_files.List) ? GuardEntry.Digest(_files.ReadList()) : null;
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<string?> AnswerAsync(string request)
+    {
+        switch (request.Split(' '))
+        {
+            case [GuardSocket.Probe]:
+                _hasFired = true;
+                return null;
+            case [GuardSocket.Status]:
+                var isSettled = _settled?.IsEnforcing == _hook.IsInstalled;
+                return _problem ?? (isSettled ? null : "The cluster has not confirmed the guard's state yet.");
+            case [(GuardSocket.Start or GuardSocket.Migrate) and var kind, var guest]
+                when ResourceId.TryParse(guest, out var id):
+                var permit = new PermitRequest(_boot, id, kind == GuardSocket.Migrate);
+                return await _permits.DecideAsync(permit, _stop.Token).ConfigureAwait(false);
+            default:
+                return "The daemon does not understand the guard's request. Restart it: systemctl restart akkaha";
+        }
+    }
+
+    private async Task<object?> AskCrmAsync(object message)
+    {
+        try
+        {
+            return await _gateway.AskAsync(message, AnswerTimeout, _stop.Token).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return null;
+        }
+    }
+
+    private void Warn(string reason) => _problem =
+        $"The start guard on {_boot.Node} does not work: {reason.TrimEnd('.')}. Run there: akkaha guard install";
+}

@@ -1,0 +1,57 @@
+using System.Collections.Concurrent;
+using AkkaHa.Core.Decisions.Guard;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Node.Guard;
+
+/// <summary>Answers the hook's requests for permits. It never calls the hypervisor, which waits for the hook.</summary>
+/// <param name="vmHost">The node's guests.</param>
+/// <param name="askCrm">Asks the CRM; returns null without an answer.</param>
+/// <param name="time">The clock.</param>
+internal sealed class PermitBroker(VmHost vmHost, Func<object, Task<object?>> askCrm, TimeProvider time)
+{
+    private const string NoQuorum = "This node has no quorum or cannot reach the cluster manager. See: akkaha status";
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(200);
+
+    private readonly ConcurrentDictionary<ResourceId, long> _endedWithoutLease = new();
+
+    /// <summary>Remembers a guest that ended while the node was cut off: the cluster still places it here.</summary>
+    public void NoteExit(GuestExit exit)
+    {
+        if (exit.Id is not { } id)
+            return;
+        if (exit.Reason is GuestExitReason.Crashed or GuestExitReason.GuestShutdown && !vmHost.IsGateOpen)
+            _endedWithoutLease[id] = time.GetTimestamp();
+        else
+            _endedWithoutLease.TryRemove(id, out _);
+    }
+
+    /// <summary>Returns why the start is refused, or null if it is permitted.</summary>
+    public async Task<string?> DecideAsync(PermitRequest request, CancellationToken stop)
+    {
+        var began = time.GetTimestamp();
+        // The daemon's own starts are committed already, and must not depend on a reachable CRM.
+        while (request.IsMigration || !vmHost.IsSpawning(request.Id))
+        {
+            var answer = await askCrm(request).ConfigureAwait(false);
+            if (answer is CommandRefused { IsInputWrong: true } final)
+                return final.Reason;
+            if (answer is CommandAccepted ? vmHost.IsGateOpen : IsRestartWithoutQuorum(request))
+                return null;
+            if (time.GetElapsedTime(began) >= Timeout)
+                return (answer as CommandRefused)?.Reason ?? NoQuorum;
+            await Task.Delay(RetryInterval, time, stop).ConfigureAwait(false);
+        }
+
+        return null;
+    }
+
+    // Reverting to a snapshot stops the guest first. Refusing the second half would turn it into an outage.
+    private bool IsRestartWithoutQuorum(PermitRequest request) =>
+        !request.IsMigration && vmHost.HasLapsedLease
+        && _endedWithoutLease.TryGetValue(request.Id, out var ended) && time.GetElapsedTime(ended) < Timeout;
+}

@@ -1,0 +1,28 @@
+using AkkaHa.Cli.Commands;
+using AkkaHa.Core.Model;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Cli.Tests;
+
+public sealed class GuestNamesTests
+{
+    private static readonly ResourceStatus[] _guests = [Guest(1, "web"), Guest(2, "Web"), Guest(3, "db"), Guest(4, "db")];
+
+    [Fact]
+    public void A_name_must_match_exactly()
+    {
+        Assert.Equal(ResourceId.Vm(2), GuestNames.Find(_guests, "Web"));
+        Assert.Null(GuestNames.Find(_guests, "we"));
+    }
+
+    [Fact]
+    public void An_ambiguous_name_is_refused_with_the_ids()
+    {
+        var error = Assert.Throws<FormatException>(() => GuestNames.Find(_guests, "db"));
+
+        Assert.Contains("vm:3 or vm:4", error.Message, StringComparison.Ordinal);
+    }
+
+    private static ResourceStatus Guest(int number, string name) =>
+        new(ResourceId.Vm(number), name, "started", "started", null, "");
+}
