@@ -89,7 +89,10 @@ internal static class GuardCommand
     private static void RequireLibvirt(NodeSettings settings)
     {
         if (!NodeGuard.Applies(settings))
-            throw new InvalidOperationException($"{settings.Node} runs no guests on qemu:///system and needs no guard.");
+        {
+            throw new InvalidOperationException($"{settings.Node} cannot use the start guard. It is for nodes that run "
+                + "guests on qemu:///system, with hypervisor.type libvirt or qemu.");
+        }
     }
 
     private static Command OnThisHost(string name, string help, Func<NodeSettings, CancellationToken, Task<int>> run)

@@ -124,7 +124,7 @@ public static class ClusterStateMachine
     private static ClusterState Doubt(ClusterState state, LogEntry entry, ImmutableSortedSet<NodeName> off, bool voidsOrders, bool disarms)
     {
         // The missing entries may have withdrawn acknowledgements.
-        state = state with { Guards = state.Guards.Clear() };
+        state = GuardedHosts.Reset(state);
         var doubted = MayRunTransitions.Doubt(voidsOrders ? StaleOrders.Void(state, entry, off) : state, entry.Index, off);
         return disarms ? MaintenanceTransitions.Apply(doubted, entry, new SetArmed(false, "--disarm was given, since the state log may lack later commands")).State : doubted;
     }

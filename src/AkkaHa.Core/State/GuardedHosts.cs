@@ -34,7 +34,8 @@ public static class GuardedHosts
 
     /// <summary>Whether the guest belongs on the guards' lists.</summary>
     internal static bool IsListed(ClusterState state, ResourceRecord resource) =>
-        state.IsArmed && resource is { Removed: false, Requested: RequestedState.Started or RequestedState.Stopped };
+        state.IsArmed && resource is { Removed: false, Requested: RequestedState.Started or RequestedState.Stopped }
+        && resource.Definition.Driver?.Name is null or "libvirt";
 
     internal static GuardEntry EntryOf(ResourceRecord resource) => GuardEntry.Of(resource.Recognized);
 
@@ -46,6 +47,9 @@ public static class GuardedHosts
     internal static Applied Apply(ClusterState state, AcknowledgeGuard command) => state.Nodes.ContainsKey(command.Node)
         ? With(state, command.Node, Acknowledged(state, command.Node).Except(command.Removed).Union(command.Added))
         : new Applied(state, state.NoSuchHost(command.Node));
+
+    /// <summary>Forgets all acknowledgements. The hosts repeat those that still hold.</summary>
+    internal static ClusterState Reset(ClusterState state) => state with { Guards = state.Guards.Clear() };
 
     /// <summary>The host may have a copy from now on.</summary>
     internal static ClusterState Withdraw(ClusterState state, NodeName node, ResourceRecord resource) =>

@@ -10,9 +10,13 @@ internal static class NodeGuard
     public static GuardFiles Files(NodeSettings settings) =>
         new(Path.GetFullPath(settings.DataDirectory), Path.GetFullPath(settings.Hypervisor.RunDirectory));
 
-    /// <summary>Whether the node runs guests with the system's libvirt, whose hooks root controls.</summary>
+    /// <summary>
+    /// Whether the node uses the system's libvirt. The list includes the guests of the default driver, so that driver
+    /// must not offer a way to start them that the hook does not see.
+    /// </summary>
     public static bool Applies(NodeSettings settings) =>
-        !settings.Self.IsArbiter && settings.Hypervisor.Type == "libvirt"
+        !settings.Self.IsArbiter && settings.Hypervisor.Has("libvirt")
+        && settings.Hypervisor.Type is "libvirt" or "qemu"
         && new Uri(settings.Hypervisor.LibvirtUri).AbsolutePath == "/system";
 
     public static LibvirtHook Hook(NodeSettings settings, TimeProvider time) =>
