@@ -40,7 +40,7 @@ internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<obj
         // Orders about votes carry no name.
         if (answer is CommandAccepted && VoteText(message) is var (subject, text))
             record(new RecordEvent(EventKinds.OperatorCommand, subject, text) { By = caller.Name });
-        return answer;
+        return caller.Role == Role.Admin ? answer : Redaction.WithoutSecrets(answer);
     }
 
     private static object Signed(object message, Caller caller) => message switch

@@ -15,7 +15,7 @@ internal static class Permissions
         // It speaks to the fence devices.
         FenceTestRequest => Role.Operator,
         Submit submit when Submissions.MayBeGiven(submit.Command) => Needed(submit.Command),
-        ConfirmOff or InitCluster or ChangeVoter or ForceExpected => Role.Admin,
+        ConfirmOff or InitCluster or ChangeVoter or ForceExpected or ReadinessRequest => Role.Admin,
         _ => null,
     };
 

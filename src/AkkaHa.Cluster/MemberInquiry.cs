@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Core.Model;
+using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster;
 
@@ -38,7 +39,8 @@ internal sealed class MemberInquiry<TAnswer> : ReceiveActor
 
     protected override void PreStart()
     {
-        Context.SetReceiveTimeout(_node.Times.StatusTimeout);
+        var asksDrivers = _question is OwnGuestsRequest or ReadinessRequest;
+        Context.SetReceiveTimeout(asksDrivers ? FoundGuestsRequest.DriverTimeout : _node.Times.StatusTimeout);
         foreach (var member in _members)
             Context.ActorSelection(_node.PathOn(member, _actor)).Tell(_question);
     }

@@ -128,6 +128,10 @@ public sealed record NodeContext
     /// <summary>What this node needs a person for; null where nobody looks.</summary>
     public Concerns? Concerns { get; init; }
 
+    /// <summary>The guests that this node has checked and could not start, each with the reason.</summary>
+    public Func<ImmutableSortedDictionary<ResourceId, string>> CannotRun { get; init; } =
+        () => ImmutableSortedDictionary<ResourceId, string>.Empty;
+
     /// <summary>Makes UUIDs for replicas and clusters.</summary>
     public required Func<Guid> NewUuid { get; init; }
 

@@ -149,6 +149,13 @@ public sealed class DeviceFactory(
                 Machine = hypervisor.Machine,
                 Cpu = hypervisor.Cpu,
                 MigrationUri = hypervisor.LibvirtMigrationUri,
+                StateDirectory = Path.Combine(settings.DataDirectory, "domains"),
+                SharedDirectories =
+                [
+                    .. from storage in settings.Storages.Values
+                       where storage.Definition is { IsShared: true, HasFiles: true }
+                       select storage.Definition.Path,
+                ],
                 MigratesOverTls = hypervisor.MigrationTlsFolder is not null,
             };
             return new LibvirtHypervisor(libvirt, tools, time);

@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence.Sql.Config;
 using AkkaHa.Cluster;
+using AkkaHa.Cluster.Drivers;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Lrm;
 using AkkaHa.Cluster.Supervision;
@@ -130,10 +131,18 @@ public sealed class NodeDaemon
             ? new GuardService(boot, NodeGuard.Files(_settings), NodeGuard.Hook(_settings, _time), vmHost, Gateway, _time)
             : null;
         var systemUuid = HostFacts.ReadSystemUuid(_settings.SystemUuidFile);
+        await using var drivers = new DriverServices(
+            new(_settings.Node, [.. probes.Select(p => p.Storage)], Gateway.AskAsync, Gateway.Record, _time)
+            {
+                IsArmed = () => guard.LeaseFreeSince is null,
+            },
+            hypervisor,
+            vmHost);
         var concerns = new Concerns(_settings.Tls is null ? () => [] : new CertificateCheck(_settings, _time).All)
         {
-            OfGuests = () => DriverSet.Find<CommandHypervisor>(hypervisor)?.Doubts(_settings.Node) ?? [],
             OfGuard = () => startGuard?.Problems ?? [],
+            OfGuests = () => drivers.Warnings
+                .Concat(DriverSet.Find<CommandHypervisor>(hypervisor)?.Doubts(_settings.Node) ?? []),
         };
         var isFirst = true;
         while (!stop.IsCancellationRequested)
@@ -157,6 +166,7 @@ public sealed class NodeDaemon
                 GuestChecker = checker,
                 Sentry = sentry,
                 Concerns = concerns,
+                CannotRun = () => drivers.CannotRun,
                 Witness = (ILinkWitness?)links ?? probe,
                 HostProbe = _devices.HostProbe(_settings),
             };

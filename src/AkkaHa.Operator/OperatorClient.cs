@@ -54,6 +54,10 @@ internal sealed class OperatorClient : IAsyncDisposable
     /// <summary>The guests that run and that HA does not care for.</summary>
     public Task<FoundGuestsReport> FoundGuests(NodeEndpoint node, TimeSpan timeout) => Ask<FoundGuestsReport>(node, FoundGuestsRequest.Instance, timeout);
 
+    /// <summary>Asks every node whether it could start these guests.</summary>
+    public Task<ReadinessReport> Readiness(NodeEndpoint node, IEnumerable<ResourceDefinition> guests) =>
+        AskOrRefused<ReadinessReport>(node, new ReadinessRequest([.. guests]), FoundGuestsRequest.ClientTimeout);
+
     /// <summary>Says that a lost node has no power; returns when that is committed as a proof.</summary>
     /// <exception cref="OperatorException">The word was not taken, or nobody answered.</exception>
     public Task<CommandAccepted> ConfirmOff(NodeEndpoint endpoint, NodeName node, BootId boot, bool isForced, TimeSpan timeout) =>

@@ -15,6 +15,8 @@ internal static class ResourceText
         yield return ("digest", Number(resource.ChangedIndex));
         yield return ("name", d.Name);
         yield return ("uuid", d.Uuid.ToString());
+        if (d.Driver is { } driver)
+            yield return ("driver", driver.IsFollowed ? $"{driver}, defined on {driver.Source}" : driver.Name);
         yield return ("requested", Requested(resource));
         yield return ("actual", resource.Actual.Word() + (resource.Reason is { } reason ? $" ({reason})" : ""));
         yield return ("node", resource.Owner?.Node.Value ?? "-");

@@ -2,6 +2,7 @@
 # A libvirtd with folders of its own below /run, /var and /etc, to be run in a mount namespace: unshare --mount sh libvirtd.sh FOLDER
 # Its socket is FOLDER/libvirt-sock. Debian's package of the daemon alone makes neither the user nor the group that the driver looks for before it reads its
 # configuration.
+# With an ADDRESS after FOLDER it is a host of a cluster: it accepts migrations there, and its files in FOLDER/root survive a power cut.
 set -e
 (cat /etc/passwd; echo 'libvirt-qemu:x:64055:64055::/:/bin/false') > "$1/passwd"
 (cat /etc/group; echo 'libvirt-qemu:x:64055:'; echo 'kvm:x:64056:') > "$1/group"
@@ -9,9 +10,19 @@ mount --bind "$1/passwd" /etc/passwd
 mount --bind "$1/group" /etc/group
 for folder in /run/libvirt /var/lib/libvirt /var/cache/libvirt /var/log/libvirt /etc/libvirt; do
   mkdir -p $folder
-  mount -t tmpfs tmpfs $folder
+  if [ -n "$2" ] && [ $folder != /run/libvirt ]; then
+    mkdir -p "$1/root$folder"
+    mount --bind "$1/root$folder" $folder
+  else
+    mount -t tmpfs tmpfs $folder
+  fi
 done
-mkdir /var/log/libvirt/qemu
+mkdir -p /var/log/libvirt/qemu
 printf 'user = "root"\ngroup = "root"\nsecurity_driver = "none"\nstdio_handler = "file"\ncgroup_controllers = []\n' > /etc/libvirt/qemu.conf
 printf 'unix_sock_dir = "%s"\nauth_unix_rw = "none"\n' "$1" > "$1/libvirtd.conf"
-exec libvirtd --config "$1/libvirtd.conf" --pid-file "$1/pid"
+if [ -n "$2" ]; then
+    printf 'listen_tls = 0\nlisten_tcp = 1\nauth_tcp = "none"\nlisten_addr = "%s"\nhost_uuid = "%s"\n' "$2" "$(cat /proc/sys/kernel/random/uuid)" >> "$1/libvirtd.conf"
+    mkdir -p /var/log/swtpm "$1/root/var/log/swtpm"
+    mount --bind "$1/root/var/log/swtpm" /var/log/swtpm
+fi
+exec libvirtd ${2:+--listen} --config "$1/libvirtd.conf" --pid-file "$1/pid"

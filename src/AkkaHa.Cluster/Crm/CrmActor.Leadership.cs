@@ -139,7 +139,7 @@ public sealed partial class CrmActor
         if (!_submissions.Remove(entry.Index, out var submission))
             return;
         submission.From.Tell(refusal is null ? new CommandAccepted(entry.Index) : new CommandRefused(refusal));
-        if (refusal is null)
+        if (refusal is null && !OperatorTexts.IsRoutine(entry.Command, before))
             _events.Tell(new RecordEvent(EventKinds.OperatorCommand, OperatorTexts.SubjectOf(entry.Command), OperatorTexts.Of(entry.Command, before), entry.Epoch) { By = submission.By });
     }
 

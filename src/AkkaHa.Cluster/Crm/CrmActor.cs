@@ -46,6 +46,7 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
     private readonly MovePauses _movePauses = new();
     private readonly Auditor _auditor = new();
     private readonly SentChecks _checks = new();
+    private readonly FailoverAlerts _failoverAlerts = new();
     private SlowRounds _slow;
     private WaitingGuests _waiting = new();
     private OpenSplits _splits = new([]);
@@ -275,6 +276,8 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
 
         (_slow, var slow) = _slow.OfOrders(leadership.Committed, seen);
         slow.ForEach(TellSlow);
+        foreach (var (id, text) in _failoverAlerts.Due(leadership.Committed, seen))
+            _events.Tell(new RecordEvent(EventKinds.NoFailover, id.ToString(), text, leadership.Leader.Epoch));
         (_waiting, var waiting) = _waiting.Look(leadership.Committed, seen, _node.Manager.Placement);
         foreach (var guest in waiting)
             _events.Tell(new RecordEvent(EventKinds.ResourceWaiting, guest.Id.ToString(), guest.Text, leadership.Leader.Epoch));

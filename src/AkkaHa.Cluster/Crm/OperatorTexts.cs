@@ -43,6 +43,11 @@ internal static class OperatorTexts
         _ => command.Describe(),
     };
 
+    /// <summary>Whether a node has replicated a change that leaves the summary as it is, such as a TPM write.</summary>
+    public static bool IsRoutine(LogCommand command, ClusterState before) =>
+        command is SetResource { Definition: { Driver.IsFollowed: true } now }
+        && before.Resources[now.Id].Definition is var old && now.Driver != old.Driver && !Changes(old, now).Any();
+
     private static IEnumerable<string> Changes(ResourceDefinition old, ResourceDefinition now)
     {
         if (now.Name != old.Name)
@@ -57,7 +62,7 @@ internal static class OperatorTexts
             yield return $"group {now.Group?.Value ?? "none"}";
         if (now.Failback != old.Failback)
             yield return $"failback {now.Failback switch { true => "on", false => "off", null => "as its group" }}";
-        if (now with { Name = old.Name, MemoryMib = old.MemoryMib, Cpus = old.Cpus, Disks = old.Disks, Group = old.Group, Failback = old.Failback, After = now.After.SetEquals(old.After) ? old.After : now.After } != old)
+        if (now with { Driver = old.Driver is { IsFollowed: true } ? old.Driver : now.Driver, Name = old.Name, MemoryMib = old.MemoryMib, Cpus = old.Cpus, Disks = old.Disks, Group = old.Group, Failback = old.Failback, After = now.After.SetEquals(old.After) ? old.After : now.After } != old)
             yield return "other settings (akkaha resource show)";
     }
 

@@ -1,6 +1,7 @@
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 
@@ -12,6 +13,13 @@ internal static class PlacementAnswers
     public static object Of(ResourceQuery query, ClusterState state)
     {
         var resources = state.Resources.Values.Where(r => !r.Removed && (query.Id is null || r.Id == query.Id)).ToList();
+        if (query.DriverDigest is { } known)
+        {
+            resources.RemoveAll(resource => resource.Definition.Driver is null);
+            var digest = DefinitionDuties.Digest(resources);
+            return new ResourceReply(digest == known ? [] : [.. resources], [], []) { Digest = digest };
+        }
+
         return query.Id is { } id && resources.Count == 0
             ? Unknown(id)
             : new ResourceReply([.. resources], [.. state.Groups.Values], [.. state.Affinity]);

@@ -52,6 +52,7 @@ internal static class StatusReport
                 .. FalseProofs.Problems(state), .. DeviceDoubts.Problems(state), .. SilentVotes.Problems(silent ?? []), .. VoteProblems.Unaware(state.LeftOut.Except(view.Members)), .. seen is null ? [] : VoteProblems.Of(voters.Voters, context.Voters, heard), .. Disarming.Problems(state, seen),
                 .. seen is null ? [] : Strangers.Problems(state, seen).Concat(Copies.Problems(state, seen)).Concat(MigrationsByHand.Problems(state, seen)),
                 .. RecoveryPromises.Problems(state, seen?.Clock), .. Unguarded(context, state), .. FormerHosts(context, state), .. RuleProblems.Of(state), .. seen is null ? [] : StorageFailures.Problems(state, seen),
+                .. seen is null ? [] : DriverFit.WithoutFailover(state, seen).Values,
                 .. seen?.Reports.Values.SelectMany(report => report.Concerns).Distinct() ?? context.Concerns?.Now ?? [],
             ],
             Incidents = state.Incidents,

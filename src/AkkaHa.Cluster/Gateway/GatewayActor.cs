@@ -68,6 +68,7 @@ public sealed class GatewayActor : ReceiveActor
         Receive<FenceTestRequest>(fenceTest.Forward);
         Receive<LastFenceTestRequest>(fenceTest.Forward);
         Receive<FoundGuestsRequest>(_ => FindGuests(Sender));
+        Receive<ReadinessRequest>(request => CheckGuests(request, Sender));
         Receive<Submit>(submit => submit.TakesOver, TakeOver);
         Receive<Submit>(Order);
         Receive<ConfirmOff>(Order);
@@ -92,6 +93,16 @@ public sealed class GatewayActor : ReceiveActor
         Action<ImmutableList<OwnGuests>> end = answers => asker.Tell(
             new FoundGuestsReport([.. answers.OrderBy(a => a.Node)], [.. members.Except(answers.Select(a => a.Node))]), ActorRefs.NoSender);
         Context.ActorOf(Props.Create(() => new MemberInquiry<OwnGuests>(_node, members, ActorNames.Lrm, OwnGuestsRequest.Instance, end)));
+    }
+
+    private void CheckGuests(ReadinessRequest request, IActorRef asker)
+    {
+        var hosts = _node.Nodes.Keys.Except(_node.Arbiters).ToList();
+        var asked = _view.Reachable.Add(_node.Self).Intersect(hosts);
+        Action<ImmutableList<NodeReadiness>> end = answers => asker.Tell(
+            new ReadinessReport([.. answers.OrderBy(a => a.Node)], [.. hosts.Except(answers.Select(a => a.Node))]),
+            ActorRefs.NoSender);
+        Context.ActorOf(Props.Create(() => new MemberInquiry<NodeReadiness>(_node, asked, ActorNames.Lrm, request, end)));
     }
 
     private void TakeOver(Submit submit)

@@ -12,7 +12,7 @@ internal sealed class GuestTakeOver : ReceiveActor
 {
     private readonly NodeContext _node;
     private readonly IActorRef _crm;
-    private readonly Submit _submit;
+    private Submit _submit;
     private readonly AddResource _add;
     private readonly IActorRef _asker;
     private TakeOver _takeOver;
@@ -31,7 +31,7 @@ internal sealed class GuestTakeOver : ReceiveActor
         _add = add;
         _asker = asker;
         _takeOver = new TakeOver(add.Node!.Value);
-        Receive<HandOverReply>(reply => reply.Step == HandOverStep.Hold, reply => Take(_takeOver.Held(reply.Outcome)));
+        Receive<HandOverReply>(reply => reply.Step == HandOverStep.Hold, reply => OnHeld(reply.Outcome));
         Receive<CommandAccepted>(accepted => Take(_takeOver.Added(), accepted));
         Receive<CommandRefused>(refused => Take(_takeOver.Refused(refused.MayBeCommitted), refused));
         Receive<HandOverReply>(_ => { });
@@ -41,8 +41,18 @@ internal sealed class GuestTakeOver : ReceiveActor
     /// <inheritdoc />
     protected override void PreStart()
     {
-        Context.SetReceiveTimeout(_node.Times.StatusTimeout + _node.Times.AuthorityTtl);
+        Context.SetReceiveTimeout(FoundGuestsRequest.DriverTimeout);
         Tell(HandOverStep.Hold);
+    }
+
+    // The driver's definition is complete and current. The client's is at best a summary from a moment ago.
+    private void OnHeld(HandOverOutcome outcome)
+    {
+        if (outcome.Guest is { } guest)
+            _submit = _submit with { Command = _add with { Definition = _add.Definition.WithGuest(guest) } };
+        else if (_add.Definition.Driver is { IsFollowed: true })
+            outcome = outcome with { Problem = outcome.Problem ?? "it is no longer defined there" };
+        Take(_takeOver.Held(outcome));
     }
 
     private void Take(Step<TakeOver, TakeOverEffect> step, object? answer = null)

@@ -1,5 +1,6 @@
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Cluster.Lrm;
@@ -9,6 +10,38 @@ internal static class FoundGuests
 {
     // The name of a storage where none is configured: every disk is taken for shared then.
     private const string AnyStorage = "shared";
+
+    /// <summary>The unmanaged guests of a node. One that was removed and still runs keeps its id and policies.</summary>
+    public static IEnumerable<FoundGuest> Merge(
+        IReadOnlyList<FoundGuest> found, List<ResourceDefinition> removed, List<StorageDefinition> storages)
+    {
+        foreach (var guest in removed)
+        {
+            yield return found.FirstOrDefault(each => each.Definition.Uuid == guest.Uuid) is
+                { Definition.Driver: not null } described
+                ? Judge(described with { Definition = guest.WithGuest(described.Definition), HasId = true }, storages)
+                : new FoundGuest(VmDefinition.NameOf(guest.Id), guest) { HasId = true };
+        }
+
+        foreach (var guest in found.Where(guest => !removed.Exists(each => each.Uuid == guest.Definition.Uuid)))
+            yield return Judge(guest, storages);
+    }
+
+    /// <summary>
+    /// Assigns a driver's disks to their storages. Any other disk binds the guest to its node: refusing the change
+    /// would let the guest fail over with the disks that it had before.
+    /// </summary>
+    public static ResourceDefinition OnSharedStorages(
+        ResourceDefinition guest, IReadOnlyCollection<StorageDefinition> storages)
+    {
+        var judged = Judge(new FoundGuest(guest.Name, guest) { Obstacle = guest.Driver!.BoundBecause }, storages);
+        bool IsShared(DiskDefinition disk) => storages.Count == 0 || StorageOf(disk, storages) is { IsShared: true };
+        return guest with
+        {
+            Disks = judged.Definition.Disks.FindAll(IsShared),
+            Driver = guest.Driver with { BoundBecause = judged.Obstacle },
+        };
+    }
 
     /// <summary>What an operator is told.</summary>
     /// <param name="guest">The guest, as its hypervisor describes it.</param>

@@ -4,8 +4,10 @@ using Akka.Event;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Storage;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Lrm;
@@ -15,6 +17,8 @@ public sealed partial class LrmActor
 {
     private ImmutableList<ResourceId> _killedUnjoined = [];
 
+    private List<StorageDefinition> Storages => [.. _node.Storages.Select(probe => probe.Storage)];
+
     private void OnFindGuests(IActorRef asker) => Then(
         Context.ActorSelection(_node.PathOn(_node.Self, ActorNames.Replica)).Ask<ReplicaStatus>(ReplicaStatusRequest.Instance, _manager.ListPatience),
         replica => FindGuests(asker, replica.Committed),
@@ -22,14 +26,22 @@ public sealed partial class LrmActor
 
     private void FindGuests(IActorRef asker, ClusterState committed)
     {
-        var resources = committed.Resources.Values;
-        // The log knows all of those that were taken out of HA's care and run on.
-        var removed = _manager.LetGo(committed).Select(guest => new FoundGuest(VmDefinition.NameOf(guest.Id), guest) { HasId = true });
+        var managed = LocalManager.GuestsOf(committed).Select(r => r.Definition.Uuid).ToHashSet();
+        var removed = _manager.LetGo(committed).ToList();
         Then(
-            _node.VmHost is IGuestFinder finder ? finder.FindAsync(resources.Select(r => r.Definition.Uuid).ToHashSet(), _stopped.Token) : Task.FromResult<IReadOnlyList<FoundGuest>>([]),
-            found => asker.Tell(new OwnGuests(_node.Self, [.. removed, .. found.Select(guest => FoundGuests.Judge(guest, [.. _node.Storages.Select(p => p.Storage)]))])),
-            why => _log.Warning("{0}: guests that HA does not care for could not be looked for: {1}", _node.Self, why));
+            (_node.VmHost as IGuestFinder)?.FindAsync(managed, _stopped.Token)
+                ?? Task.FromResult<IReadOnlyList<FoundGuest>>([]),
+            found => asker.Tell(new OwnGuests(_node.Self, [.. FoundGuests.Merge(found, removed, Storages)])
+            {
+                KnowsDrivers = true,
+            }),
+            why => _log.Warning("{0}: unmanaged guests could not be listed: {1}", _node.Self, why));
     }
+
+    private void OnReadiness(ReadinessRequest request, IActorRef asker) => Then(
+        _node.VmHost.CheckAsync([.. request.Guests.Select(ResourceActor.Definition)], _stopped.Token),
+        problems => asker.Tell(new NodeReadiness(_node.Self, problems)),
+        why => _log.Warning("{0}: guests could not be checked: {1}", _node.Self, why));
 
     private void TellOfKilledCopies()
     {
@@ -52,6 +64,8 @@ public sealed partial class LrmActor
         {
             if (outcome.Problem is { } problem)
                 _log.Warning("{0}: the guest {1} could not be handed over ({2}): {3}", _node.Self, request.Guest, request.Step, problem);
+            if (outcome.Guest is { } guest)
+                outcome = outcome with { Guest = FoundGuests.OnSharedStorages(guest, Storages) };
             asker.Tell(new HandOverReply(request.Guest, request.Step, outcome));
         }
     }

@@ -127,6 +127,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
         Receive<GuestsRequest>(_ => Sender.Tell(new GuestsReply(_manager.Guests)));
         Receive<OwnGuestsRequest>(_ => OnFindGuests(Sender));
         Receive<HandOverRequest>(m => OnHandOver(m, Sender));
+        Receive<ReadinessRequest>(m => OnReadiness(m, Sender));
         Receive<StoragesSeen>(m =>
         {
             var isNew = !_storages.SequenceEqual(m.Sights);
@@ -283,6 +284,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
             Cpus = _node.Cpus,
             MigratesLive = _node.MigratesLive,
             Drivers = [.. _node.VmHost.Drivers],
+            CannotRun = _node.CannotRun(),
             SearchesGuests = _node.VmHost is IGuestSearch,
             HidesStrangers = _node.VmHost is IGuestSearch { HidesStrangers: true },
             FindsCopies = true,

@@ -123,7 +123,7 @@ public sealed class ReplicaActor : ReceivePersistentActor
             TellRoll();
         foreach (var outgoing in step.ThenSend)
             sender.Tell(outgoing.Reply);
-        _sinceImage += step.Persist.Sum(e => e is EntriesAppended appended ? 1 + appended.Entries.Length : 1);
+        _sinceImage += step.Persist.Sum(e => e is EntriesAppended appended ? 1 + appended.Entries.Sum(entry => entry.Command.Weight()) : 1);
         if (_sinceImage >= _node.Log.SnapshotEvery)
             SaveImage();
     }

@@ -60,6 +60,18 @@ public sealed class EntryLog
         return count <= 0 ? [] : [.. _entries.GetRange(checked((int)(from - FirstIndex)), count)];
     }
 
+    /// <summary>The entries of one message: at least one, and no more once their weights reach the limit.</summary>
+    internal ImmutableArray<LogEntry> Batch(long from, long max)
+    {
+        var (count, weight) = (0, 0L);
+        while (weight < max && from + count <= LastIndex)
+            weight += this[from + count++].Command.Weight();
+        return Slice(from, count);
+    }
+
+    /// <summary>By how much the weights of the entries exceed their number.</summary>
+    internal long ExtraWeight { get; private init; }
+
     /// <summary>All entries that are still there.</summary>
     public IEnumerable<LogEntry> Entries => _entries;
 
@@ -80,7 +92,10 @@ public sealed class EntryLog
             if (ConfigurationOf(entry, configurations) is { } configuration)
                 configurations = configurations.Add(configuration);
         }
-        return new EntryLog(Snapshot, _entries.AddRange(entries), configurations);
+        return new EntryLog(Snapshot, _entries.AddRange(entries), configurations)
+        {
+            ExtraWeight = ExtraWeight + entries.Sum(ExtraWeightOf),
+        };
     }
 
     /// <summary>The log without the entries from an index on.</summary>
@@ -91,7 +106,10 @@ public sealed class EntryLog
         if (index > LastIndex)
             return this;
         var keep = checked((int)(index - FirstIndex));
-        return new EntryLog(Snapshot, _entries.RemoveRange(keep, _entries.Count - keep), Configurations.RemoveAll(c => c.Index >= index));
+        return new EntryLog(Snapshot, _entries.RemoveRange(keep, _entries.Count - keep), Configurations.RemoveAll(c => c.Index >= index))
+        {
+            ExtraWeight = _entries.Take(keep).Sum(ExtraWeightOf),
+        };
     }
 
     /// <summary>The log cut at a snapshot: entries that follow it are kept if they follow this very entry, else they go too.</summary>
@@ -104,7 +122,10 @@ public sealed class EntryLog
         return new EntryLog(
             snapshot,
             _entries.RemoveRange(0, checked((int)(snapshot.Index - FirstIndex + 1))),
-            [snapshot.Configuration, .. Configurations.Where(c => c.Index > snapshot.Index)]);
+            [snapshot.Configuration, .. Configurations.Where(c => c.Index > snapshot.Index)])
+        {
+            ExtraWeight = _entries.Where(entry => entry.Index > snapshot.Index).Sum(ExtraWeightOf),
+        };
     }
 
     /// <summary>Whether a committed configuration stands in this log, or one that came after it.</summary>
@@ -122,6 +143,8 @@ public sealed class EntryLog
         var committed = Configurations.FindLastIndex(c => c.Index <= commitIndex);
         return [.. Configurations.Skip(Math.Max(committed, 0)).SkipLast(1)];
     }
+
+    private static long ExtraWeightOf(LogEntry entry) => entry.Command.Weight() - 1;
 
     private static Configuration? ConfigurationOf(LogEntry entry, ImmutableList<Configuration> earlier) => entry.Command switch
     {

@@ -123,14 +123,14 @@ public sealed partial class Leader
         }
         else if (voter.Probing)
         {
-            SendAppend(to, next - 1, Log.Slice(next, max));
+            SendAppend(to, next - 1, Log.Batch(next, max));
         }
         else
         {
             // Two full messages on the way keep the line busy; more would only have to be sent again when one is lost.
             while (next <= Log.LastIndex && next - 1 - voter.Match < 2L * max)
             {
-                var entries = Log.Slice(next, max);
+                var entries = Log.Batch(next, max);
                 SendAppend(to, next - 1, entries);
                 next += entries.Length;
             }

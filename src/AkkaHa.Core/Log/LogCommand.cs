@@ -8,4 +8,7 @@ public abstract record LogCommand
 {
     /// <summary>A word or line for people and transcripts; the command's name unless it says more.</summary>
     public virtual string Describe() => GetType().Name;
+
+    /// <summary>As how many ordinary entries it counts when the log is cut or sent in batches.</summary>
+    internal virtual int Weight() => 1;
 }

@@ -105,7 +105,7 @@ public sealed partial record Replica
     {
         var from = Math.Max(request.FromIndex, Log.FirstIndex);
         var snapshot = request.FromIndex < Log.FirstIndex ? Log.Snapshot : null;
-        var entries = Log.Slice(from, Math.Min(request.MaxEntries, Settings.MaxEntriesPerMessage));
+        var entries = Log.Batch(from, Math.Min(request.MaxEntries, Settings.MaxEntriesPerMessage));
         return Done([], [Reply(request, new Fetched(HeaderFor(request), request.FromIndex, snapshot, entries))]);
     }
 

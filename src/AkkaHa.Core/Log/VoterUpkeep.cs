@@ -47,7 +47,8 @@ public static class VoterUpkeep
     public static bool ShouldCompact(Leader leader, LogSettings settings)
     {
         const int Patience = 4;
-        var length = leader.CommitIndex - leader.Log.FirstIndex + 1;
+        var committed = leader.CommitIndex - leader.Log.FirstIndex + 1;
+        var length = committed > 0 ? committed + leader.Log.ExtraWeight : 0;
         return leader.Phase == LeaderPhase.Leading && length >= settings.SnapshotEvery
             && (length >= (long)settings.SnapshotEvery * Patience || leader.Voters.Values.All(v => v.Learner is not null || v.Match >= leader.CommitIndex));
     }

@@ -25,6 +25,9 @@ public sealed record DriverDefinition(string Name)
     /// <summary>Whether the guest is edited with the platform's tools, and the cluster follows.</summary>
     public bool IsFollowed => Source is not null;
 
+    /// <summary>An entry that carries it counts once more for each KiB.</summary>
+    internal int LogWeight => 1 + (Content.Length / 1024);
+
     /// <summary>Leaves the content out, so that it cannot reach a log file.</summary>
     public override string ToString() => FormattableString.Invariant($"{Name}, revision {Revision}");
 }

@@ -24,8 +24,8 @@ public abstract record TakeOverEffect
 }
 
 /// <summary>
-/// Gives HA a guest that runs already. At no moment may two start it: its hypervisor promises first not to start it by itself, then the log gets it, then its
-/// hypervisor forgets it. It runs on all the while.
+/// Gives HA a guest that runs already. At no moment may two start it: its hypervisor promises first not to start it by itself, then the log gets it.
+/// It runs on all the while.
 /// </summary>
 /// <param name="Home">The node where it runs.</param>
 public sealed record TakeOver(NodeName Home)

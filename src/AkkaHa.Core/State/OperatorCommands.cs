@@ -15,6 +15,8 @@ public sealed record AddResource(ResourceDefinition Definition, RequestedState R
 
     /// <summary>Whether the nodes are asked twice (<see cref="ResourceRecord.IsAskedTwice"/>). False in entries of earlier versions.</summary>
     public bool AsksTwice { get; init; }
+
+    internal override int Weight() => Definition.Driver?.LogWeight ?? 1;
 }
 
 /// <summary>Takes a resource out of HA's care. While a copy may be alive it stays as a tombstone.</summary>
@@ -55,6 +57,8 @@ public sealed record SetResource(ResourceDefinition Definition) : LogCommand
 
     /// <inheritdoc cref="SetRequested.Digest" />
     public long? Digest { get; init; }
+
+    internal override int Weight() => Definition.Driver?.LogWeight ?? 1;
 }
 
 /// <summary>Ends the error of a resource: an operator's <c>clear</c>.</summary>

@@ -60,7 +60,8 @@ public sealed class DriverSet
         Running(id).ContinueAsync(id, cancellationToken);
 
     /// <inheritdoc />
-    public Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
+    public Task<StopOutcome> StopAsync(
+        ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         StopEverywhereAsync(driver => driver.StopAsync(id, timeout, cancellationToken));
 
     /// <inheritdoc />

@@ -27,6 +27,9 @@ public interface IHypervisor : IAsyncDisposable
     /// <summary>The driver's name in the configuration and in <see cref="DriverDefinition.Name"/>.</summary>
     string Kind { get; }
 
+    /// <summary>The definitions that its platform keeps on this host; null if it keeps none.</summary>
+    IDefinitionStore? Definitions => null;
+
     /// <summary>What it can do; asks the installed program.</summary>
     Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default);
 

@@ -13,6 +13,9 @@ internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess proc
 
     public WatchedProcess Process => process;
 
+    /// <summary>The token that it was started with; null if AkkaHa did not start it.</summary>
+    public virtual Token? Token => GuestToken.OfProcess(process.Id);
+
     /// <summary>This node asked it to shut down.</summary>
     public bool StopAsked { get; private set; }
 
@@ -27,7 +30,7 @@ internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess proc
 
     public RunningGuest Report(RunState state) => new(name, uuid, process.Id, state)
     {
-        Token = GuestToken.OfProcess(process.Id),
+        Token = Token,
         Standstill = state is RunState.Paused or RunState.Stopped ? Standstill : Standstill.None,
         SinceReboot = SinceReboot,
         Uptime = ProcessStat.Read(process.Id)?.Uptime() ?? TimeSpan.Zero,

@@ -137,6 +137,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     {
         if (LacksDriverOf(definition))
             return DriverSet.Missing(definition);
+        Recognize(definition);
         using var admission = Admit(cancellationToken);
         if (admission is null)
             return new StartOutcome(StartVerdict.GateClosed, $"{definition.Id} was not started: the gate of this node's VM host is closed.");
@@ -173,6 +174,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
     {
         if (LacksDriverOf(definition))
             return new IncomingOutcome(DriverSet.Missing(definition));
+        Recognize(definition);
         if (Migration is not { } migration)
             return new IncomingOutcome(new StartOutcome(StartVerdict.Failed, $"{definition.Id} cannot be received: the hypervisor '{hypervisor.Kind}' does not migrate."));
         using var admission = Admit(cancellationToken);
@@ -267,6 +269,13 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
 
     /// <summary>Lets go of the driver; the guests live on.</summary>
     public ValueTask DisposeAsync() => hypervisor.DisposeAsync();
+
+    // Such a guest runs under its own name, so the driver and the watchdog must know its UUID before it has a process.
+    private void Recognize(VmDefinition guest)
+    {
+        if (guest.Driver is { IsFollowed: true })
+            KnowAlso(guest);
+    }
 
     // Another driver would build a different machine from the summary.
     private bool LacksDriverOf(VmDefinition guest) => guest.Driver is { } driver && !Drivers.Contains(driver.Name);

@@ -100,10 +100,11 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
     private IEnumerable<string> Programs()
     {
         var hypervisor = settings.Hypervisor;
-        string? program = hypervisor.Type switch { "qemu" => hypervisor.Program, "libvirt" => "virsh", "exec" => hypervisor.Command[0], "ocf" => hypervisor.Command[0], _ => null };
-        var uses = new List<(string Key, string? Program)> { ("akkaha.hypervisor", program), ("akkaha.alerts.command", settings.Alerts?.Command.FirstOrDefault()), ("akkaha.alerts.mail", settings.Alerts?.Mail is null ? null : AlertMail.Sendmail) };
+        string? ProgramOf(string type) => type switch { "qemu" => hypervisor.Program, "libvirt" => "virsh", "exec" => hypervisor.Command[0], "ocf" => hypervisor.Command[0], _ => null };
+        var uses = new List<(string Key, string? Program)> { ("akkaha.alerts.command", settings.Alerts?.Command.FirstOrDefault()), ("akkaha.alerts.mail", settings.Alerts?.Mail is null ? null : AlertMail.Sendmail) };
+        uses.InsertRange(0, hypervisor.Types.Select(type => ("akkaha.hypervisor", ProgramOf(type))));
         uses.AddRange(settings.HealthCommands.Select(c => ($"akkaha.health.commands.{c.Key}", (string?)c.Value[0])));
-        if (hypervisor.Type is "exec" or "ocf")
+        if (hypervisor.Has("exec") || hypervisor.Has("ocf"))
             uses.Add(("akkaha.hypervisor (to end all of a start that fails)", StartKeeper.Interpreter));
         if (settings.Self.SecondAddress is not null)
             uses.Add(("akkaha.nodes (second-address)", "ip"));

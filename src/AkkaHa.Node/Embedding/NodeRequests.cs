@@ -46,6 +46,8 @@ internal sealed class NodeRequests(Func<object, TimeSpan, CancellationToken, Tas
             throw new AkkaHaException(HttpStatusCode.BadRequest, e.Message);
         }
 
+        if (message is FoundGuestsRequest or Submit { TakesOver: true })
+            timeout ??= FoundGuestsRequest.ClientTimeout;
         return await SendAsync(message, timeout ?? DefaultTimeout, stop).ConfigureAwait(false) switch
         {
             TReply reply => convert(reply),

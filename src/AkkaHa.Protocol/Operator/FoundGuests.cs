@@ -8,6 +8,12 @@ public sealed record FoundGuestsRequest
 {
     /// <summary>The one request.</summary>
     public static FoundGuestsRequest Instance { get; } = new();
+
+    /// <summary>How long a node's drivers may take to describe or check guests.</summary>
+    public static TimeSpan DriverTimeout { get; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>How long a client waits for an answer that depends on them.</summary>
+    public static TimeSpan ClientTimeout { get; } = 3 * DriverTimeout;
 }
 
 /// <summary>The guests that HA does not care for.</summary>

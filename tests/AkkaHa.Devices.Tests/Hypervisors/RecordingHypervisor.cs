@@ -11,7 +11,7 @@ internal sealed class RecordingHypervisor : IHypervisor
 
     public ConcurrentQueue<string> Calls { get; } = new();
 
-    public string Kind => "recording";
+    public string Kind { get; init; } = "recording";
 
     public Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default) =>
         Task.FromResult(new HypervisorCapabilities(false, true, Kind));

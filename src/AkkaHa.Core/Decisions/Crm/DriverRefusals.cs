@@ -13,6 +13,7 @@ internal static class DriverRefusals
     /// <summary>Why the command is refused; null if it is not.</summary>
     public static string? Of(ClusterState state, LogCommand command, Observations seen) => command switch
     {
+        AddResource { Definition: { Driver.BoundBecause: { } reason } added } => $"{added.Id} was not added. {reason}",
         AddResource { Definition: { Driver: { } driver } added } => OfSize(added) ?? OfNodes(added.Id, driver, seen),
         SetResource { Definition: var next } when state.Resources.GetValueOrDefault(next.Id) is { Removed: false } known
             => OfSize(next) ?? OfChange(known, next),

@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
@@ -12,6 +13,8 @@ internal static class ArrivingDomain
     /// <param name="target">Where the copy is to live.</param>
     public static string Of(string xml, LibvirtDestination target)
     {
+        if (target.KeepsDomain)
+            return DomainMarker.WithToken(DomainElements.Parse(xml), target.Token);
         var domain = XElement.Parse(xml);
         var command = domain.Element(Qemu + "commandline");
         if (command is null)

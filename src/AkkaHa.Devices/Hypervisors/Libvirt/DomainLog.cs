@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using AkkaHa.Devices.Processes;
@@ -60,6 +61,16 @@ internal sealed partial class DomainLog : IDisposable
     /// <summary>Whether the guest has left by a migration; false also where the log cannot be read.</summary>
     public bool TellsOfMigration() => Reasons().Contains("migrated");
 
+    /// <summary>Whether libvirt has logged the end of this run, or there is no log to wait for.</summary>
+    public bool IsComplete => !_wasThere || Reasons().Any();
+
+    /// <summary>Whether the guest powered itself off. libvirt also logs a foreign SIGTERM as a shutdown.</summary>
+    public bool TellsOfShutdown() =>
+        Tails().Any(tail => ReasonOfEnd(tail, _startedAt) == "shutdown" && IsSignalOfLibvirt(tail) != false);
+
+    /// <summary>Whether libvirt has told QEMU to exit, as it does after a shutdown.</summary>
+    public bool WasEndedByLibvirt() => Tails().Any(tail => IsSignalOfLibvirt(tail) == true);
+
     /// <inheritdoc />
     public void Dispose() => _held.ForEach(folder => folder.Dispose());
 
@@ -70,6 +81,16 @@ internal sealed partial class DomainLog : IDisposable
 
     /// <summary>When the newest run began; null if the log tells of none, or of its end.</summary>
     private static string? StartOfOpenRun(string text) => StartOrEnd().Matches(text) is [.., { Groups: var last }] && !last["reason"].Success ? last["at"].Value : null;
+
+    /// <summary>Whether libvirt has sent the signal that QEMU exited on; null if there was none.</summary>
+    private static bool? IsSignalOfLibvirt(string tail)
+    {
+        var run = tail[Math.Max(0, tail.LastIndexOf(": starting up ", StringComparison.Ordinal))..];
+        if (Signal().Match(run) is not { Success: true } signal)
+            return null;
+        return int.TryParse(signal.Groups["pid"].Value, CultureInfo.InvariantCulture, out var sender)
+            && ProcessStat.Read(sender)?.Name is "libvirtd" or "virtqemud";
+    }
 
     private static bool TakesLines(string path)
     {
@@ -107,4 +128,7 @@ internal sealed partial class DomainLog : IDisposable
 
     [GeneratedRegex(@"(?<at>[0-9-]{10} [0-9:.]{12})\+0000: (starting up |shutting down, reason=(?<reason>\w+))")]
     private static partial Regex StartOrEnd();
+
+    [GeneratedRegex(@"terminating on signal [0-9]+( from pid (?<pid>[0-9]+))?")]
+    private static partial Regex Signal();
 }

@@ -11,6 +11,9 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt;
 /// <param name="Token">The token of the migration, as the environment of a guest has it.</param>
 internal sealed record LibvirtDestination(string Uri, string Host, string Node, string RunDirectory, string Token)
 {
+    /// <summary>Whether the domain is the administrator's own, so that only AkkaHa's metadata may change.</summary>
+    public bool KeepsDomain { get; init; }
+
     /// <summary>Reads what another node has said; null if its hypervisor is not libvirt.</summary>
     public static LibvirtDestination? Parse(string address)
     {

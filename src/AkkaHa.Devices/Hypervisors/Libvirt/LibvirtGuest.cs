@@ -1,13 +1,18 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
 /// <summary>A guest of this node's libvirt.</summary>
-internal sealed class LibvirtGuest(string name, string domain, Guid uuid, WatchedProcess process) : ProcessGuest(name, uuid, process)
+internal sealed class LibvirtGuest(string name, string domain, Guid uuid, WatchedProcess process, LibvirtFiles files)
+    : ProcessGuest(name, uuid, process)
 {
     /// <summary>What libvirt calls it.</summary>
     public string Domain => domain;
+
+    /// <summary>A generated domain has its token in the environment, a managed one in its live metadata.</summary>
+    public override Token? Token => (field ??= TokenInStatusFile()) ?? base.Token;
 
     /// <summary>Whether it is known to be no leftover of a start: it has run, or is about to be let run.</summary>
     public bool IsClaimed { get; set; }
@@ -26,4 +31,16 @@ internal sealed class LibvirtGuest(string name, string domain, Guid uuid, Watche
 
     /// <summary>Ends when everybody who watches was told of its end.</summary>
     public TaskCompletionSource<GuestExitReason> EndTold { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private Token? TokenInStatusFile()
+    {
+        try
+        {
+            return DomainMarker.TokenIn(File.ReadAllText(files.Local(files.Status(domain))));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
 }

@@ -24,6 +24,12 @@ public sealed record LibvirtSettings(NodeName Node, string Uri, string RunDirect
     /// <summary>Whether a guest's memory travels encrypted, with libvirt's own certificates.</summary>
     public bool MigratesOverTls { get; init; }
 
+    /// <summary>A directory that survives a reboot, for the XML of domains that were undefined here.</summary>
+    public string StateDirectory { get; init; } = RunDirectory;
+
+    /// <summary>The directories in which all nodes see the same files.</summary>
+    public IReadOnlyList<string> SharedDirectories { get; init; } = [];
+
     /// <summary>How long libvirt and its guests may take to answer.</summary>
     public QmpTimeouts Timeouts { get; init; } = new();
 

@@ -15,6 +15,9 @@ internal sealed record VirshAnswer(string Output, string? Problem)
 /// <summary>Talks to libvirt through its shell.</summary>
 internal sealed class Virsh(string uri, IToolRunner tools)
 {
+    // More than the longest string that libvirt's protocol carries, so that no XML is cut short.
+    private const int MaxOutputBytes = 8 * 1024 * 1024;
+
     // Texts are told apart by their English words.
     private static readonly Dictionary<string, string?> Environment = new() { ["LC_ALL"] = "C", ["LANGUAGE"] = null };
 
@@ -33,7 +36,12 @@ internal sealed class Virsh(string uri, IToolRunner tools)
     {
         try
         {
-            var command = new ToolCommand("virsh", ["--quiet", "--connect", uri, .. arguments], timeout) { Input = input, Environment = Environment };
+            var command = new ToolCommand("virsh", ["--quiet", "--connect", uri, .. arguments], timeout)
+            {
+                Input = input,
+                Environment = Environment,
+                OutputLimitBytes = MaxOutputBytes,
+            };
             var result = await tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
             if (result.Succeeded)
                 return new VirshAnswer(result.Output, null);

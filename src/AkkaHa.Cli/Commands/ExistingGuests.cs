@@ -1,0 +1,219 @@
+using System.Globalization;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Operator;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Cli.Commands;
+
+/// <summary>What was typed for <c>akkaha add</c>.</summary>
+/// <param name="Guest">The guest's name or id; null for <c>--all</c>.</param>
+/// <param name="Id">The id that it is to get.</param>
+/// <param name="Change">Applies the other options to a definition.</param>
+internal sealed record AddRequest(string? Guest, ResourceId? Id, Func<ResourceDefinition, ResourceDefinition> Change)
+{
+    public RequestedState? State { get; init; }
+
+    public NodeName? Node { get; init; }
+
+    public bool IsDryRun { get; init; }
+}
+
+/// <summary>Adds guests that exist on a node already, after every node has checked them.</summary>
+internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoint, AddRequest request)
+{
+    private const int FirstNumber = 100;
+
+    private sealed record Copy(NodeName Node, FoundGuest Guest);
+
+    private sealed record Candidate(FoundGuest Guest, AddResource Command, List<NodeName> AlsoOn);
+
+    private bool IsAll => request.Guest is null;
+
+    public async Task<(List<AddResource> Added, int ExitCode)> AddAsync()
+    {
+        var report = await FindAsync().ConfigureAwait(false);
+        var candidates = await ChooseAsync(report).ConfigureAwait(false);
+        var followed = candidates.Select(each => each.Command.Definition).Where(IsFollowed).ToList();
+        if (followed.Count > 0 && report.Nodes.Find(node => !node.KnowsDrivers) is { } older)
+            throw new OperatorException(
+                $"Nothing was added: upgrade AkkaHa on all nodes first, {older.Node} included.");
+        var readiness = followed.Count == 0 ? null : await client.Readiness(endpoint, followed).ConfigureAwait(false);
+        var (added, code) = (new List<AddResource>(), ExitCodes.Ok);
+        foreach (var candidate in candidates)
+        {
+            try
+            {
+                var checks = IsFollowed(candidate.Command.Definition) ? readiness : null;
+                if (await AddAsync(candidate, checks).ConfigureAwait(false))
+                    added.Add(candidate.Command);
+            }
+            catch (OperatorException e) when (IsAll)
+            {
+                Console.Error.WriteLine($"{candidate.Guest.Name}: {e.Message}");
+                code = ExitCodes.Failed;
+            }
+        }
+
+        if (IsAll && !report.Silent.IsEmpty)
+            Console.WriteLine($"{string.Join(", ", report.Silent)} did not answer.");
+        if (request.IsDryRun)
+            Console.WriteLine("Dry run: nothing was changed.");
+        else if (IsAll)
+            Console.WriteLine($"Guests added: {added.Count}.");
+        return (added, code);
+    }
+
+    private async Task<bool> AddAsync(Candidate candidate, ReadinessReport? checks)
+    {
+        var (guest, command, _) = candidate;
+        var id = command.Definition.Id;
+        var others = checks?.Nodes.FindAll(node => node.Node != command.Node) ?? [];
+        var isStuck = !others.IsEmpty && others.TrueForAll(node => node.CannotRun.ContainsKey(id));
+        var subject = $"{guest.Name}, which {(guest.IsOff ? "is shut off" : "runs")} on {command.Node},";
+        if (isStuck && IsAll)
+        {
+            Console.WriteLine($"{subject} is skipped: no other node can run it.");
+            Print(Checks(checks, id));
+            return false;
+        }
+
+        if (request.IsDryRun)
+        {
+            Console.WriteLine($"{subject} would become {id}");
+        }
+        else
+        {
+            var entry = await client.TakeOver(endpoint, command, FoundGuestsRequest.ClientTimeout)
+                .ConfigureAwait(false);
+            var runsOn = !guest.IsOff && command.Requested != RequestedState.Stopped ? " and runs on" : "";
+            Console.WriteLine($"committed as entry {entry.Index}: {subject} is {id} now{runsOn}");
+        }
+
+        Print(Changes(candidate).Concat(Checks(checks, id)));
+        if (isStuck)
+            Console.Error.WriteLine($"WARNING: {guest.Name} cannot fail over until another node can run it.");
+        return !request.IsDryRun;
+    }
+
+    private IEnumerable<string> Changes(Candidate candidate)
+    {
+        var (guest, command, alsoOn) = candidate;
+        foreach (var change in guest.Changes)
+            yield return change;
+        foreach (var node in alsoOn)
+            yield return $"Its definition on {node} is removed; a copy stays in that node's data directory.";
+        if (!guest.Losses.IsEmpty)
+            yield return $"From its next start on it is without: {string.Join(", ", guest.Losses)}.";
+        if (guest.IsOff && request.State is null)
+            yield return $"It stays off. To start it: akkaha set {command.Definition.Id} --state started";
+    }
+
+    private static IEnumerable<string> Checks(ReadinessReport? checks, ResourceId id)
+    {
+        foreach (var (node, cannotRun) in checks?.Nodes ?? [])
+            yield return cannotRun.TryGetValue(id, out var why)
+                ? $"{node} cannot run it: {why}."
+                : $"{node} can run it.";
+        foreach (var node in checks?.Silent ?? [])
+            yield return $"{node} did not answer, and was not checked.";
+    }
+
+    private static void Print(IEnumerable<string> lines)
+    {
+        foreach (var line in lines)
+            Console.WriteLine($"  {line}");
+    }
+
+    private static bool IsFollowed(ResourceDefinition guest) => guest.Driver is { IsFollowed: true };
+
+    private async Task<FoundGuestsReport> FindAsync()
+    {
+        try
+        {
+            return await client.FoundGuests(endpoint, FoundGuestsRequest.ClientTimeout).ConfigureAwait(false);
+        }
+        catch (OperatorException e) when (!IsAll)
+        {
+            throw new FormatException(
+                "No disk is given: expected --disk STORAGE:PATH once at least, or --from FILE. "
+                + $"Whether the guest runs already could not be asked: {e.Message}",
+                e);
+        }
+    }
+
+    private async Task<List<Candidate>> ChooseAsync(FoundGuestsReport report)
+    {
+        var all = report.Nodes.SelectMany(node => node.Guests, (node, guest) => new Copy(node.Node, guest)).ToList();
+        var known = await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
+        var taken = known.Resources.Select(resource => resource.Id.Number)
+            .Concat(all.Where(copy => copy.Guest.HasId).Select(copy => copy.Guest.Definition.Id.Number)).ToHashSet();
+        if (request.Guest is { } wanted)
+        {
+            var meant = all.FindAll(copy => copy.Guest.Name == wanted) is { Count: > 0 } named
+                ? named
+                : all.FindAll(copy => copy.Guest.HasId && copy.Guest.Definition.Id == request.Id);
+            if (meant.Count == 0 && known.Resources.Find(each => each.Definition.Name == wanted) is { } managed)
+                throw new FormatException($"{wanted} is managed already, as {managed.Id}. 'akkaha set' changes it.");
+            return meant.Count == 0
+                ? throw new FormatException(NotFound(report, wanted, request.Id))
+                : [Choose(meant, taken)];
+        }
+
+        List<Candidate> candidates = [];
+        foreach (var copies in all.GroupBy(copy => copy.Guest.Name).OrderBy(same => same.Key, StringComparer.Ordinal))
+        {
+            try
+            {
+                if (request.Node is null || copies.Any(copy => copy.Node == request.Node))
+                    candidates.Add(Choose([.. copies], taken));
+            }
+            catch (FormatException e)
+            {
+                Console.WriteLine(e.Message);
+            }
+        }
+
+        return candidates;
+    }
+
+    /// <summary>Picks the copy that runs, or the only one.</summary>
+    /// <exception cref="FormatException">It is unclear which is meant, or it cannot be added.</exception>
+    private Candidate Choose(List<Copy> copies, HashSet<int> taken)
+    {
+        static string Nodes(List<Copy> copies) => string.Join(" and ", copies.Select(copy => copy.Node));
+        var name = copies[0].Guest.Name;
+        var running = copies.FindAll(copy => !copy.Guest.IsOff);
+        if (running.Count > 1)
+            throw new FormatException(
+                $"'{name}' runs more than once: on {Nodes(running)}. Shut all but one down first.");
+        var meant = running.Count == 1 ? running : copies.FindAll(copy => copy.Node == (request.Node ?? copy.Node));
+        if (meant is not [var (node, guest)])
+            throw new FormatException(
+                $"{name} is defined on {Nodes(copies)}. Name the definition to keep with --on NODE.");
+        var refused = $"{name} {(guest.IsOff ? "is defined" : "runs")} on {node} and was not added.";
+        if (guest.Obstacle is { } obstacle)
+            throw new FormatException($"{refused} {obstacle}");
+        var definition = request.Change(guest.Definition);
+        if (IsFollowed(definition) && !definition.HasHardwareOf(guest.Definition))
+            throw new FormatException($"{refused} Its hardware is set with 'virsh edit', not with options of 'add'.");
+        var id = request.Id
+            ?? (guest.HasId
+                ? definition.Id
+                : ResourceId.Vm(Enumerable.Range(FirstNumber, taken.Count + 1).First(taken.Add)));
+        var state = request.State ?? (guest.IsOff ? RequestedState.Stopped : RequestedState.Started);
+        var alsoOn = copies.Where(copy => copy.Node != node && copy.Guest.Definition.Uuid == definition.Uuid);
+        var command = new AddResource(definition with { Id = id }, state) { Node = node };
+        return new Candidate(guest, command, [.. alsoOn.Select(copy => copy.Node)]);
+    }
+
+    // On a host of Proxmox the guest's own file says what it is.
+    private static string NotFound(FoundGuestsReport report, string wanted, ResourceId? given)
+    {
+        var file = string.Create(CultureInfo.InvariantCulture, $"/etc/pve/qemu-server/{given?.Number}.conf");
+        if (given is { } id && File.Exists(file))
+            return $"No disk is given. Proxmox knows {id}: shut it down there, then type: akkaha import {file} --state started";
+        var silent = report.Silent.IsEmpty ? "" : $" {string.Join(", ", report.Silent)} did not answer.";
+        return $"No disk is given, and no guest '{wanted}' runs that is not HA's already.{silent} For a new one say --disk STORAGE:PATH or --from FILE; 'akkaha add' alone lists those that run.";
+    }
+}

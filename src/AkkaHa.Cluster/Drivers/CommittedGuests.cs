@@ -1,0 +1,38 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.State;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Cluster.Drivers;
+
+/// <summary>
+/// The guests that name a driver, as the acting CRM has them. The local replica would not do: it can be far behind
+/// after a reboot, and a node without a vote has none.
+/// </summary>
+internal sealed class CommittedGuests(DriverContext node)
+{
+    private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(3);
+
+    private long _digest;
+
+    public ImmutableList<ResourceRecord> All { get; private set; } = [];
+
+    /// <summary>Asks the CRM. Returns false, and keeps the list, if none answers.</summary>
+    public async Task<bool> RefreshAsync(CancellationToken stop)
+    {
+        try
+        {
+            var query = new ResourceQuery(null) { DriverDigest = _digest };
+            var answer = await node.Ask(query, _timeout, stop).ConfigureAwait(false);
+            if (answer is not ResourceReply { IsStale: false } reply)
+                return false;
+            if (reply.Digest == 0 || reply.Digest != _digest)
+                (All, _digest) = (reply.Resources.FindAll(guest => guest.Definition.Driver is not null), reply.Digest);
+            return true;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException && !stop.IsCancellationRequested)
+        {
+            // A timeout, or an actor system that is shutting down.
+            return false;
+        }
+    }
+}

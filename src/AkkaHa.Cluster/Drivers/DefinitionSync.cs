@@ -1,0 +1,92 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using AkkaHa.Cluster.Events;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Cluster.Drivers;
+
+/// <summary>Polls one driver's definitions on this node, and hands back the guests that were removed.</summary>
+internal sealed class DefinitionSync(DriverContext node, string driver, IDefinitionStore store)
+{
+    private static readonly TimeSpan _poll = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan _releaseRetry = TimeSpan.FromSeconds(5);
+
+    private readonly CommittedGuests _committed = new(node);
+    private readonly ConcurrentDictionary<Guid, GuestSync> _syncs = new();
+    private ImmutableList<ResourceRecord> _guests = [];
+    private ImmutableList<ResourceDefinition> _removed = [];
+    private Task _releasing = Task.CompletedTask;
+
+    // Guests may have been removed while the daemon was down.
+    private bool _isReleaseDue = true;
+
+    public IEnumerable<string> Warnings =>
+        _syncs.Values.Select(sync => sync.Warning).OfType<string>().Order(StringComparer.Ordinal);
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        var wasFresh = false;
+        while (true)
+        {
+            await Task.Delay(_poll, node.Time, stop).ConfigureAwait(false);
+
+            // Taken first, so that a guest's next step sees the update that its last step has committed.
+            var busy = _syncs.Where(sync => sync.Value.IsBusy).Select(sync => sync.Key).ToHashSet();
+            var isFresh = await _committed.RefreshAsync(stop).ConfigureAwait(false);
+            if (isFresh)
+                Learn(wasFresh);
+            wasFresh = isFresh;
+
+            // Each guest goes at its own pace: one whose storage hangs must not delay the others.
+            foreach (var guest in _guests.Where(guest => !busy.Contains(guest.Definition.Uuid)))
+                _syncs.GetOrAdd(guest.Definition.Uuid, _ => new GuestSync(node, store)).Step(guest, isFresh, stop);
+            if (isFresh && _isReleaseDue && _releasing.IsCompleted)
+                _releasing = ReleaseAsync(stop);
+        }
+    }
+
+    private void Learn(bool wasFresh)
+    {
+        var before = _guests;
+        _guests = _committed.All.FindAll(guest =>
+            guest.Definition.Driver is { IsFollowed: true } its && its.Name == driver);
+        store.Know(_guests.ConvertAll(guest => guest.Definition));
+        foreach (var gone in before.ExceptBy(_guests.Select(UuidOf), UuidOf))
+        {
+            _syncs.TryRemove(UuidOf(gone), out _);
+            _isReleaseDue = true;
+
+            // After a gap the guest may have moved before it was removed.
+            if (wasFresh && gone.LastNode == node.Self)
+                _removed = _removed.Add(gone.Definition);
+        }
+
+        static Guid UuidOf(ResourceRecord guest) => guest.Definition.Uuid;
+    }
+
+    private async Task ReleaseAsync(CancellationToken stop)
+    {
+        var owned = _removed;
+        (_removed, _isReleaseDue) = ([], false);
+        try
+        {
+            foreach (var done in await store.ReleaseAsync(owned, stop).ConfigureAwait(false))
+                node.Record(new RecordEvent(EventKinds.GuestDefinition, node.Self.Value, done));
+        }
+        catch (IOException e)
+        {
+            foreach (var guest in owned)
+            {
+                var text = $"{guest.Name} may not have been handed back to {driver} in full: {e.Message}";
+                node.Record(new RecordEvent(EventKinds.GuestDefinition, guest.Id.ToString(), text));
+            }
+
+            // By the next attempt an administrator may have moved them, so they no longer count as owned.
+            await Task.Delay(_releaseRetry, node.Time, stop).ConfigureAwait(false);
+            _isReleaseDue = true;
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using System.Collections.Immutable;
+using AkkaHa.Cluster.Events;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Storage;
+
+namespace AkkaHa.Cluster.Drivers;
+
+/// <summary>How the work of the drivers reaches the cluster, whichever actor system the node has at the time.</summary>
+/// <param name="Self">This node.</param>
+/// <param name="Storages">Its storages.</param>
+/// <param name="Ask">Sends an operator's message to its gateway.</param>
+/// <param name="Record">Records an event.</param>
+/// <param name="Time">The clock.</param>
+public sealed record DriverContext(
+    NodeName Self,
+    IReadOnlyCollection<StorageDefinition> Storages,
+    Func<object, TimeSpan, CancellationToken, Task<object>> Ask,
+    Action<RecordEvent> Record,
+    TimeProvider Time)
+{
+    /// <summary>Whether the cluster is armed. A disarmed one follows changes, and makes none.</summary>
+    public Func<bool> IsArmed { get; init; } = () => true;
+}
+
+/// <summary>Runs a node's background work for guests that name a driver: replication and readiness checks.</summary>
+public sealed class DriverServices : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _stop = new();
+    private readonly List<DefinitionSync> _syncs;
+    private readonly ReadinessMonitor _readiness;
+    private readonly Task _running;
+
+    /// <summary>Starts the work.</summary>
+    public DriverServices(DriverContext node, IHypervisor drivers, IVmHost host)
+    {
+        _readiness = new ReadinessMonitor(node, host);
+        _syncs =
+        [
+            .. from driver in DriverSet.Members(drivers)
+               where driver.Definitions is not null
+               select new DefinitionSync(node, driver.Kind, driver.Definitions!),
+        ];
+        _running = drivers is NoHypervisor
+            ? Task.CompletedTask
+            : Task.WhenAll(_syncs.Select(sync => sync.RunAsync(_stop.Token)).Append(_readiness.RunAsync(_stop.Token)));
+    }
+
+    /// <inheritdoc cref="NodeReport.CannotRun" />
+    public ImmutableSortedDictionary<ResourceId, string> CannotRun => _readiness.CannotRun;
+
+    /// <summary>The changes that are not replicated, a message each.</summary>
+    public IEnumerable<string> Warnings => _syncs.SelectMany(sync => sync.Warnings);
+
+    /// <inheritdoc />
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _stop.Dispose();
+    }
+}

@@ -1,0 +1,101 @@
+using AkkaHa.Cluster.Events;
+using AkkaHa.Cluster.Lrm;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.Node;
+using AkkaHa.Core.State;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Cluster.Drivers;
+
+/// <summary>Carries out this node's <see cref="DefinitionDuty"/> for one guest, a step at a time.</summary>
+internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
+{
+    // A guest can write its own firmware state, and must not be able to flood the log that way.
+    private const double UpdateBurst = 120;
+
+    private static readonly TimeSpan _updateInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan _commitTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan _retry = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan _alertAfter = TimeSpan.FromSeconds(30);
+
+    private Task _step = Task.CompletedTask;
+    private double _updatesLeft = UpdateBurst;
+    private long _refilledAt = node.Time.GetTimestamp();
+    private long? _failingSince;
+    private bool _hasAlerted;
+
+    public bool IsBusy => !_step.IsCompleted;
+
+    public string? Warning { get; private set; }
+
+    /// <summary>Begins a step. With a record that is not fresh, it only looks for changes to warn about.</summary>
+    public void Step(ResourceRecord guest, bool isFresh, CancellationToken stop) =>
+        _step = RunAsync(guest, isFresh, stop);
+
+    private async Task RunAsync(ResourceRecord guest, bool isFresh, CancellationToken stop)
+    {
+        var duty = DefinitionDuties.Of(guest, node.Self);
+        var mayChange = isFresh && node.IsArmed();
+        string? problem = null;
+        if (mayChange && duty == DefinitionDuty.Keep)
+            await TryAsync("it cannot be defined", () => store.DefineAsync(guest.Definition, stop))
+                .ConfigureAwait(false);
+        if (mayChange && duty == DefinitionDuty.Drop)
+            await TryAsync("a stale definition may be left", () => DropAsync(guest, stop)).ConfigureAwait(false);
+        if (duty is DefinitionDuty.Keep or DefinitionDuty.Follow)
+            await TryAsync("changes are not replicated", () => FollowAsync(guest, isFresh, stop)).ConfigureAwait(false);
+
+        Warning = problem;
+        if (problem is null)
+        {
+            (_failingSince, _hasAlerted) = (null, false);
+            return;
+        }
+
+        _failingSince ??= node.Time.GetTimestamp();
+        if (!_hasAlerted && duty != DefinitionDuty.Drop && node.Time.GetElapsedTime(_failingSince.Value) >= _alertAfter)
+        {
+            _hasAlerted = true;
+            node.Record(new RecordEvent(EventKinds.NoFailover, guest.Id.ToString(), problem));
+        }
+
+        await Task.Delay(_retry, node.Time, stop).ConfigureAwait(false);
+
+        async Task TryAsync(string consequence, Func<Task> work)
+        {
+            try
+            {
+                await work().ConfigureAwait(false);
+            }
+            catch (Exception e) when (e is not OutOfMemoryException && !stop.IsCancellationRequested)
+            {
+                problem = $"{guest.Id} ({guest.Definition.Name}) on {node.Self}: {consequence}: {e.Message}";
+            }
+        }
+    }
+
+    private async Task DropAsync(ResourceRecord guest, CancellationToken stop)
+    {
+        if (await store.UndefineAsync(guest.Definition, stop).ConfigureAwait(false) is { } done)
+            node.Record(new RecordEvent(EventKinds.GuestDefinition, guest.Id.ToString(), done));
+    }
+
+    private async Task FollowAsync(ResourceRecord guest, bool isFresh, CancellationToken stop)
+    {
+        var isStopped = guest.Requested == RequestedState.Stopped;
+        if (await store.ReadAsync(guest.Definition, isStopped, stop).ConfigureAwait(false) is not { } read
+            || DefinitionDuties.Update(guest, FoundGuests.OnSharedStorages(read, node.Storages)) is not { } update)
+            return;
+        if (!isFresh)
+            throw new IOException("no CRM answers");
+        var refill = node.Time.GetElapsedTime(_refilledAt) / _updateInterval;
+        (_updatesLeft, _refilledAt) = (Math.Min(UpdateBurst, _updatesLeft + refill), node.Time.GetTimestamp());
+        if (_updatesLeft < 1)
+            throw new IOException("it changes too often, so updates are delayed");
+        var submit = new Submit(update) { By = $"{read.Driver!.Name}@{node.Self}" };
+        if (await node.Ask(submit, _commitTimeout, stop).ConfigureAwait(false) is CommandRefused refused)
+            throw new IOException(refused.Reason);
+        _updatesLeft--;
+    }
+}

@@ -1,0 +1,54 @@
+using System.Collections.Immutable;
+using AkkaHa.Cluster.Lrm;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
+
+namespace AkkaHa.Cluster.Drivers;
+
+/// <summary>Keeps checking whether this node could start each guest that names a driver.</summary>
+internal sealed class ReadinessMonitor(DriverContext node, IVmHost host)
+{
+    // A failed check keeps a guest off this node, so it is repeated at every poll.
+    private static readonly TimeSpan _poll = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan _recheck = TimeSpan.FromMinutes(1);
+
+    private readonly CommittedGuests _guests = new(node);
+    private readonly Dictionary<ResourceId, long> _passed = [];
+
+    public ImmutableSortedDictionary<ResourceId, string> CannotRun { get; private set; } =
+        ImmutableSortedDictionary<ResourceId, string>.Empty;
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        var clearedAt = node.Time.GetTimestamp();
+        while (true)
+        {
+            await Task.Delay(_poll, node.Time, stop).ConfigureAwait(false);
+            await _guests.RefreshAsync(stop).ConfigureAwait(false);
+            if (node.Time.GetElapsedTime(clearedAt) >= _recheck)
+            {
+                _passed.Clear();
+                clearedAt = node.Time.GetTimestamp();
+            }
+
+            await CheckAsync(stop).ConfigureAwait(false);
+        }
+    }
+
+    private async Task CheckAsync(CancellationToken stop)
+    {
+        var due = _guests.All.FindAll(guest => _passed.GetValueOrDefault(guest.Id, -1) != guest.ChangedIndex);
+        try
+        {
+            var definitions = due.ConvertAll(guest => ResourceActor.Definition(guest.Definition));
+            CannotRun = await host.CheckAsync(definitions, stop).WaitAsync(stop).ConfigureAwait(false);
+            foreach (var guest in due.Where(guest => !CannotRun.ContainsKey(guest.Id)))
+                _passed[guest.Id] = guest.ChangedIndex;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException && !stop.IsCancellationRequested)
+        {
+            // A check that is broken must not prevent a failover.
+            CannotRun = CannotRun.Clear();
+        }
+    }
+}

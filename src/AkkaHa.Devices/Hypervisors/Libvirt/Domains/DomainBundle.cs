@@ -1,0 +1,63 @@
+using System.IO.Compression;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Xml.Linq;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+
+/// <summary>The metadata of one snapshot, as <c>virsh snapshot-dumpxml</c> prints it.</summary>
+internal sealed record DomainSnapshot(string Name, string Xml, bool IsCurrent);
+
+/// <summary>All that the cluster replicates of a domain: the content of its <see cref="DriverDefinition"/>.</summary>
+/// <param name="Xml">The persistent XML with its passwords, without AkkaHa's metadata.</param>
+/// <param name="LiveDevices">The devices in which the running guest differs from it.</param>
+/// <param name="Snapshots">The snapshots, parents first.</param>
+/// <param name="State">UEFI variables and TPM state (<see cref="FirmwareState"/>).</param>
+/// <param name="PciModels">Vendor and device id of each passed-through PCI address.</param>
+/// <param name="HadAutostart">Whether autostart was on before the domain was added.</param>
+internal sealed partial record DomainBundle(
+    string Xml,
+    IReadOnlyList<string> LiveDevices,
+    IReadOnlyList<DomainSnapshot> Snapshots,
+    Dictionary<string, byte[]> State,
+    Dictionary<string, string> PciModels,
+    bool HadAutostart)
+{
+    public const string Driver = "libvirt";
+    public const int Version = 1;
+
+    /// <summary>Reads a definition.</summary>
+    /// <exception cref="IOException">It is damaged, or of a later version.</exception>
+    public static DomainBundle Decode(DriverDefinition definition)
+    {
+        if (definition.Version != Version)
+            throw new IOException($"its definition has the unknown format {definition.Version}; upgrade AkkaHa here");
+        try
+        {
+            using var packed = new MemoryStream(Convert.FromBase64String(definition.Content));
+            using var json = new BrotliStream(packed, CompressionMode.Decompress);
+            return JsonSerializer.Deserialize(json, BundleJson.Default.DomainBundle) ?? throw new JsonException("null");
+        }
+        catch (Exception e) when (e is FormatException or JsonException or InvalidOperationException)
+        {
+            throw new IOException($"its definition is damaged: {e.Message}", e);
+        }
+    }
+
+    public string Encode()
+    {
+        // Each snapshot repeats the domain, and UEFI variable stores are mostly empty.
+        using var packed = new MemoryStream();
+        using (var json = new BrotliStream(packed, CompressionLevel.Optimal))
+            json.Write(JsonSerializer.SerializeToUtf8Bytes(this, BundleJson.Default.DomainBundle));
+        return Convert.ToBase64String(packed.ToArray());
+    }
+
+    /// <summary>The domain that a failover starts.</summary>
+    public XElement Effective() => LiveChanges.Apply(DomainElements.Parse(Xml), LiveDevices);
+
+    [JsonSourceGenerationOptions(RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+    [JsonSerializable(typeof(DomainBundle))]
+    private sealed partial class BundleJson : JsonSerializerContext;
+}

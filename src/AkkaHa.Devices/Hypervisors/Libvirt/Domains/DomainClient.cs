@@ -1,0 +1,138 @@
+using System.Xml.Linq;
+
+namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+
+/// <summary>libvirt did not answer. That is the node's problem, not the guest's.</summary>
+internal sealed class LibvirtUnreachableException(string message) : IOException(message);
+
+/// <summary>A domain as this host's libvirt has it.</summary>
+/// <param name="Xml">Its persistent XML without AkkaHa's metadata; for a transient domain, its live XML.</param>
+/// <param name="Marker">That metadata.</param>
+/// <param name="LiveDevices">Its <see cref="LiveChanges"/>; null unless it runs.</param>
+internal sealed record LocalDomain(string Xml, DomainMarker? Marker, IReadOnlyList<string>? LiveDevices)
+{
+    public required string Name { get; init; }
+
+    public bool IsPersistent { get; init; }
+
+    public bool HasAutostart { get; init; }
+
+    public bool HasManagedSave { get; init; }
+
+    public bool IsActive => LiveDevices is not null;
+}
+
+/// <summary>Reads and writes definitions with <c>virsh</c>. A failure is an <see cref="IOException"/>.</summary>
+internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
+{
+    /// <summary>Runs a command. Only a libvirt that does not answer throws; a refusal is returned.</summary>
+    public async Task<VirshAnswer> TryAsync(IReadOnlyList<string> command, string input = "")
+    {
+        // libvirt completes a command whether or not its client waits, so none is cancelled.
+        var answer = await virsh.RunAsync(input, timeout, CancellationToken.None, command).ConfigureAwait(false);
+        return answer.IsHeard ? answer : throw new LibvirtUnreachableException(answer.Problem!);
+    }
+
+    public async Task<string> RunAsync(IReadOnlyList<string> command, string input = "")
+    {
+        var answer = await TryAsync(command, input).ConfigureAwait(false);
+        return answer.Problem is { } problem ? throw new IOException(problem) : answer.Output;
+    }
+
+    public async Task<string[]> LinesAsync(params IReadOnlyList<string> command) =>
+        (await RunAsync(command).ConfigureAwait(false)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>The names of all domains by UUID.</summary>
+    public async Task<Dictionary<Guid, string>> ListAsync() =>
+        (await LinesAsync("list", "--all", "--uuid", "--name").ConfigureAwait(false))
+        .Select(line => line.Split(' ', 2, StringSplitOptions.TrimEntries))
+        .ToDictionary(columns => Guid.Parse(columns[0]), columns => columns[^1]);
+
+    /// <summary>The domain; null if libvirt does not have it.</summary>
+    public async Task<LocalDomain?> ReadAsync(Guid uuid)
+    {
+        string[] dump = ["dumpxml", $"{uuid}", "--security-info"];
+        var persistent = await TryAsync([.. dump, "--inactive"]).ConfigureAwait(false);
+        if (persistent.Problem is { } problem)
+            return (await ListAsync().ConfigureAwait(false)).ContainsKey(uuid) ? throw new IOException(problem) : null;
+        var live = await RunAsync([.. dump, "--migratable"]).ConfigureAwait(false);
+
+        // Last: a guest that has just crashed must not look like one that runs without its hot-plugged devices.
+        var info = (await LinesAsync("dominfo", $"{uuid}").ConfigureAwait(false))
+            .Select(line => line.Split(':', 2, StringSplitOptions.TrimEntries)).ToLookup(row => row[0], row => row[^1]);
+        var domain = DomainElements.Parse(persistent.Output);
+        var devices = info["Id"].Contains("-") ? null : LiveChanges.Between(domain, DomainElements.Parse(live));
+        return new LocalDomain(DomainMarker.Strip(persistent.Output), DomainMarker.Of(domain), devices)
+        {
+            Name = domain.DomainName(),
+            IsPersistent = info["Persistent"].Contains("yes"),
+            HasAutostart = info["Autostart"].Contains("enable"),
+            HasManagedSave = info["Managed save"].Contains("yes"),
+        };
+    }
+
+    public Task DefineAsync(string xml) => RunAsync(["define", "/dev/stdin"], xml);
+
+    public Task MarkAsync(Guid uuid, DomainMarker marker) => RunAsync(
+        ["metadata", $"{uuid}", DomainMarker.Uri, "--config", "--key", DomainMarker.Prefix, "--set",
+            $"{marker.ToXml()}"]);
+
+    public Task SetAutostartAsync(Guid uuid, bool isOn) =>
+        RunAsync(isOn ? ["autostart", $"{uuid}"] : ["autostart", "--disable", $"{uuid}"]);
+
+    /// <summary>Removes a definition. UEFI variables and TPM state stay: they may be on shared storage.</summary>
+    public Task UndefineAsync(Guid uuid, LocalDomain domain) => RunAsync(
+    [
+        "undefine", $"{uuid}", "--managed-save", "--snapshots-metadata", "--checkpoints-metadata", "--keep-nvram",
+        .. FirmwareState.TpmEmulators(DomainElements.Parse(domain.Xml)).Take(1).Select(_ => "--keep-tpm"),
+    ]);
+
+    public async Task<IReadOnlyList<DomainSnapshot>> SnapshotsAsync(Guid uuid)
+    {
+        var names = await LinesAsync("snapshot-list", $"{uuid}", "--name", "--topological").ConfigureAwait(false);
+        var current = names.Length == 0 ? null : await CurrentSnapshotAsync(uuid).ConfigureAwait(false);
+        List<DomainSnapshot> snapshots = [];
+        foreach (var name in names)
+        {
+            string[] dump = ["snapshot-dumpxml", $"{uuid}", "--security-info", "--snapshotname", name];
+            snapshots.Add(new DomainSnapshot(name, await RunAsync(dump).ConfigureAwait(false), name == current));
+        }
+
+        return snapshots;
+    }
+
+    public async Task RedefineSnapshotsAsync(Guid uuid, IEnumerable<DomainSnapshot> snapshots)
+    {
+        string[] redefine = ["snapshot-create", $"{uuid}", "/dev/stdin", "--redefine"];
+        foreach (var snapshot in snapshots)
+            await RunAsync(snapshot.IsCurrent ? [.. redefine, "--current"] : redefine, snapshot.Xml)
+                .ConfigureAwait(false);
+    }
+
+    /// <summary>Deletes the metadata of snapshots, and none of their data.</summary>
+    public async Task ForgetSnapshotsAsync(Guid uuid, IEnumerable<DomainSnapshot> snapshots)
+    {
+        foreach (var (name, _, _) in snapshots.Reverse())
+            await RunAsync(["snapshot-delete", $"{uuid}", "--metadata", "--snapshotname", name]).ConfigureAwait(false);
+    }
+
+    /// <summary>The path or URL of a <c>disk</c>; null if it has none, or if its volume is unknown here.</summary>
+    public async Task<string?> PathOfAsync(XElement disk)
+    {
+        if ((disk.Get("source", "pool"), disk.Get("source", "volume")) is not ({ } pool, { } volume))
+            return disk.SourcePath();
+        string[] lookup = ["vol-path", "--pool", pool, "--vol", volume];
+        var path = await TryAsync(lookup).ConfigureAwait(false);
+        if (path.Problem is not null)
+        {
+            // libvirt does not notice a volume that another host has created.
+            await TryAsync(["pool-refresh", "--pool", pool]).ConfigureAwait(false);
+            path = await TryAsync(lookup).ConfigureAwait(false);
+        }
+
+        return path.Problem is null ? path.Output.TrimEnd('\n') : null;
+    }
+
+    private async Task<string> CurrentSnapshotAsync(Guid uuid) =>
+        (await TryAsync(["snapshot-current", $"{uuid}", "--name"]).ConfigureAwait(false)).Output.TrimEnd('\n');
+}

@@ -1,0 +1,59 @@
+using System.Xml;
+using System.Xml.Linq;
+
+namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+
+/// <summary>Shorthands for reading domain XML.</summary>
+internal static class DomainElements
+{
+    /// <summary>Parses XML and keeps its white space.</summary>
+    /// <exception cref="IOException">It is malformed.</exception>
+    public static XElement Parse(string xml)
+    {
+        try
+        {
+            return XElement.Parse(xml, LoadOptions.PreserveWhitespace);
+        }
+        catch (XmlException e)
+        {
+            throw new IOException($"libvirt's XML cannot be read: {e.Message}", e);
+        }
+    }
+
+    public static string? Get(this XElement? element, string attribute) => element?.Attribute(attribute)?.Value;
+
+    public static string? Get(this XElement? parent, string child, string attribute) =>
+        parent?.Element(child).Get(attribute);
+
+    public static string DomainName(this XElement domain) => domain.Element("name")?.Value ?? "";
+
+    public static IEnumerable<XElement> Devices(this XElement domain) => domain.Elements("devices").Elements();
+
+    public static IEnumerable<XElement> Devices(this XElement domain, string kind) =>
+        domain.Elements("devices").Elements(kind);
+
+    public static string Text(this XElement element) => element.ToString(SaveOptions.DisableFormatting);
+
+    /// <summary>Whether the guest can write a <c>disk</c>.</summary>
+    public static bool IsWritable(this XElement disk) =>
+        disk.Element("readonly") is null && disk.Get("device") != "cdrom";
+
+    /// <summary>The path or URL of a <c>disk</c> or <c>backingStore</c>; null for a volume or an empty drive.</summary>
+    public static string? SourcePath(this XElement disk)
+    {
+        var source = disk.Element("source");
+        var (name, host) = (source.Get("name"), source.Get("host", "name"));
+        var server = host?.Contains(':', StringComparison.Ordinal) == true ? $"[{host}]" : host;
+        var port = source.Get("host", "port") is { } number ? $":{number}" : "";
+        return source.Get("protocol") switch
+        {
+            null => source.Get("file") ?? source.Get("dev"),
+            "rbd" => $"rbd:{name}",
+            var protocol => server is null ? null : $"{protocol}://{server}{port}/{name}",
+        };
+    }
+
+    /// <summary>Identifies what a <c>disk</c> reads and writes, whatever its type.</summary>
+    public static string SourceKey(this XElement disk) =>
+        disk.SourcePath() ?? $"{disk.Get("source", "pool")}/{disk.Get("source", "volume")}";
+}

@@ -1,0 +1,178 @@
+using System.Collections.Concurrent;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+
+/// <summary>The managed domains of this host. Starts, migrations and replication take turns on each.</summary>
+internal sealed class DomainStore(LibvirtSettings settings, DomainClient client, LibvirtFiles files, TimeProvider time)
+    : IDefinitionStore
+{
+    private static readonly TimeSpan _commitTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan _commitPoll = TimeSpan.FromMilliseconds(50);
+
+    private readonly ConcurrentDictionary<Guid, (ManagedDomain Domain, SemaphoreSlim Turn)> _domains = new();
+    private readonly ConcurrentDictionary<Guid, bool> _everManaged = new();
+    private volatile Dictionary<Guid, DriverDefinition> _committed = [];
+    private Listing? _listed;
+
+    private sealed record Listing(string Stamp, Task<Dictionary<Guid, string>> Domains);
+
+    public void Know(IReadOnlyList<ResourceDefinition> committed)
+    {
+        _committed = committed.ToDictionary(guest => guest.Uuid, guest => guest.Driver!);
+        foreach (var guest in committed)
+            _everManaged.TryAdd(guest.Uuid, true);
+    }
+
+    public Task DefineAsync(ResourceDefinition committed, CancellationToken cancellationToken) =>
+        WithAsync(committed.Uuid, domain => domain.DefineAsync(committed.Id, committed.Driver!), cancellationToken);
+
+    public async Task<ResourceDefinition?> ReadAsync(
+        ResourceDefinition committed, bool isStopped, CancellationToken cancellationToken)
+    {
+        var driver = committed.Driver!;
+        var guest = await WithAsync(committed.Uuid, domain => domain.ReadAsync(driver, isStopped), cancellationToken)
+            .ConfigureAwait(false);
+        if (guest is null)
+            return null;
+
+        // 'virsh domrename' renames the resource, unless an operator has given it a name of its own.
+        var isRenamed = guest.Name != committed.Name && guest.Driver!.Content != driver.Content
+            && DomainBundle.Decode(driver).Effective().DomainName() == committed.Name;
+        return committed.WithGuest(guest) with { Name = isRenamed ? guest.Name : committed.Name };
+    }
+
+    public async Task<string?> UndefineAsync(ResourceDefinition committed, CancellationToken cancellationToken) =>
+        (await ListAsync().ConfigureAwait(false)).ContainsKey(committed.Uuid)
+            ? await WithAsync(committed.Uuid, domain => domain.UndefineAsync(), cancellationToken).ConfigureAwait(false)
+            : null;
+
+    public async Task<IReadOnlyList<string>> ReleaseAsync(
+        IReadOnlyList<ResourceDefinition> owned, CancellationToken cancellationToken)
+    {
+        var local = await ListAsync().ConfigureAwait(false);
+        List<string?> done = [];
+        foreach (var uuid in owned.Select(guest => guest.Uuid).Union(local.Keys).Except(_committed.Keys))
+        {
+            var last = owned.LastOrDefault(guest => guest.Uuid == uuid);
+            done.Add(await WithAsync(uuid, each => each.ReleaseAsync(last), cancellationToken).ConfigureAwait(false));
+        }
+
+        return [.. done.OfType<string>()];
+    }
+
+    /// <inheritdoc cref="ManagedDomain.CaptureAsync" />
+    public Task<ResourceDefinition?> CaptureAsync(Guid uuid, CancellationToken cancellationToken) =>
+        WithAsync(uuid, domain => domain.CaptureAsync(), cancellationToken);
+
+    /// <summary>Defines the guest and has it created, so that nothing undefines it in between.</summary>
+    public async Task<VirshAnswer> StartAsync(
+        VmDefinition guest, Token token, Func<string, Task<VirshAnswer>> create, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await WithAsync(guest.Uuid, CreateAsync, cancellationToken).ConfigureAwait(false);
+        }
+        catch (IOException e)
+        {
+            return new VirshAnswer("", e.Message) { IsHeard = e is not LibvirtUnreachableException };
+        }
+
+        async Task<VirshAnswer> CreateAsync(ManagedDomain domain)
+        {
+            var xml = await domain.PrepareStartAsync(guest.Id, Newest(guest), token).ConfigureAwait(false);
+            cancellationToken.ThrowIfCancellationRequested();
+            return await create(xml).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Defines a guest that is about to arrive, so that it is never transient.</summary>
+    public Task ExpectAsync(VmDefinition guest, CancellationToken cancellationToken) =>
+        WithAsync(guest.Uuid, domain => domain.InstallAsync(guest.Id, Newest(guest)), cancellationToken);
+
+    /// <summary>Waits until the domain is committed as it is, and makes it migratable.</summary>
+    /// <exception cref="IOException">It must stay here.</exception>
+    public async Task BeginMigrationAsync(Guid uuid)
+    {
+        if (!await AwaitCommitAsync(uuid, (domain, known) => domain.PrepareToLeaveAsync(known)).ConfigureAwait(false))
+            throw new IOException("its latest changes are not replicated yet; 'akkaha status' says why.");
+    }
+
+    public void EndMigration(Guid uuid) => Entry(uuid).Domain.IsLeaving = false;
+
+    /// <summary>Waits for the commit of a stopped guest's last changes: its next start may be elsewhere.</summary>
+    public async Task FlushAsync(Guid uuid)
+    {
+        try
+        {
+            if (_committed.ContainsKey(uuid))
+                await AwaitCommitAsync(uuid, IsCommittedAsync).ConfigureAwait(false);
+        }
+        catch (IOException)
+        {
+            // The guest is stopped all the same, and replication reports the failure.
+        }
+
+        static async Task<bool> IsCommittedAsync(ManagedDomain domain, DriverDefinition committed) =>
+            await domain.ReadAsync(committed, isStopped: false).ConfigureAwait(false) is not { Driver: { } read }
+            || read.Content == committed.Content;
+    }
+
+    public bool IsManaged(Guid uuid) => _committed.ContainsKey(uuid);
+
+    /// <summary>Whether it was handed back. The node's list of guests may still name it for some seconds.</summary>
+    public bool IsReleased(Guid uuid) => _everManaged.ContainsKey(uuid) && !IsManaged(uuid);
+
+    public void NoteShutdown(Guid uuid, bool hasShutDown) => Entry(uuid).Domain.HasShutDown = hasShutDown;
+
+    // A CRM of an earlier version orders the definition that the guest was last started with.
+    private DriverDefinition Newest(VmDefinition guest) =>
+        _committed.GetValueOrDefault(guest.Uuid) is { } known && known.Revision > guest.Driver!.Revision
+            ? known
+            : guest.Driver!;
+
+    private async Task<bool> AwaitCommitAsync(Guid uuid, Func<ManagedDomain, DriverDefinition, Task<bool>> isDone)
+    {
+        var started = time.GetTimestamp();
+        while (time.GetElapsedTime(started) < _commitTimeout)
+        {
+            if (_committed.GetValueOrDefault(uuid) is { } known
+                && await WithAsync(uuid, domain => isDone(domain, known), CancellationToken.None).ConfigureAwait(false))
+                return true;
+            await Task.Delay(_commitPoll, time).ConfigureAwait(false);
+        }
+
+        return false;
+    }
+
+    private Task<Dictionary<Guid, string>> ListAsync()
+    {
+        // The minute is part of the stamp in case libvirt's files are out of reach.
+        var stamp = $"{files.Stamp(files.Definitions)} {time.GetUtcNow().Minute}";
+        if (_listed is not { } listed || listed.Stamp != stamp || listed.Domains.IsFaulted)
+            _listed = listed = new Listing(stamp, client.ListAsync());
+        return listed.Domains;
+    }
+
+    private (ManagedDomain Domain, SemaphoreSlim Turn) Entry(Guid uuid) =>
+        _domains.GetOrAdd(uuid, _ => (new ManagedDomain(uuid, settings, client, files, time), new SemaphoreSlim(1)));
+
+    private async Task<T> WithAsync<T>(
+        Guid uuid, Func<ManagedDomain, Task<T>> work, CancellationToken cancellationToken)
+    {
+        var (domain, turn) = Entry(uuid);
+        await turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return await work(domain).ConfigureAwait(false);
+        }
+        catch (UnauthorizedAccessException e)
+        {
+            throw new IOException(e.Message, e);
+        }
+        finally
+        {
+            turn.Release();
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using System.Xml.Linq;
+
+namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+
+/// <summary>
+/// A domain's UEFI variables and TPM state, where libvirt keeps them on the local disk. They travel with the
+/// definition: moving them to shared storage would need a restart of the guest, and swtpm 0.7 does not migrate from
+/// there.
+/// </summary>
+/// <param name="files">libvirt's files.</param>
+/// <param name="domain">The domain.</param>
+internal sealed class FirmwareState(LibvirtFiles files, XElement domain)
+{
+    private const string Nvram = "UEFI variables";
+    private const string Tpm = "TPM state";
+
+    /// <summary>The local files by their role. Those on shared storage are left out.</summary>
+    public IReadOnlyDictionary<string, string> Paths { get; } =
+        PathsOf(files, domain).Where(file => !files.IsShared(file.Path)).ToDictionary();
+
+    public static IEnumerable<XElement> TpmEmulators(XElement domain) =>
+        domain.Devices("tpm").Elements("backend").Where(backend => backend.Get("type") == "emulator");
+
+    public string Stamp() => files.Stamp(Paths.Values);
+
+    /// <summary>
+    /// Reads the files. One that is missing, or empty after a power cut, keeps its committed content.
+    /// </summary>
+    public Dictionary<string, byte[]> Read(Dictionary<string, byte[]>? committed)
+    {
+        var stamp = Stamp();
+        var state = new Dictionary<string, byte[]>();
+        foreach (var (role, path) in Paths)
+        {
+            if ((ReadFile(path) ?? committed?.GetValueOrDefault(role)) is { } content)
+                state[role] = content;
+        }
+
+        // A write in between may have torn the copy. The changed stamp makes the next poll read again.
+        return stamp == Stamp() ? state : committed ?? state;
+    }
+
+    /// <summary>Writes the files that differ. libvirt gives them their owner when it starts the domain.</summary>
+    public void Write(Dictionary<string, byte[]> state)
+    {
+        foreach (var (role, path) in Paths)
+        {
+            if (state.TryGetValue(role, out var content) && !content.AsSpan().SequenceEqual(ReadFile(path)))
+                PrivateFile.Write(files.Local(path), content);
+        }
+    }
+
+    private byte[]? ReadFile(string path) =>
+        new FileInfo(files.Local(path)) is { Exists: true, Length: > 0 } file ? File.ReadAllBytes(file.FullName) : null;
+
+    private static IEnumerable<(string Role, string Path)> PathsOf(LibvirtFiles files, XElement domain)
+    {
+        var os = domain.Element("os");
+        var nvram = os?.Element("nvram");
+        var isUefi = os.Get("firmware") == "efi" || os.Get("loader", "type") == "pflash";
+        if (isUefi && os.Get("loader", "stateless") != "yes" && nvram.Get("type") is null or "file")
+        {
+            var named = nvram.Get("source", "file") ?? nvram?.Value.Trim();
+            yield return (Nvram, string.IsNullOrEmpty(named) ? files.Nvram(domain.DomainName()) : named);
+        }
+
+        if (TpmEmulators(domain).FirstOrDefault() is not { } backend)
+            yield break;
+        var (directory, file) = backend.Get("version") == "1.2" ? ("tpm1.2", "tpm-00") : ("tpm2", "tpm2-00");
+        var source = backend.Get("source", "path") ?? $"{files.Tpm(domain.Element("uuid")?.Value ?? "")}/{directory}";
+        yield return (Tpm, backend.Get("source", "type") == "file" ? source : $"{source}/{file}.permall");
+    }
+}

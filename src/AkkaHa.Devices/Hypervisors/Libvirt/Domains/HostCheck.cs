@@ -1,0 +1,227 @@
+using System.Xml.Linq;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Storage;
+
+namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+
+/// <summary>
+/// One pass that checks whether this host has what domains need. A finding keeps a guest off this node, so only what is
+/// certainly missing is reported.
+/// </summary>
+internal sealed class HostCheck(DomainClient client, LibvirtFiles files, DeviceThread disks, TimeProvider time)
+{
+    private const int MaxChainLength = 200;
+
+    private static readonly TimeSpan _diskTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly Dictionary<string, Task<VirshAnswer>> _answers = [];
+    private Task<Dictionary<Guid, string>>? _domains;
+
+    public async Task<IReadOnlyDictionary<ResourceId, string>> RunAsync(
+        IEnumerable<VmDefinition> guests, CancellationToken cancellationToken)
+    {
+        var found = new Dictionary<ResourceId, string>();
+        foreach (var guest in guests.Where(guest => guest.Driver is { IsFollowed: true }))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            try
+            {
+                if (await ProblemsAsync(guest).ConfigureAwait(false) is { Count: > 0 } problems)
+                    found[guest.Id] = string.Join("; ", problems.Distinct());
+            }
+            catch (IOException e)
+            {
+                found[guest.Id] = e.Message;
+            }
+        }
+
+        return found;
+    }
+
+    private async Task<List<string>> ProblemsAsync(VmDefinition guest)
+    {
+        var bundle = DomainBundle.Decode(guest.Driver!);
+        var domain = bundle.Effective();
+        var namesakes = (await (_domains ??= client.ListAsync()).ConfigureAwait(false))
+            .Where(other => other.Value == domain.DomainName() && other.Key != guest.Uuid);
+        return
+        [
+            .. namesakes.Select(other => $"another domain is named {other.Value} (virsh domrename)"),
+            .. await EmulatorAsync(domain).ConfigureAwait(false),
+            .. await FilesAsync(domain).ConfigureAwait(false),
+            .. await NetworksAsync(domain).ConfigureAwait(false),
+            .. await SecretsAsync(domain).ConfigureAwait(false),
+            .. Devices(domain, bundle),
+        ];
+    }
+
+    private async Task<List<string>> EmulatorAsync(XElement domain)
+    {
+        var os = domain.Element("os");
+        var emulator = domain.Devices("emulator").FirstOrDefault()?.Value;
+        string[] machine =
+        [
+            $"--virttype={domain.Get("type")}", $"--arch={os.Get("type", "arch")}",
+            $"--machine={os.Get("type", "machine")}",
+        ];
+        var answer = await AskAsync(["domcapabilities", $"--emulatorbin={emulator}", .. machine]).ConfigureAwait(false);
+        if (answer.Problem is { } refusal)
+            return [$"<os> or <emulator> is not supported (install the same QEMU): {refusal}"];
+        var host = DomainElements.Parse(answer.Output);
+        List<string> problems = [];
+        if (os.Get("firmware") == "efi" && !Offers(host.Elements("os"), "efi"))
+            problems.Add("<os firmware='efi'> finds no UEFI firmware (install ovmf)");
+        if (FirmwareState.TpmEmulators(domain).Any() && !Offers(host.Devices("tpm"), "emulator"))
+            problems.Add("<tpm> finds no emulator (install swtpm and swtpm-tools)");
+        var cpu = domain.Element("cpu");
+        if (cpu?.Element("model") is { } model && cpu.Get("mode") == "custom" && cpu.Get("check") != "none")
+        {
+            string[] compare =
+                ["hypervisor-cpu-compare", "/dev/stdin", "--error", $"--emulator={emulator}", .. machine];
+            if ((await AskAsync(compare, cpu.Text()).ConfigureAwait(false)).Problem is { } difference
+                && difference.Contains("incompatible", StringComparison.Ordinal))
+                problems.Add($"<cpu> {model.Value} needs features that the host lacks (choose an older model)");
+        }
+
+        return problems;
+
+        static bool Offers(IEnumerable<XElement> section, string value) =>
+            section.Elements("enum").Elements("value").Any(offered => offered.Value == value);
+    }
+
+    private async Task<List<string>> FilesAsync(XElement domain)
+    {
+        List<string> problems = [];
+        List<(string Element, string? Path, bool HasChain)> needed =
+        [
+            .. from file in domain.Elements("os").Elements()
+               where file.Name.LocalName is "loader" or "kernel" or "initrd" or "dtb"
+               select ($"<{file.Name}>", file.Value, false),
+            .. domain.Devices("filesystem").Select(export => ("<filesystem>", export.Get("source", "dir"), false)),
+        ];
+        foreach (var disk in domain.Devices("disk").Where(disk => !IsOptional(disk)))
+        {
+            var element = $"<disk> {disk.Get("target", "dev")}";
+            var path = await client.PathOfAsync(disk).ConfigureAwait(false);
+            if (path is null && disk.Get("source", "volume") is not null)
+                problems.Add($"{element} needs the volume {disk.SourceKey()} (virsh pool-define, pool-start)");
+
+            // A shared volume is activated only for a start. Its storage's probe covers it.
+            if (disk.IsWritable() && path?.StartsWith("/dev/", StringComparison.Ordinal) == true)
+                continue;
+            var chain = disk.Descendants("backingStore").ToList();
+            needed.Add((element, path, chain.Count == 0 && disk.Get("driver", "type") == "qcow2"));
+            needed.AddRange(chain.Select(backing => (element, backing.Get("source", "file"), false)));
+        }
+
+        List<string> Missing() =>
+        [
+            .. from file in needed
+               from path in Chain(file.Path, file.HasChain).Take(MaxChainLength)
+               where IsMissing(path)
+               select $"{file.Element} needs {path} (copy it there, or mount its storage)",
+        ];
+        try
+        {
+            problems.AddRange(await disks.RunAsync(Missing, _diskTimeout, time).ConfigureAwait(false));
+        }
+        catch (TimeoutException)
+        {
+            // The storage's probe reports a share that hangs.
+        }
+
+        return problems;
+    }
+
+    private async Task<List<string>> NetworksAsync(XElement domain)
+    {
+        List<string> problems = [];
+        foreach (var nic in domain.Devices("interface"))
+        {
+            var (type, source) = (nic.Get("type"), nic.Element("source"));
+            var link = type switch { "bridge" => source.Get("bridge"), "direct" => source.Get("dev"), _ => null };
+            if (link is not null && !HostDevices.HasInterface(link))
+                problems.Add($"<interface> needs the {(type == "bridge" ? type : "interface")} {link} (create it)");
+            if (type == "network" && source.Get("network") is { } network
+                && await RowAsync(["net-list", "--name"], network).ConfigureAwait(false) is null)
+                problems.Add($"<interface> needs the active network {network} (virsh net-define, net-start)");
+            if (nic.Get("filterref", "filter") is { } filter
+                && await RowAsync(["nwfilter-list"], filter).ConfigureAwait(false) is null)
+                problems.Add($"<filterref> needs the filter {filter} (virsh nwfilter-define)");
+        }
+
+        return problems;
+    }
+
+    private async Task<List<string>> SecretsAsync(XElement domain)
+    {
+        var parts = domain.Elements("os").Concat(domain.Devices()).ToList();
+        var secrets = parts.Descendants("secret").Select(secret => secret.Get("uuid") ?? secret.Get("usage"))
+            .Concat(parts.Descendants("encryption").Select(encryption => encryption.Get("secret")));
+        List<string> problems = [];
+        foreach (var secret in secrets.OfType<string>())
+        {
+            if (await RowAsync(["secret-list"], secret).ConfigureAwait(false) is not { } row)
+                problems.Add($"<secret> {secret} is not defined (virsh secret-define, secret-set-value)");
+            else if (LacksValue(row.Split(' ')[0]))
+                problems.Add($"<secret> {secret} has no value (virsh secret-set-value)");
+        }
+
+        return problems;
+    }
+
+    private static IEnumerable<string> Devices(XElement domain, DomainBundle bundle)
+    {
+        // The same address may hold another device here, such as the host's own NIC.
+        foreach (var (address, model) in bundle.PciModels.Where(pci => HostDevices.PciModel(pci.Key) != pci.Value))
+            yield return $"<hostdev> needs the PCI device {model} at {address} (install one, or detach it)";
+        var usb = domain.Devices("hostdev").Where(device => !IsOptional(device)).Select(HostDevices.UsbModel);
+        foreach (var model in usb.OfType<string>().Where(model => !HostDevices.HasUsb(model)))
+            yield return $"<hostdev> needs the USB device {model} (plug one in, or set startupPolicy='optional')";
+    }
+
+    private static bool IsOptional(XElement device) => device.Get("source", "startupPolicy") == "optional";
+
+    // libvirt keeps a value in a second file beside the definition. The value itself is never read.
+    private bool LacksValue(string uuid) =>
+        File.Exists(files.Local($"{files.Secrets}/{uuid}.xml"))
+        && Directory.GetFiles(files.Local(files.Secrets), $"{uuid}.*").Length == 1;
+
+    private IEnumerable<string> Chain(string? path, bool hasChain)
+    {
+        while (path is ['/', ..])
+        {
+            yield return path;
+            var backing = hasChain ? ImageFiles.Of(files.Local(path)).Backing : null;
+            path = backing is null || backing.Contains(':', StringComparison.Ordinal)
+                ? null
+                : Path.Combine(Path.GetDirectoryName(path)!, backing);
+        }
+    }
+
+    private bool IsMissing(string path)
+    {
+        try
+        {
+            File.GetAttributes(files.Local(path));
+            return false;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // With root squashing QEMU's user may read what root cannot.
+            return e is FileNotFoundException or DirectoryNotFoundException;
+        }
+    }
+
+    /// <summary>The row of a list that has this value in a column; null if none has.</summary>
+    private async Task<string?> RowAsync(string[] list, string value) =>
+        (await AskAsync(list).ConfigureAwait(false)).Output.Split('\n', StringSplitOptions.TrimEntries)
+        .FirstOrDefault(row => $" {row} ".Contains($" {value} ", StringComparison.Ordinal));
+
+    private Task<VirshAnswer> AskAsync(string[] command, string input = "")
+    {
+        var key = string.Join('\n', command.Append(input));
+        return _answers.TryGetValue(key, out var answer) ? answer : _answers[key] = client.TryAsync(command, input);
+    }
+}

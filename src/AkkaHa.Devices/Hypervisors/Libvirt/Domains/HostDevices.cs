@@ -1,0 +1,38 @@
+using System.Xml.Linq;
+
+namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+
+/// <summary>Finds passed-through devices in sysfs.</summary>
+internal static class HostDevices
+{
+    private const string Usb = "/sys/bus/usb/devices";
+
+    /// <summary>The host addresses of a domain's PCI devices, such as <c>0000:03:00.0</c>.</summary>
+    public static IEnumerable<string> PciAddresses(XElement domain) =>
+        from device in domain.Devices()
+        where (device.Name.LocalName, device.Get("type")) is ("hostdev", "pci") or ("interface", "hostdev")
+        from address in device.Elements("source").Elements("address")
+        select Hex($"{address.Get("domain")}:{address.Get("bus")}:{address.Get("slot")}.{address.Get("function")}");
+
+    /// <summary>Vendor and device id at an address; null if nothing is there.</summary>
+    public static string? PciModel(string address) => ModelIn($"/sys/bus/pci/devices/{address}", "vendor", "device");
+
+    /// <summary>Vendor and product id of a <c>hostdev</c>; null if it names none.</summary>
+    public static string? UsbModel(XElement device) =>
+        device.Element("source") is var source && source.Get("vendor", "id") is { } vendor
+            ? Hex($"{vendor}:{source.Get("product", "id")}")
+            : null;
+
+    public static bool HasUsb(string model) =>
+        Directory.Exists(Usb)
+        && Directory.EnumerateDirectories(Usb).Any(device => ModelIn(device, "idVendor", "idProduct") == model);
+
+    public static bool HasInterface(string name) =>
+        File.ReadLines("/proc/self/net/dev").Any(line => line.Split(':')[0].Trim() == name);
+
+    private static string? ModelIn(string directory, params string[] files) => File.Exists($"{directory}/{files[0]}")
+        ? Hex(string.Join(':', files.Select(file => File.ReadAllText($"{directory}/{file}").Trim())))
+        : null;
+
+    private static string Hex(string text) => text.Replace("0x", "", StringComparison.Ordinal);
+}

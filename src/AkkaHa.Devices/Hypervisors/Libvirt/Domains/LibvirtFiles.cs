@@ -1,0 +1,99 @@
+using System.Net.Sockets;
+using System.Web;
+using AkkaHa.Devices.Network;
+
+namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+
+/// <summary>
+/// Where libvirt keeps a domain on this host. Its files' modification times reveal every change. Its events do not:
+/// creating or deleting a snapshot sends none, and neither does a write to UEFI variables or a TPM.
+/// </summary>
+internal sealed class LibvirtFiles(LibvirtSettings settings)
+{
+    private const int SolSocket = 1;
+    private const int SoPeerCred = 17;
+
+    private readonly bool _isSession = new Uri(settings.Uri).AbsolutePath == "/session";
+    private readonly string? _socket = HttpUtility.ParseQueryString(new Uri(settings.Uri).Query)["socket"];
+    private string? _root;
+
+    public string Definitions => $"{Configuration}/qemu";
+
+    public string Secrets => $"{Configuration}/secrets";
+
+    private string Configuration => _isSession ? $"{Xdg("XDG_CONFIG_HOME", ".config")}/libvirt" : "/etc/libvirt";
+
+    private string Data => _isSession ? Definitions : "/var/lib/libvirt/qemu";
+
+    public string Definition(string name) => $"{Definitions}/{name}.xml";
+
+    public string Autostart(string name) => $"{Definitions}/autostart/{name}.xml";
+
+    public string Status(string name) =>
+        _isSession
+            ? $"{Xdg("XDG_RUNTIME_DIR", ".cache")}/libvirt/qemu/run/{name}.xml"
+            : $"/run/libvirt/qemu/{name}.xml";
+
+    public string Snapshots(string name) => $"{Data}/snapshot/{name}";
+
+    public string Nvram(string name) => $"{Data}/nvram/{name}_VARS.fd";
+
+    public string Tpm(string uuid) => _isSession ? $"{Data}/swtpm/{uuid}" : $"/var/lib/libvirt/swtpm/{uuid}";
+
+    /// <summary>Turns a path of libvirt's into one of this process. libvirt may run in a container.</summary>
+    /// <exception cref="IOException">libvirt does not run.</exception>
+    public string Local(string path)
+    {
+        if (_socket is null)
+            return path;
+        if (_root is null || !Directory.Exists(_root + "/etc"))
+            _root = RootOfPeer(_socket);
+        return _root + path;
+    }
+
+    /// <summary>A value that changes whenever one of the files is written, created or removed.</summary>
+    public string Stamp(params IEnumerable<string> paths) =>
+        string.Join(' ', paths.Select(path => new FileInfo(Local(path)))
+            .Select(file => file.Exists || Directory.Exists(file.FullName) ? file.LastWriteTimeUtc.Ticks : 0));
+
+    /// <summary>Whether other nodes see the same file, also through a symbolic link. No share is touched.</summary>
+    public bool IsShared(string path)
+    {
+        var shares = NetworkMount.All().Select(mount => mount.MountPoint).Where(mount => mount != "/")
+            .Concat(settings.SharedDirectories).Select(directory => directory.TrimEnd('/') + "/").ToList();
+        var reached = "/";
+        foreach (var part in path.Split('/', StringSplitOptions.RemoveEmptyEntries))
+        {
+            var next = Path.Combine(reached, part);
+            reached = !IsOnShare(next) && new FileInfo(Local(next)).LinkTarget is { } target
+                ? Path.GetFullPath(target, reached)
+                : next;
+        }
+
+        return IsOnShare(reached);
+
+        bool IsOnShare(string file) => shares.Exists(share => $"{file}/".StartsWith(share, StringComparison.Ordinal));
+    }
+
+    private static string RootOfPeer(string path)
+    {
+        try
+        {
+            using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            socket.Blocking = false;
+            socket.Connect(new UnixDomainSocketEndPoint(path));
+            var credentials = new byte[3 * sizeof(int)];
+            socket.GetRawSocketOption(SolSocket, SoPeerCred, credentials);
+            return BitConverter.ToInt32(credentials) is > 0 and var process ? $"/proc/{process}/root" : "";
+        }
+        catch (SocketException e)
+        {
+            throw new LibvirtUnreachableException($"failed to connect to the hypervisor at {path}: {e.Message}");
+        }
+    }
+
+    private static string Xdg(string variable, string fallback) =>
+        Environment.GetEnvironmentVariable(variable) is { Length: > 0 } directory
+            ? directory
+            : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), fallback);
+}

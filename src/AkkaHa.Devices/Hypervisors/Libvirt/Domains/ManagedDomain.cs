@@ -1,0 +1,205 @@
+using System.Text;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+
+/// <summary>
+/// Keeps one domain of this host's libvirt in step with its committed definition. <see cref="DomainStore"/> makes one
+/// call at a time.
+/// </summary>
+internal sealed class ManagedDomain(
+    Guid uuid, LibvirtSettings settings, DomainClient client, LibvirtFiles files, TimeProvider time)
+{
+    private readonly DomainCache _cache = new(uuid, client, files, time);
+    private readonly DomainSummary _summary = new(settings.Node, client, files);
+    private (ReadInputs Inputs, ResourceDefinition Guest)? _lastRead;
+    private DriverDefinition? _lastCommitted;
+
+    private sealed record ReadInputs(
+        LocalDomain Domain, IReadOnlyList<DomainSnapshot>? Snapshots, string StateStamp, string Committed, bool IsOff);
+
+    /// <summary>Whether its last run here ended with a shutdown that AkkaHa had not asked for.</summary>
+    public bool HasShutDown { get; set; }
+
+    /// <summary>Whether its snapshots must stay out of libvirt, because it is being migrated.</summary>
+    public bool IsLeaving { get; set; }
+
+    // While this file exists libvirt lacks committed snapshots, which must not be mistaken for their deletion.
+    private string SnapshotsPending => Path.Combine(settings.StateDirectory, $"{uuid}.snapshots-pending");
+
+    /// <summary>Defines the domain if necessary. Snapshots follow later, so that they do not delay a start.</summary>
+    public async Task<LocalDomain> InstallAsync(ResourceId id, DriverDefinition committed)
+    {
+        var local = await _cache.DomainAsync().ConfigureAwait(false);
+        if (local is not null && IsCurrent(local, committed))
+            return local;
+        var bundle = DomainBundle.Decode(committed);
+        var domain = DomainElements.Parse(bundle.Xml);
+        if (local is not { IsActive: true })
+        {
+            await UndefineAsync().ConfigureAwait(false);
+            new FirmwareState(files, domain).Write(bundle.State);
+        }
+
+        if (bundle.Snapshots.Count > 0)
+            PrivateFile.Write(SnapshotsPending, []);
+        HasShutDown = false;
+        await client.DefineAsync(MarkerOf(id, committed).AddTo(domain).Text()).ConfigureAwait(false);
+        _cache.Clear();
+        return await _cache.DomainAsync().ConfigureAwait(false) ?? throw new IOException("the domain was undefined");
+    }
+
+    /// <inheritdoc cref="IDefinitionStore.DefineAsync" />
+    public async Task<LocalDomain> DefineAsync(ResourceId id, DriverDefinition committed)
+    {
+        _lastCommitted = committed;
+        var local = await InstallAsync(id, committed).ConfigureAwait(false);
+        var marker = MarkerOf(id, committed);
+        if (local.HasAutostart)
+            await client.SetAutostartAsync(uuid, isOn: false).ConfigureAwait(false);
+        if (local.IsPersistent && (local.Marker?.Id, local.Marker?.Node) != (marker.Id, marker.Node))
+            await client.MarkAsync(uuid, marker).ConfigureAwait(false);
+        await RestoreSnapshotsAsync(committed).ConfigureAwait(false);
+        return local;
+    }
+
+    /// <summary>Prepares a start, and returns the XML for <c>virsh create</c>.</summary>
+    public async Task<string> PrepareStartAsync(ResourceId id, DriverDefinition committed, Token token)
+    {
+        var local = await InstallAsync(id, committed).ConfigureAwait(false);
+
+        // Saved memory is only valid while nobody has written the disks, and another node may have.
+        if (local.HasManagedSave)
+            await client.RunAsync(["managedsave-remove", $"{uuid}"]).ConfigureAwait(false);
+        var bundle = Bundle(local, [], DomainBundle.Decode(committed), HasShutDown);
+        var domain = bundle.Effective();
+        _cache.Firmware.Write(bundle.State);
+        foreach (var disk in domain.Devices("disk"))
+            await client.PathOfAsync(disk).ConfigureAwait(false);
+        return DomainMarker.WithToken(MarkerOf(id, committed).AddTo(domain), GuestToken.Format(token));
+    }
+
+    /// <summary>The whole domain, for adding it to the cluster; null if libvirt does not have it.</summary>
+    public async Task<ResourceDefinition?> CaptureAsync()
+    {
+        if (await _cache.DomainAsync().ConfigureAwait(false) is not { } local)
+            return null;
+        var bundle = Bundle(local, await _cache.SnapshotsAsync().ConfigureAwait(false), committed: null, isOff: true);
+        return await _summary.DescribeAsync(uuid, bundle).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc cref="IDefinitionStore.ReadAsync" />
+    public async Task<ResourceDefinition?> ReadAsync(DriverDefinition committed, bool isStopped)
+    {
+        if (await _cache.DomainAsync().ConfigureAwait(false) is not { } local || !IsCurrent(local, committed))
+            return null;
+        var snapshots = File.Exists(SnapshotsPending) ? null : await _cache.SnapshotsAsync().ConfigureAwait(false);
+        var isOff = isStopped || HasShutDown;
+        var inputs = new ReadInputs(local, snapshots, _cache.Firmware.Stamp(), committed.Content, isOff);
+        if (_lastRead is { } last && last.Inputs == inputs)
+            return last.Guest;
+        var before = DomainBundle.Decode(committed);
+        var bundle = Bundle(local, snapshots ?? before.Snapshots, before, isOff);
+        var guest = await _summary.DescribeAsync(uuid, bundle).ConfigureAwait(false);
+        _lastRead = (inputs, guest);
+        return guest;
+    }
+
+    /// <summary>Takes the snapshots out of libvirt, which refuses to migrate a domain that has any.</summary>
+    /// <returns>False, with nothing changed, if the domain has changes that are not committed.</returns>
+    public async Task<bool> PrepareToLeaveAsync(DriverDefinition committed)
+    {
+        if (await ReadAsync(committed, isStopped: false).ConfigureAwait(false) is not { Driver: { } read })
+            return false;
+        var (now, before) = (DomainBundle.Decode(read), DomainBundle.Decode(committed));
+        if (now.Xml != before.Xml || !now.Snapshots.SequenceEqual(before.Snapshots))
+            return false;
+        IsLeaving = true;
+        var names = before.Snapshots.Select(snapshot => snapshot.Name).ToHashSet();
+        if (names.Count == 0)
+            return true;
+        PrivateFile.Write(SnapshotsPending, []);
+        var present = await _cache.SnapshotsAsync().ConfigureAwait(false);
+        await client.ForgetSnapshotsAsync(uuid, present.Where(each => names.Contains(each.Name))).ConfigureAwait(false);
+        return true;
+    }
+
+    /// <inheritdoc cref="IDefinitionStore.UndefineAsync" />
+    public async Task<string?> UndefineAsync()
+    {
+        if (await _cache.DomainAsync().ConfigureAwait(false) is not { IsActive: false } local)
+            return null;
+
+        // It may hold a change that this node could not replicate before it failed.
+        var backup = Path.Combine(settings.StateDirectory, $"{uuid}.xml");
+        PrivateFile.Write(backup, Encoding.UTF8.GetBytes(local.Xml));
+        await client.UndefineAsync(uuid, local).ConfigureAwait(false);
+        File.Delete(SnapshotsPending);
+        _cache.Clear();
+        return $"the domain {local.Name} is undefined on {settings.Node}; its last XML there is in {backup}";
+    }
+
+    /// <summary>Hands the domain back after its removal from the cluster.</summary>
+    /// <param name="owned">Its last definition, if this node owned it.</param>
+    public async Task<string?> ReleaseAsync(ResourceDefinition? owned)
+    {
+        var local = owned is null
+            ? await _cache.DomainAsync().ConfigureAwait(false)
+            : await DefineAsync(owned.Id, owned.Driver!).ConfigureAwait(false);
+        if (local is null || (owned is null && local is not { Marker: not null, IsPersistent: true }))
+            return null;
+
+        // 'virsh metadata --remove' would leave an empty <metadata/> behind.
+        await client.DefineAsync(local.Xml).ConfigureAwait(false);
+        var released = $"{local.Name} is an ordinary domain on {settings.Node} again";
+
+        // A stale copy must not start at boot. One that runs is not stale.
+        if (_lastCommitted is null || (owned is null && !local.IsActive))
+            return $"{released}, with autostart off. If another host has it too, undefine it here";
+        if (DomainBundle.Decode(_lastCommitted).HadAutostart)
+            await client.SetAutostartAsync(uuid, isOn: true).ConfigureAwait(false);
+        return released;
+    }
+
+    /// <summary>Whether the local definition is the committed one, or a later change of it.</summary>
+    private bool IsCurrent(LocalDomain local, DriverDefinition committed)
+    {
+        if (committed.Source == settings.Node)
+            return true;
+        if (local.Marker is { } marker && marker.Node == settings.Node.Value)
+            return local.IsPersistent && marker.Revision >= committed.Revision;
+
+        // 'virsh migrate --persistent' has brought it along.
+        return local is { IsActive: true, IsPersistent: true };
+    }
+
+    private DomainMarker MarkerOf(ResourceId id, DriverDefinition committed) =>
+        new(id.ToString(), settings.Node.Value, committed.Revision);
+
+    private async Task RestoreSnapshotsAsync(DriverDefinition committed)
+    {
+        if (IsLeaving || !File.Exists(SnapshotsPending))
+            return;
+        await client.RedefineSnapshotsAsync(uuid, DomainBundle.Decode(committed).Snapshots).ConfigureAwait(false);
+        File.Delete(SnapshotsPending);
+    }
+
+    private DomainBundle Bundle(
+        LocalDomain local, IReadOnlyList<DomainSnapshot> snapshots, DomainBundle? committed, bool isOff)
+    {
+        // Hot-plugged devices outlast a crash, but not a shutdown or an offline change of the disks.
+        var keepsDevices = !isOff && committed is not null
+            && LiveChanges.HaveSameDisks(DomainElements.Parse(local.Xml), DomainElements.Parse(committed.Xml));
+        var devices = local.LiveDevices ?? (keepsDevices ? committed!.LiveDevices : []);
+        var bundle = new DomainBundle(
+            local.Xml, devices, snapshots, _cache.Firmware.Read(committed?.State), [],
+            committed?.HadAutostart ?? local.HasAutostart);
+        foreach (var address in HostDevices.PciAddresses(bundle.Effective()))
+        {
+            var known = local.IsActive ? null : committed?.PciModels.GetValueOrDefault(address);
+            bundle.PciModels[address] = known ?? HostDevices.PciModel(address) ?? "unknown";
+        }
+
+        return bundle;
+    }
+}

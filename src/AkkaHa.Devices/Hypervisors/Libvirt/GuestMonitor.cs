@@ -1,0 +1,175 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Hypervisors.Libvirt;
+
+/// <summary>Finds out what the guests are doing, from libvirt, QEMU and libvirt's status files.</summary>
+internal sealed class GuestMonitor(
+    LibvirtSettings settings, Virsh virsh, GuestTable table, MigrationMarks marks, UnansweredStarts starts,
+    LibvirtMigration migration)
+{
+    public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken)
+    {
+        var guests = await PollAsync(cancellationToken).ConfigureAwait(false);
+        await table.AwaitExitReportsAsync().ConfigureAwait(false);
+        return guests;
+    }
+
+    public async Task<AgentAnswer> PingAgentAsync(
+        ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default)
+    {
+        if (table.Find(id) is not { } guest)
+            return AgentAnswer.NoChannel;
+        var answer = await virsh.RunAsync(timeout, cancellationToken, "qemu-agent-command", guest.Domain,
+            """{"execute":"guest-ping"}""").ConfigureAwait(false);
+        return answer.Problem is not { } problem ? AgentAnswer.Answers
+            : problem.Contains("agent is not configured", StringComparison.Ordinal) ? AgentAnswer.NoChannel
+            // A silent agent and a silent libvirt end the call in the same way.
+            : (await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "list", "--name")
+                .ConfigureAwait(false)).Problem is null ? AgentAnswer.Silent
+            : AgentAnswer.NotAsked;
+    }
+
+    public RunState HasRun(LibvirtGuest guest)
+    {
+        marks.ForgetArrival(guest.Name);
+        (guest.Standstill, guest.WasSeenRunning) = (Standstill.None, true);
+        return RunState.Running;
+    }
+
+    /// <summary>
+    /// Whether a migration by hand has paused a guest. No event tells that, and the last look may be 10 s old.
+    /// </summary>
+    public async Task<bool> IsLeavingAsync(LibvirtGuest guest, TimeSpan patience)
+    {
+        if (guest is { WasSeenRunning: true, Standstill: not Standstill.Leaving, Process.HasExited: false }
+            && !marks.IsSending(guest.Name))
+        {
+            var stats = await virsh.RunAsync(patience, CancellationToken.None, "domstats", "--state", guest.Domain)
+                .ConfigureAwait(false);
+            var state = DomainStates.Of(stats.Output).GetValueOrDefault(guest.Domain);
+            if (state == RunState.Incoming)
+                guest.Standstill = Standstill.Leaving;
+            else if (state == RunState.Paused)
+                await AskQemuAsync(guest, patience, CancellationToken.None).ConfigureAwait(false);
+        }
+
+        return guest.Standstill == Standstill.Leaving;
+    }
+
+    private async Task<IReadOnlyList<RunningGuest>> PollAsync(CancellationToken cancellationToken)
+    {
+        var arrived = table.Adopt();
+
+        // A managed domain's token is readable only a moment after its process appears.
+        foreach (var refused in table.Guests.Values.Where(guest => !guest.WasSeenRunning && marks.IsRefused(guest)))
+            refused.Process.Kill();
+        if (table.Guests.Count == 0 && arrived.Count == 0)
+            return [];
+        var stats = await virsh.RunAsync(
+            settings.Timeouts.Command, cancellationToken, "domstats", "--state", "--list-active").ConfigureAwait(false);
+        var states = DomainStates.Of(stats.Output);
+        // Nodes of a lab may share one table of processes: what another libvirt runs is no guest of this one. While
+        // this one is silent, all count.
+        foreach (var guest in arrived.Where(guest => stats.Problem is not null || states.ContainsKey(guest.Domain)))
+            table.Take(guest);
+        var reports = await Task.WhenAll(table.Guests.Values.Select(ReportAsync)).ConfigureAwait(false);
+        return [.. reports.Where(IsAlive).OrderBy(report => report.Name, StringComparer.Ordinal)];
+
+        bool IsAlive(RunningGuest guest) => table.Guests.GetValueOrDefault(guest.Name) is { Process.HasExited: false };
+
+        async Task<RunningGuest> ReportAsync(LibvirtGuest guest)
+        {
+            var state = states.GetValueOrDefault(guest.Domain) switch
+            {
+                // libvirt reports what it heard last, and a stopped process reports nothing.
+                _ when ProcessStat.IsStopped(guest.Process.Id) => RunState.Unknown,
+                RunState.Paused or RunState.Stopped =>
+                    await AskQemuAsync(guest, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false),
+                RunState.Incoming when marks.IsSending(guest.Name) => RunState.Paused,
+                RunState.Incoming => await AskWhichEndAsync(guest, cancellationToken).ConfigureAwait(false),
+                RunState.Running => await RunsAsync(guest).ConfigureAwait(false),
+                RunState.Unknown => StateByItsFile(guest),
+                var other => other,
+            };
+            return guest.Report(starts.Judge(guest, state));
+        }
+    }
+
+    /// <summary>
+    /// Libvirt calls a guest paused that was never continued, and one that panicked stopped; QEMU knows better.
+    /// </summary>
+    private async Task<RunState> AskQemuAsync(
+        LibvirtGuest guest, TimeSpan patience, CancellationToken cancellationToken)
+    {
+        var answer = await virsh.RunAsync(patience, cancellationToken, "qemu-monitor-command", guest.Domain,
+            """{"execute":"query-status"}""").ConfigureAwait(false);
+        try
+        {
+            var (state, standstill) = QemuStatus.Of(answer.Problem is null
+                ? (string?)JsonNode.Parse(answer.Output)?["return"]?["status"]
+                : null);
+            // Of one that was paused before its migration, libvirt keeps the earlier reason. It stays a source until
+            // it runs again, whatever is done to it.
+            if (guest.Standstill == Standstill.Leaving
+                || (standstill == Standstill.MovedAway && !marks.IsSending(guest.Name)))
+                (state, standstill) = (RunState.Paused, Standstill.Leaving);
+            guest.Standstill = standstill;
+            return state == RunState.Paused && marks.IsArrival(guest) ? RunState.Arrived : state;
+        }
+        catch (JsonException)
+        {
+            return RunState.Unknown;
+        }
+    }
+
+    /// <summary>
+    /// A migration of HA's may have ended while libvirt was away. Its mark would have HA resume the source of the next
+    /// one, which may be anybody's.
+    /// </summary>
+    private async Task<RunState> RunsAsync(LibvirtGuest guest)
+    {
+        var departure = guest.Departure;
+        if (departure.IsCompleted && marks.IsSending(guest.Name)
+            && await migration.HasEndedAsync(guest).ConfigureAwait(false) && departure == guest.Departure)
+            marks.ForgetSending(guest.Name);
+        return HasRun(guest);
+    }
+
+    /// <summary>
+    /// Libvirt calls both ends of a migration paused for it. A source whose <c>virsh</c> has died stays so without a
+    /// job, since nobody knows whether the destination runs; QEMU can be asked then.
+    /// </summary>
+    private async Task<RunState> AskWhichEndAsync(LibvirtGuest guest, CancellationToken cancellationToken)
+    {
+        var job = await migration.JobAsync(guest).ConfigureAwait(false);
+        var isSource = job == DomainJob.Sending || guest.Standstill == Standstill.Leaving;
+        if (!isSource && job == DomainJob.None)
+        {
+            var state = await AskQemuAsync(guest, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
+            isSource = guest.Standstill == Standstill.Leaving
+                || (state, guest.Standstill) is (RunState.Paused, Standstill.Unsaid);
+        }
+
+        guest.Standstill = isSource ? Standstill.Leaving : guest.Standstill;
+        return isSource ? RunState.Paused : RunState.Incoming;
+    }
+
+    /// <summary>
+    /// What a silent libvirt has written down of the source of a migration. One that stands still must not be kept in
+    /// the place of the guest that runs elsewhere, and one that somebody has resumed is a second copy.
+    /// </summary>
+    private RunState StateByItsFile(LibvirtGuest guest)
+    {
+        using var status = new DomainStatus(guest.Process.Id, guest.Domain);
+        if (guest.Standstill == Standstill.Leaving && status.IsRunning())
+            return HasRun(guest);
+        if (!guest.WasSeenRunning || !status.IsPausedByMigration())
+            return RunState.Unknown;
+        guest.Standstill = marks.IsSending(guest.Name) ? guest.Standstill : Standstill.Leaving;
+        return RunState.Paused;
+    }
+}

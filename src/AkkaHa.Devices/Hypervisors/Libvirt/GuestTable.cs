@@ -1,0 +1,155 @@
+using System.Collections.Concurrent;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Hypervisors.Libvirt;
+
+/// <summary>Tracks the QEMU processes of managed guests, and reports why each one exits.</summary>
+internal sealed class GuestTable(
+    LibvirtSettings settings, Virsh virsh, LibvirtFiles files, MigrationMarks marks, DomainStore store,
+    TimeProvider time)
+{
+    private static readonly TimeSpan _poll = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan _logPoll = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan _logDelay = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan _reportTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly ConcurrentDictionary<string, LibvirtGuest> _guests = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<LibvirtGuest, bool> _unreported = new();
+    private volatile IReadOnlyDictionary<Guid, string>? _resources;
+
+    public IReadOnlyDictionary<string, LibvirtGuest> Guests => _guests;
+
+    public ExitWatchers Watchers { get; } = new();
+
+    /// <summary>Waits a moment for exits to be reported, so that no list shows a shutdown as a crash.</summary>
+    public Task AwaitExitReportsAsync() => Task.WhenAll(
+        from guest in _unreported.Keys
+        where guest is { Process.HasExited: true, KillSent: false, Departure.IsCompleted: true }
+        select guest.EndTold.Task.IsCompletedWithinAsync(_reportTimeout, time));
+
+    public void Know(IReadOnlyDictionary<Guid, string> resources)
+    {
+        var isFirst = _resources is null;
+        _resources = resources;
+        // Before, a name alone made a guest of HA. Later nothing is forgotten while it lives: a guest that was
+        // removed from HA still has its disks.
+        var living = isFirst ? LibvirtProcess.FindAll(resources) : null;
+        var own = living?.Select(process => process.Id).ToHashSet();
+        // What an earlier daemon was sending has left since. Its mark would be taken for one of the next copy here.
+        foreach (var name in living is null ? [] : resources.Values.Except(living.Select(process => process.Name)))
+            marks.ForgetSending(name);
+        foreach (var guest in _guests.Where(guest => own?.Contains(guest.Value.Process.Id) == false))
+            _guests.TryRemove(guest);
+    }
+
+    public LibvirtGuest? Find(ResourceId id)
+    {
+        var name = VmDefinition.NameOf(id);
+        if (!_guests.TryGetValue(name, out var guest) || guest.Process.HasExited)
+        {
+            Adopt();
+            _guests.TryGetValue(name, out guest);
+        }
+
+        return guest is { Process.HasExited: false } ? guest : null;
+    }
+
+    /// <summary>Takes up watching the guests that are new here.</summary>
+    /// <returns>Those that another node has started: somebody may have migrated them here.</returns>
+    public List<LibvirtProcess> Adopt()
+    {
+        var found = LibvirtProcess.FindAll(_resources)
+            .Where(process => !_guests.TryGetValue(process.Name, out var known) || known.Process.Id != process.Id)
+            .ToLookup(process => process.IsFromElsewhere(settings.Node) && !store.IsManaged(process.Uuid));
+        foreach (var process in found[false])
+            Take(process);
+        return [.. found[true].Where(process => ProcessStat.IsOfThisHost(process.Id))];
+    }
+
+    public void Take(LibvirtProcess found)
+    {
+        if (WatchedProcess.Open(found.Id) is not { } process)
+            return;
+        var guest = new LibvirtGuest(found.Name, found.Domain, found.Uuid, process, files);
+        if (marks.IsRefused(guest))
+        {
+            process.Kill();
+            return;
+        }
+
+        marks.Departed.TryRemove(found.Name, out _);
+        if (!_guests.TryAdd(found.Name, guest))
+            return;
+        _unreported[guest] = true;
+        store.NoteShutdown(guest.Uuid, hasShutDown: false);
+        _ = ReportExitAsync(guest, found);
+    }
+
+    /// <summary>
+    /// Waits a moment for libvirt to take note of an end, so that the next start finds its books in order.
+    /// </summary>
+    /// <returns>Whether it has.</returns>
+    public async Task<bool> ForgottenAsync(LibvirtGuest guest, CancellationToken cancellationToken)
+    {
+        var started = time.GetTimestamp();
+        while (time.GetElapsedTime(started) < settings.Timeouts.Command)
+        {
+            var answer = await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "list", "--name")
+                .ConfigureAwait(false);
+            if (answer.Problem is not null || !answer.Output.Split('\n').Contains(guest.Domain))
+                return answer.Problem is null;
+            await Task.Delay(_poll, time, cancellationToken).ConfigureAwait(false);
+        }
+
+        return false;
+    }
+
+    private async Task ReportExitAsync(LibvirtGuest guest, LibvirtProcess found)
+    {
+        using var log = new DomainLog(found.Id, found.Domain, settings.Uri);
+        var exit = await guest.Process.Exited.ConfigureAwait(false);
+        _guests.TryRemove(KeyValuePair.Create(guest.Name, guest));
+        // Libvirt ends the process before it says that the guest has left.
+        var hasLeft = await guest.Departure.IsCompletedWithinAsync(settings.Timeouts.Command, time)
+            .ConfigureAwait(false) && await guest.Departure.ConfigureAwait(false);
+        if (!hasLeft && guest is { KillSent: false, StopAsked: false })
+            await AwaitReasonAsync(log).ConfigureAwait(false);
+        // Of a crash libvirt writes only afterwards. One that is away has migrated nothing.
+        var isUntold = !hasLeft && guest is { KillSent: false, StopAsked: false } && log.IsSilent
+            && await ForgottenAsync(guest, CancellationToken.None).ConfigureAwait(false) && log.IsSilent;
+        var (reason, why) = guest switch
+        {
+            _ when hasLeft => (GuestExitReason.MigratedAway, "the guest lives on another node now"),
+            // A kill that nobody has ordered would be taken for the end of the node's lease.
+            { IsLeftOver: true } =>
+                (GuestExitReason.Crashed, "a start had left it paused while libvirt was silent, and it never ran"),
+            // What became of a migration of HA's own whose answer was lost, the nodes are asked.
+            _ when !marks.IsSending(guest.Name) && log.TellsOfMigration() =>
+                (GuestExitReason.MigratedAway, "somebody has migrated it"),
+            { Standstill: Standstill.Leaving } =>
+                (GuestExitReason.MigratedAway, "it stood still for a migration that somebody had begun"),
+            { KillSent: true } => (GuestExitReason.Killed, "this node killed it"),
+            { StopAsked: true } => (GuestExitReason.Stopped, "it was asked to shut down"),
+            _ when log.TellsOfShutdown() => (GuestExitReason.GuestShutdown, "the guest shut down"),
+            _ when isUntold => (GuestExitReason.MigratedAway, DomainLog.Silence),
+            _ => (GuestExitReason.Crashed, "it crashed or was killed; see libvirt's log of the domain"),
+        };
+        marks.ForgetSending(guest.Name);
+        store.NoteShutdown(guest.Uuid, reason == GuestExitReason.GuestShutdown);
+        Watchers.Tell(new GuestExit(guest.Name, guest.Uuid, guest.Process.Id, reason,
+            $"The process {guest.Process.Id} of {guest.Name} {exit}: {why}."));
+        guest.EndTold.TrySetResult(reason);
+        _unreported.TryRemove(guest, out _);
+    }
+
+    // libvirt logs a shutdown only after its cleanup, which can take seconds. A crash does not wait for that.
+    private async Task AwaitReasonAsync(DomainLog log)
+    {
+        var started = time.GetTimestamp();
+        TimeSpan Limit() => log.WasEndedByLibvirt() ? settings.Timeouts.Spawn : _logDelay;
+        while (!log.IsComplete && time.GetElapsedTime(started) < Limit())
+            await Task.Delay(_logPoll, time).ConfigureAwait(false);
+    }
+}

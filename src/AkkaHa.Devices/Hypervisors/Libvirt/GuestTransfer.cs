@@ -1,0 +1,112 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+
+namespace AkkaHa.Devices.Hypervisors.Libvirt;
+
+/// <summary>
+/// Both ends of a live migration. The destination spawns nothing: its libvirt creates the copy when the source sends
+/// it, and it stays paused until it is continued through the gate. The source's process exits at the switch-over.
+/// </summary>
+internal sealed class GuestTransfer(
+    LibvirtSettings settings, GuestTable table, GuestLifecycle lifecycle, MigrationMarks marks,
+    LibvirtMigration migration, DomainStore store, TimeProvider time)
+{
+    public async Task<IncomingOutcome> PrepareIncomingAsync(
+        VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default)
+    {
+        if (settings.MigrationUri is not { } uri)
+            return new IncomingOutcome(
+                new StartOutcome(
+                    StartVerdict.Failed,
+                    $"{definition.Id} cannot be received: akkaha.hypervisor.libvirt.migration-uri is off on {settings.Node}."));
+        if (await lifecycle.ObstacleAsync(definition, cancellationToken).ConfigureAwait(false) is { } obstacle)
+            return new IncomingOutcome(obstacle);
+        var keepsDomain = definition.Driver is { IsFollowed: true };
+        try
+        {
+            Directory.CreateDirectory(settings.RunDirectory);
+            marks.ForgetSending(definition.GuestName);
+            if (keepsDomain)
+                await store.ExpectAsync(definition, cancellationToken).ConfigureAwait(false);
+            marks.NoteArrival(definition.GuestName, token);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return new IncomingOutcome(
+                new StartOutcome(StartVerdict.Failed, $"{definition.Id} cannot be received: {e.Message}"));
+        }
+
+        var here = LibvirtDestination.Here(settings, uri, listen, token) with { KeepsDomain = keepsDomain };
+        return new IncomingOutcome(new StartOutcome(StartVerdict.Started, $"{definition.Id} is awaited."), $"{here}");
+    }
+
+    public async Task<MigrationOutcome> CopyToSwitchOverAsync(
+        ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress,
+        CancellationToken cancellationToken = default)
+    {
+        if (table.Find(id) is not { } guest)
+            return new MigrationOutcome(MigrationStage.Unknown, $"{id} does not live on this node.");
+        if (LibvirtDestination.Parse(address) is not { } target)
+            return new MigrationOutcome(
+                MigrationStage.Failed,
+                $"{id} was not migrated: the other node runs its guests by another hypervisor than libvirt. It runs on here.");
+        var described = await migration.PrepareAsync(guest, limits).ConfigureAwait(false);
+        if (described.Problem is { } refusal)
+            return new MigrationOutcome(MigrationStage.Failed, $"{id} was not migrated: {refusal}. It stays here.");
+        var departure = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        guest.Departure = departure.Task;
+        var hasLeft = false;
+        try
+        {
+            if (target.KeepsDomain)
+                await store.BeginMigrationAsync(guest.Uuid).ConfigureAwait(false);
+
+            // A later daemon must know that it may stand still with nobody left to let it go.
+            marks.NoteSending(guest.Name, address);
+            var outcome = await migration.SendAsync(
+                guest, id, described.Output, target, limits, onProgress, cancellationToken).ConfigureAwait(false);
+            hasLeft = outcome.Stage == MigrationStage.AtSwitchOver;
+            if (hasLeft)
+                marks.Departed[guest.Name] = true;
+            if (hasLeft || outcome.Stage == MigrationStage.Failed)
+                marks.ForgetSending(guest.Name);
+            return outcome;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return new MigrationOutcome(MigrationStage.Failed, $"{id} was not migrated: {e.Message} It runs on here.");
+        }
+        finally
+        {
+            store.EndMigration(guest.Uuid);
+            departure.SetResult(hasLeft);
+            // Its end is told before anybody asks what became of it.
+            if (hasLeft && await guest.Process.KillAndWaitAsync(settings.Timeouts.Death, time).ConfigureAwait(false))
+                await guest.EndTold.Task.ConfigureAwait(false);
+        }
+    }
+
+    public async Task<MigrationOutcome> CancelMigrationAsync(
+        ResourceId id, CancellationToken cancellationToken = default)
+    {
+        if (table.Find(id) is not { } guest)
+            return await MigrationAsync(id, cancellationToken).ConfigureAwait(false);
+        // A new daemon reports nothing before this has ended, and would be fenced for a libvirt that stays away, here
+        // or on the destination. It is asked again.
+        var outcome = await migration.RunOnAsync(
+            guest, id, marks.DestinationOf(guest), "it was cancelled", settings.Timeouts.Command).ConfigureAwait(false);
+        if (outcome.Stage == MigrationStage.Failed)
+            marks.ForgetSending(guest.Name);
+        return outcome;
+    }
+
+    public Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default)
+    {
+        var name = VmDefinition.NameOf(id);
+        return Task.FromResult(
+            marks.Departed.ContainsKey(name) ? new MigrationOutcome(MigrationStage.Completed, $"{id} was handed over.")
+            : table.Find(id) is null ? new MigrationOutcome(MigrationStage.Unknown, $"{id} does not live on this node.")
+            : marks.IsSending(name) ? new MigrationOutcome(MigrationStage.Copying, $"{id} is being copied.")
+            : new MigrationOutcome(MigrationStage.None, $"{id} is not being migrated."));
+    }
+}

@@ -1,0 +1,85 @@
+using System.Collections.Concurrent;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Devices.Hypervisors.Libvirt;
+
+/// <summary>
+/// Which guests AkkaHa is sending or expects. The marks are files, so that the next daemon finds them.
+/// </summary>
+internal sealed class MigrationMarks(string runDirectory)
+{
+    private readonly ConcurrentDictionary<string, Token> _refused = new(StringComparer.Ordinal);
+
+    /// <summary>The guests that this daemon has handed over.</summary>
+    public ConcurrentDictionary<string, bool> Departed { get; } = new(StringComparer.Ordinal);
+
+    public void NoteSending(string name, string address) => File.WriteAllText(SendingOf(name), address);
+
+    public bool IsSending(string name) => File.Exists(SendingOf(name));
+
+    public void ForgetSending(string name) => Forget(SendingOf(name));
+
+    public void NoteArrival(string name, Token token) => File.WriteAllText(ArrivalOf(name), GuestToken.Format(token));
+
+    public void ForgetArrival(string name) => Forget(ArrivalOf(name));
+
+    /// <summary>Whether a paused guest has come by a migration and has never run here.</summary>
+    public bool IsArrival(LibvirtGuest guest) => AwaitedAs(guest.Name) is { } token && guest.Token == token;
+
+    /// <summary>Whether it has come by a migration that was called off.</summary>
+    public bool IsRefused(LibvirtGuest guest) =>
+        _refused.TryGetValue(guest.Name, out var token) && guest.Token == token;
+
+    /// <summary>
+    /// What is awaited is not wanted any more. The source's libvirt may send it all the same; it is ended then as soon
+    /// as it is seen.
+    /// </summary>
+    public void RefuseArrival(ResourceId id)
+    {
+        var name = VmDefinition.NameOf(id);
+        if (AwaitedAs(name) is not { } token)
+            return;
+        _refused[name] = token;
+        Forget(ArrivalOf(name));
+    }
+
+    public LibvirtDestination? DestinationOf(LibvirtGuest guest)
+    {
+        try
+        {
+            return LibvirtDestination.Parse(File.ReadAllText(SendingOf(guest.Name)));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    private string ArrivalOf(string name) => Path.Combine(runDirectory, name + ".arrival");
+
+    private string SendingOf(string name) => Path.Combine(runDirectory, name + ".sending");
+
+    private Token? AwaitedAs(string name)
+    {
+        try
+        {
+            return File.Exists(ArrivalOf(name)) ? GuestToken.Parse(File.ReadAllText(ArrivalOf(name))) : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    private static void Forget(string mark)
+    {
+        try
+        {
+            File.Delete(mark);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The next look tries it again.
+        }
+    }
+}
