@@ -56,6 +56,9 @@ public sealed record NodeContext
     /// <summary>Whether the hypervisor moves running guests to and from other nodes.</summary>
     public bool MigratesLive { get; init; }
 
+    /// <inheritdoc cref="NodeReport.TakesMovedGuests" />
+    public bool HasManualTools { get; init; } = true;
+
     /// <summary>The versioned machine type and the processor model that its hypervisor gives to new guests; null where that is not known yet.</summary>
     public Func<(string? Machine, string? Cpu)> GuestDefaults { get; init; } = () => default;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Akka.Configuration;
 using AkkaHa.Cluster.Downing;
+using AkkaHa.Cluster.Membership;
 using AkkaHa.Core.Membership;
 using AkkaHa.Node.Remoting;
 using AkkaHa.Node.Scheduling;
@@ -112,6 +113,7 @@ internal static class AkkaConfiguration
             yield return ResolverActor.CrmRole;
         if (self.IsArbiter)
             yield return "arbiter";
+        yield return MembershipView.LogRole;
     }
 
     private static string Time(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{(long)time.TotalMilliseconds}ms");

@@ -18,6 +18,7 @@ using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Commands;
+using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Network;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
@@ -150,6 +151,7 @@ public sealed class NodeDaemon
             var context = Context(boot, vmHost, guard, fences, capabilities.Description) with
             {
                 MigratesLive = capabilities.LiveMigration,
+                HasManualTools = hypervisor is not QmpHypervisor,
                 GuestDefaults = () => (capabilities.Machine, capabilities.Cpu),
                 Events = events,
                 DiskCheck = _devices.DiskCheck(),

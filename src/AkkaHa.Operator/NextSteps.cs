@@ -1,6 +1,6 @@
-using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Membership;
+using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Operator;
@@ -30,7 +30,13 @@ internal static class NextSteps
         }
 
         foreach (var resource in status.Resources.Where(r => r.Actual == "error"))
-            yield return new NextStep($"akkaha clear {resource.Id}", MovedGuests.IsReason(resource.Reason) ? "only once you have seen that it runs on no other host" : "try it again once the reason is mended");
+        {
+            var why = resource.Blockers.Exists(blocker => blocker.Is(BlockerKind.MigratedAway))
+                ? "only once you have seen that it runs on no other host"
+                : "try it again once the reason is mended";
+            yield return new NextStep($"akkaha clear {resource.Id}", why);
+        }
+
         foreach (var resource in status.Resources.Where(r => r is { Requested: "started", Actual: not ("started" or "starting" or "migrating" or "error" or "frozen" or "unknown"), Reason.Length: > 0 }))
             yield return new NextStep($"akkaha explain {resource.Id}", "why no node takes it");
         foreach (var node in status.Nodes.Where(n => n.Condition == "quarantined"))

@@ -6,6 +6,14 @@ namespace AkkaHa.Operator;
 /// <summary>Whether a cluster can do without one of its nodes.</summary>
 internal static class Spare
 {
+    /// <summary>The guests that are down now and may need an operator, one line for each cause.</summary>
+    public static IEnumerable<string> Blocked(ClusterStatus status) =>
+        from guest in status.Resources
+        let blocker = guest.Blockers.Find(blocker => blocker.Remedy.Length > 0)
+        where blocker is not null
+        group guest.Id by (blocker.Text, blocker.Remedy) into cause
+        select $"{string.Join(", ", cause)} cannot start: {cause.Key.Text.TrimEnd('.')}; {cause.Key.Remedy}";
+
     /// <summary>What would be lost with a node; null where the others can do without it.</summary>
     public static string? Problem(NodeName node, PlanReply reply)
     {

@@ -30,6 +30,11 @@ internal static class StatusJson
         {
             ["id"] = r.Id.ToString(), ["name"] = r.Name, ["requested"] = r.Requested, ["actual"] = r.Actual,
             ["node"] = r.Node?.Value, ["reason"] = r.Reason,
+            ["blockers"] = new JsonArray([.. r.Blockers.Select(b => (JsonNode)new JsonObject
+            {
+                ["kind"] = b.Kind, ["host"] = b.Host?.Value, ["probe"] = b.Probe, ["deadline"] = b.Deadline,
+                ["text"] = b.Text, ["remedy"] = b.Remedy,
+            })]),
         })]),
         ["problems"] = new JsonArray([.. status.Problems.Select(p => (JsonNode)p)]),
         ["incidents"] = new JsonArray([.. status.Incidents.Select(i => (JsonNode)new JsonObject

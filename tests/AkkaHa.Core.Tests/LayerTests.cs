@@ -12,7 +12,7 @@ public sealed class LayerTests
     private static readonly string[] Layers =
     [
         "Model", "Membership", "Log", "State", "Leases",
-        "Decisions", "Decisions.Audit", "Decisions.Placement", "Decisions.Moves", "Decisions.Maintenance", "Decisions.Rules",
+        "Decisions", "Decisions.Audit", "Decisions.Starts", "Decisions.Placement", "Decisions.Moves", "Decisions.Maintenance", "Decisions.Rules",
         "Decisions.Storages", "Decisions.Failures", "Decisions.Lifecycle", "Decisions.Drills", "Decisions.Guard", "Decisions.Crm",
         "Node",
     ];

@@ -180,6 +180,7 @@ internal static class Samples
         LeftOut = [_pve1],
         WasRestored = true,
         Guards = ImmutableSortedDictionary<NodeName, GuardRecord>.Empty.Add(_pve1, new GuardRecord("machine-1", [-1, 2])),
+        ExemptsHosts = true,
         Nodes = ImmutableSortedDictionary<NodeName, NodeRecord>.Empty.Add(_pve1, new NodeRecord(_pve1, "machine-1", NodeCondition.Lost)
         {
             Admitted = _boot,
@@ -300,6 +301,7 @@ internal static class Samples
         new EndRequest(_vm, _time),
         new BeginWait(_vm, _time),
         new SeekGuest(_vm),
+        new EnableExemptions(),
         new NoteDiskWriter(_vm, _session),
         new NoteCopy(_vm, _session) { IsPermit = true },
         new AcknowledgeGuard(_pve1, [-1, 2], [3]),
@@ -459,7 +461,13 @@ internal static class Samples
             WaitsFor = "a majority",
             Hypervisor = "QEMU",
             Nodes = [new NodeStatus(_pve1, "online", "4c1f", "why", true, true, "under way", true)],
-            Resources = [new ResourceStatus(_vm, "canary", "started", "fence", _pve1, "why")],
+            Resources =
+            [
+                new ResourceStatus(_vm, "canary", "started", "fence", _pve1, "why")
+                {
+                    Blockers = [new("fence-pending", _pve1, "power", DateTimeOffset.UnixEpoch, "text", "remedy")],
+                },
+            ],
             Incidents = [new Incident(5, "vm:100", "reported twice")],
             Problems = ["vm:100 is ignored"],
         },

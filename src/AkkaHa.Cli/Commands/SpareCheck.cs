@@ -22,6 +22,7 @@ internal static class SpareCheck
             var heard = status.Nodes.Where(n => n.IsReachable).Select(n => n.Name).Except(quorum.Voters.Where(v => !v.IsHeard).Select(v => v.Node)).ToImmutableSortedSet();
             var findings = status.Problems.Where(SilentVotes.IsProblem).Concat(VoteProblems.Of(quorum.Electorate.Voters, settings.Voters, heard))
                 .Select(problem => new Finding(true, $"{problem}.")).ToList();
+            findings.AddRange(Spare.Blocked(status).Select(problem => new Finding(true, problem)));
             foreach (var node in status.Nodes.Where(n => n.IsMember).Select(n => n.Name))
             {
                 if (Spare.Problem(node, await client.Plan(endpoint, [node], StatusCommand.Timeout).ConfigureAwait(false)) is { } problem)

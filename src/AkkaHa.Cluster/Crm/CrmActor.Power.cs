@@ -87,17 +87,30 @@ public sealed partial class CrmActor
     {
         var devices = DevicesOf(word.Node);
         var (node, asker) = (_node, Sender);
-        if (HasAuthority && Confirmation.IsHeldAgainstDevices(_leadership!.Committed, word.Node, word.Boot, word.IsForced))
+        var isChecked = HasAuthority
+            && Confirmation.IsHeldAgainstDevices(_leadership!.Committed, word.Node, word.Boot, word.IsForced);
+        if (isChecked || (!word.IsForced && LossBy(word) is not null))
             Context.ActorOf(Props.Create(() => new PowerQuestion(node, word, asker, devices)));
         else
             Believe(word, asker);
     }
+
+    private LoseNode? LossBy(ConfirmOff word) => HasAuthority
+        ? LostNodes.ByWord(_leadership!.Projected, new Boot(word.Node, word.Boot), Seen(), _node.Manager)
+        : null;
 
     private void Believe(ConfirmOff word, IActorRef asker)
     {
         if (!HasAuthority || _leadership!.Committed.Configuration is not { } configuration)
         {
             asker.Tell(NoCrm);
+            return;
+        }
+
+        if (LossBy(word) is { } loss && Offer([loss]) is not null)
+        {
+            // Voters answer only about a denial that they know as committed, which the next heartbeat tells them.
+            Timers.StartSingleTimer(word, new Step(() => Believe(word, asker)), _node.Log.HeartbeatInterval * 1.5);
             return;
         }
 

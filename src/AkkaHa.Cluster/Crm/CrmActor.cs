@@ -13,7 +13,6 @@ using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Decisions.Moves;
-using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
@@ -68,8 +67,11 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
         _slow = new SlowRounds(node.Times.StopTimeout);
         _seen = _seen.LookAgain(node.Manager, Now) with
         {
-            OffHosts = new OffHosts([.. (node.HostProbe is null ? node.FenceLevels.Keys : node.Nodes.Keys).Except(node.Arbiters)]),
-            UnaskedHosts = new UnaskedHosts { Probed = node.HostProbe is null ? [] : [.. node.Nodes.Keys.Except(node.Arbiters)] },
+            Hosts = new HostEvidence
+            {
+                Readable = [.. (node.HostProbe is null ? node.FenceLevels.Keys : node.Nodes.Keys).Except(node.Arbiters)],
+                Addressable = node.HostProbe is null ? [] : [.. node.Nodes.Keys.Except(node.Arbiters)],
+            },
         };
         _campaigns = new Campaigns(new CampaignSettings(node.Self, node.Voters, node.Times.AuthorityTtl, node.Times.ResignAfter), Now);
         _fencing = Context.ActorOf(Props.Create(() => new FencingSupervisor(node, events)), "fencing");
@@ -80,6 +82,7 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
         Receive<MembershipView>(view =>
         {
             _view = view;
+            _seen = _seen with { AreAllUpgraded = view.Upgraded.IsSupersetOf(node.Nodes.Keys) };
             See(_seen.WithMembers(view.Members, view.Unreachable, view.Absences, Now));
         });
         Receive<NodeReport>(report => See(_seen.WithReport(report, Now, _auditor.IsSuspicious)));
@@ -281,11 +284,11 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
         (_waiting, var waiting) = _waiting.Look(leadership.Committed, seen, _node.Manager.Placement);
         foreach (var guest in waiting)
             _events.Tell(new RecordEvent(EventKinds.ResourceWaiting, guest.Id.ToString(), guest.Text, leadership.Leader.Epoch));
-        var sought = Plan.Sought(leadership.Committed, seen, _node.Manager.Placement);
-        _seen = _seen.WithSought(FreshAnswers.Unanswered(leadership.Committed, seen, sought), now);
-        ReadOffHosts(leadership.Committed, seen.OffHosts.Due(leadership.Committed, sought, seen));
-        Probe(seen.UnaskedHosts.Due(leadership.Committed, sought, seen), leadership.Committed.AppliedIndex);
-        foreach (var search in _searches.Due(GuestSearch.Open(leadership.Committed, seen, sought), now))
+        var probes = StartProbes.Due(leadership.Committed, seen, _node.Manager.Placement);
+        _seen = _seen.WithSought(probes.Searches, now);
+        ReadOffHosts(leadership.Committed, probes.Power);
+        Probe(probes.Addresses, leadership.Committed.AppliedIndex);
+        foreach (var search in _searches.Due(GuestSearch.Open(leadership.Committed, seen, probes.Searches), now))
             TellLrm(search.Session.Node, search);
         foreach (var session in Orders.ToBeReopened(leadership.Committed, seen))
             TellLrm(session.Node, new ReopenSession(session));

@@ -31,8 +31,9 @@ internal static class PlacementAnswers
             return Unknown(request.Id);
         var decision = explanation.Decision;
         // The status has room for the first words of a long reason: here all of it stands.
-        var reason = StatusReport.Reason(explanation.Resource, state, seen);
-        var standing = reason is null || explanation.Standing.Contains(reason, StringComparison.Ordinal) ? explanation.Standing : $"{explanation.Standing}: {reason}";
+        var remarks = string.Join("; ", StatusReport.Remarks(explanation.Resource, state, seen, explanation.Blockers)
+            .Where(remark => !explanation.Standing.Contains(remark, StringComparison.Ordinal)));
+        var standing = remarks.Length == 0 ? explanation.Standing : $"{explanation.Standing}: {remarks}";
         return new ExplainReply(
             request.Id, standing, decision.Why, explanation.Rules,
             [

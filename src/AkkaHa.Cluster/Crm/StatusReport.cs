@@ -3,7 +3,6 @@ using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Audit;
-using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Lifecycle;
@@ -11,6 +10,7 @@ using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Decisions.Rules;
+using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
@@ -29,9 +29,10 @@ internal static class StatusReport
         var voters = Electorate.Of(state.Configuration, context.Voters);
         var heard = SilentVotes.Without(view.Reachable, silent);
         var votes = voters.VotesOf(heard);
-        var reasons = seen is null
-            ? []
-            : Plan.All(state, seen, context.Manager.Placement).Where(d => d.Chosen is null || d.WaitsFor is not null).ToDictionary(d => d.Resource, d => d.Why);
+        var verdicts = seen is null
+            ? state.Resources.Values.Select(r => new CheckedStart(r, [.. StartCheck.InLog(state, r)]))
+            : Plan.Check(state, seen, context.Manager.Placement);
+        var blockers = verdicts.ToDictionary(verdict => verdict.Guest.Id, verdict => verdict.Blockers);
         return new ClusterStatus
         {
             AnsweredBy = context.Self,
@@ -44,8 +45,8 @@ internal static class StatusReport
             Nodes = [.. context.Nodes.Keys.Union(state.Nodes.Keys).Order().Select(n => Node(context, state, view, crm, seen, fencing, n))],
             Resources =
             [
-                .. state.Resources.Values.Where(r => !r.Removed).Select(r => new ResourceStatus(
-                    r.Id, r.Definition.Name, r.Requested.Word(), r.Actual.Word(), r.Owner?.Node, Reason(r, state, seen) ?? reasons.GetValueOrDefault(r.Id, ""))),
+                .. state.Resources.Values.Where(r => !r.Removed)
+                    .Select(r => Resource(r, state, seen, blockers.GetValueOrDefault(r.Id, []))),
             ],
             Problems =
             [
@@ -59,9 +60,31 @@ internal static class StatusReport
         };
     }
 
-    /// <summary>What is to be said of a guest beside its state; null where only its placement tells more.</summary>
-    public static string? Reason(ResourceRecord resource, ClusterState state, Observations? seen) =>
-        Still(resource, state, seen) ?? Asked(resource, state, seen) ?? (seen is null ? null : WaitingGuests.HeldUpBy(state, resource, seen)) ?? Sent(resource, seen) ?? resource.Reason;
+    /// <summary>What there is to say about a guest beside its state: its last failure, then the blockers.</summary>
+    public static IEnumerable<string> Remarks(
+        ResourceRecord resource, ClusterState state, Observations? seen, IEnumerable<StartBlocker> blockers) =>
+        blockers.DistinctBy(blocker => blocker.Text).Select(blocker => blocker.Describe())
+            .Prepend(Still(resource, state, seen) ?? Sent(resource, seen) ?? resource.Reason)
+            .OfType<string>()
+            .Distinct();
+
+    private static ResourceStatus Resource(
+        ResourceRecord resource, ClusterState state, Observations? seen, ImmutableArray<StartBlocker> blockers)
+    {
+        // The log still has it as started, but its host may have been dark since a site power cut.
+        var isUnknown = resource is { Actual: ActualState.Started, Owner: { } owner }
+            && seen?.HasNeverSeen(owner.Node) == true;
+        return new ResourceStatus(
+            resource.Id,
+            resource.Definition.Name,
+            resource.Requested.Word(),
+            isUnknown ? "unknown" : resource.Actual.Word(),
+            resource.Owner?.Node,
+            string.Join("; ", Remarks(resource, state, seen, blockers.Take(1))))
+        {
+            Blockers = [.. blockers.Take(BlockerStatus.MaxPerGuest).Select(b => BlockerStatus.Of(b, seen?.Clock))],
+        };
+    }
 
     private static IEnumerable<string> Unguarded(NodeContext context, ClusterState state)
     {
@@ -76,11 +99,10 @@ internal static class StatusReport
         where state.Nodes.GetValueOrDefault(name) is { HostMayBeOn: true } or { Condition: NodeCondition.Lost }
         select $"{name} ran guests before it became an arbiter, and guests may wait for its answer. If none runs there, say so: akkaha fence confirm {name} --i-know-it-is-off --force";
 
-    /// <summary>What keeps a guest from running that is started or was: it does nothing, or its node waits for something.</summary>
+    /// <summary>Why a started guest is paused.</summary>
     private static string? Still(ResourceRecord resource, ClusterState state, Observations? seen) =>
         resource.Owner is not { } owner || state.Nodes.GetValueOrDefault(owner.Node) is not { } node || seen?.ReportOf(node)?.Of(resource.Id) is not { } guest ? null
         : resource.Actual == ActualState.Started && guest.IsStill ? Standstills.Text(guest.Standstill, owner.Node)
-        : resource.Actual == ActualState.Starting && guest.State == GuestState.Starting ? guest.Reason
         : null;
 
     /// <summary>How far a live migration is, as its source told last.</summary>
@@ -89,27 +111,23 @@ internal static class StatusReport
             ? MigrationText.Progress(seen?.Reports.GetValueOrDefault(migration.Source.Node)?.Of(resource.Id))
             : null;
 
-    /// <summary>
-    /// A guest that HA has not known, or that may have been moved by hand, is started once all nodes have answered. A node that does not is named: it holds the guest up.
-    /// </summary>
-    private static string? Asked(ResourceRecord resource, ClusterState state, Observations? seen)
-    {
-        if (resource.Actual != ActualState.Recovery || resource.MayRun.IsEmpty || !resource.MayRun.All(resource.Unheard.Contains))
-            return null;
-        ImmutableList<NodeName> asked = seen is null ? [.. resource.Unheard.Select(boot => boot.Node)] : [.. GuestSearch.Awaited(state, seen, resource)];
-        return asked.IsEmpty ? null
-            : asked.Where(name => state.Nodes.GetValueOrDefault(name) is { HostMayBeOn: true }).ToList() is [var dark, ..] ? $"may run on {dark}, whose daemon does not answer and whose host may be on: {FencePursuit.WayOutOfSilence(dark)}"
-            : asked.Count == resource.Unheard.Count ? $"{string.Join(", ", asked)} {(asked.Count == 1 ? "is" : "are")} asked whether it runs there already"
-            : $"waits for {string.Join(", ", asked)} to say whether it runs there; if that lasts, the daemon's log there tells why";
-    }
-
     private static NodeStatus Node(
         NodeContext context, ClusterState state, MembershipView view, NodeName? crm, Observations? seen, IReadOnlyDictionary<NodeName, string> fencing, NodeName name)
     {
         var record = state.Nodes.GetValueOrDefault(name);
+        if (record is { IsOnline: true } && seen?.HasNeverSeen(name) == true && !context.Arbiters.Contains(name))
+        {
+            var reason = "it has not joined since the cluster formed";
+            var boot = record.Admitted?.Id.Value ?? "";
+            return new NodeStatus(name, "unknown", boot, reason, IsMember: false, IsReachable: false, "", IsCrm: false);
+        }
+
         var fence = record?.Condition switch
         {
             NodeCondition.Lost when seen is not null && FenceStorm.Describe(state, record, seen.Clock, context.Manager.FenceStormLimit) is { Length: > 0 } held => held,
+            NodeCondition.Lost when seen is not null && record.Fence is null && !LostNodes.EndsByTime(record)
+                && LostNodes.MayBeBooting(state, record, seen, context.Manager) =>
+                $"not fenced, because it may still be booting. If it is dead, {FencePursuit.WayOut(name)}",
             NodeCondition.Lost => fencing.GetValueOrDefault(name, "") is { Length: > 0 } progress ? progress : LostNodes.WaitsFor(record, view.Members.Contains(name)),
             NodeCondition.Offline when record.Power is { Open: true } power =>
                 fencing.GetValueOrDefault(name, "") is { Length: > 0 } switching ? switching : $"is to be switched {(power.IsOn ? "on" : "off")}",

@@ -8,6 +8,7 @@ using AkkaHa.Cluster.Membership;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Guard;
+using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
@@ -71,7 +72,7 @@ public sealed class GatewayActor : ReceiveActor
         Receive<ReadinessRequest>(request => CheckGuests(request, Sender));
         Receive<Submit>(submit => submit.TakesOver, TakeOver);
         Receive<Submit>(Order);
-        Receive<ConfirmOff>(Order);
+        Receive<ConfirmOff>(word => OrderAfter(Confirmation.DevicePatience, word));
         Receive<ResourceQuery>(Ask);
         Receive<ExplainRequest>(Ask);
         Receive<PlanRequest>(Ask);
@@ -134,7 +135,10 @@ public sealed class GatewayActor : ReceiveActor
             m.Unanswered.Asker, Self, replica => PlacementAnswers.Of(query, replica.Committed) is ResourceReply known ? known with { IsStale = true } : refused, _ => refused);
     }
 
-    private void Order(object order) => Send(order, _node.Times.AuthorityTtl + _node.Times.StatusTimeout,
+    private void Order(object order) => OrderAfter(TimeSpan.Zero, order);
+
+    private void OrderAfter(TimeSpan checks, object order) => Send(
+        order, checks + _node.Times.AuthorityTtl + _node.Times.StatusTimeout,
         "no CRM answered; whether the command is committed is not known. Ask for the status before giving it again.", mayBeCommitted: true);
 
     private void Ask(object question) => Send(question, _node.Times.StatusTimeout, "no CRM answered; try again in a moment");

@@ -15,7 +15,7 @@ internal static class RememberedGuests
     {
         var guest = here?.GetValueOrDefault(remembered.Id);
         if (guest is { IsReleased: false, State: not GuestState.Incoming })
-            return remembered with { Actual = Word(guest.State), Node = self, Reason = guest.Reason ?? "" };
+            return remembered with { Actual = Word(guest.State), Node = self, Reason = guest.Reason ?? "", Blockers = [] };
         if (remembered.Node == self && here is not null && remembered.Actual is ("started" or "starting" or "stopping" or "migrating"))
         {
             return remembered with

@@ -288,8 +288,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
             SearchesGuests = _node.VmHost is IGuestSearch,
             HidesStrangers = _node.VmHost is IGuestSearch { HidesStrangers: true },
             FindsCopies = true,
-            // Also where commands run the guests: HA cannot migrate those, but the tool behind the commands may.
-            TakesMovedGuests = true,
+            TakesMovedGuests = _node.HasManualTools,
             Machine = machine,
             Cpu = cpu,
             Foreign = _manager.Foreign,

@@ -102,7 +102,12 @@ public sealed class MembershipObserver : ReceiveActor, IWithTimers
             return;
         _incarnations[name] = member.UniqueAddress.Uid;
         _missedSince.Remove(name);
-        Publish(_view with { Members = _view.Members.Add(name), Absences = _view.Absences.Remove(name) });
+        Publish(_view with
+        {
+            Members = _view.Members.Add(name),
+            Absences = _view.Absences.Remove(name),
+            Upgraded = member.HasRole(MembershipView.LogRole) ? _view.Upgraded.Add(name) : _view.Upgraded.Remove(name),
+        });
         Record(EventKinds.NodeUp, name, $"{name} is a member of the cluster");
     }
 

@@ -20,8 +20,14 @@ public sealed record MembershipView(
     ImmutableSortedSet<NodeName> Unreachable,
     ImmutableSortedDictionary<NodeName, Absence> Absences)
 {
+    /// <summary>The Akka.NET role by which a node, arbiters too, says which log commands it understands.</summary>
+    public const string LogRole = "log-2";
+
     /// <summary>Before anything was seen.</summary>
     public static MembershipView Empty { get; } = new([], [], ImmutableSortedDictionary<NodeName, Absence>.Empty);
+
+    /// <summary>The nodes that had <see cref="LogRole"/> when they last joined.</summary>
+    public ImmutableSortedSet<NodeName> Upgraded { get; init; } = [];
 
     /// <summary>The members that are heard.</summary>
     public ImmutableSortedSet<NodeName> Reachable => Members.Except(Unreachable);

@@ -15,19 +15,19 @@ namespace AkkaHa.Core.Decisions;
 /// <param name="AsOf">The newest log index that the CRM knows as committed; the answers repeat it.</param>
 public sealed record GuestSearch(Session Session, ImmutableList<ResourceDefinition> Placed, ImmutableList<ResourceDefinition> Unwatched, long AsOf)
 {
-    /// <summary>The name of the question: <see cref="FreshAnswers"/>.</summary>
+    /// <summary>The name of the question: <see cref="SearchRound"/>.</summary>
     public long Round { get; init; } = -1;
 
     /// <summary>The searches that are not answered yet.</summary>
     /// <param name="committed">The committed state.</param>
     /// <param name="seen">What is seen.</param>
-    /// <param name="starting">The resources that are about to be started: <see cref="FreshAnswers"/>.</param>
+    /// <param name="starting">The resources that are about to be started.</param>
     public static ImmutableList<GuestSearch> Open(ClusterState committed, Observations seen, params IReadOnlyCollection<ResourceRecord> starting) =>
         [.. from report in seen.Reports.Values
             where seen.Members.Contains(report.Session.Node)
-            let provenAt = starting.Count == 0 ? 0 : FreshAnswers.NewestProof(committed)
-            let unwatched = NotLookedFor(committed, report).Concat(starting.Where(r => r.Owner?.Boot != report.Session.Boot && FreshAnswers.IsMissing(report, r, seen, provenAt))).Distinct()
-            let search = new GuestSearch(report.Session, Definitions(Missing(committed, report)), Definitions(unwatched), committed.AppliedIndex) { Round = FreshAnswers.Round(seen) }
+            let provenAt = starting.Count == 0 ? 0 : NewestProof(committed)
+            let unwatched = NotLookedFor(committed, report).Concat(starting.Where(r => r.Owner?.Boot != report.Session.Boot && LacksFreshAnswer(report, r, seen, provenAt))).Distinct()
+            let search = new GuestSearch(report.Session, Definitions(Missing(committed, report)), Definitions(unwatched), committed.AppliedIndex) { Round = SearchRound.Of(seen).Number }
             where !search.Placed.IsEmpty || !search.Unwatched.IsEmpty
             select search];
 
@@ -57,6 +57,25 @@ public sealed record GuestSearch(Session Session, ImmutableList<ResourceDefiniti
     /// <summary>Whether a node has answered for every resource that HA did not watch there.</summary>
     public static bool IsAnswered(ClusterState state, NodeReport report) =>
         state.Resources.Values.Where(r => r.Unheard.Contains(report.Session.Boot)).All(r => report.AsOf >= r.UnheardSince && IsAnswered(r, report));
+
+    /// <summary>The entry that last proved a node off. Until then a guest could be migrated away from there.</summary>
+    internal static long NewestProof(ClusterState state) =>
+        state.Nodes.Values.Select(node => node.ProvenIndex).DefaultIfEmpty().Max();
+
+    /// <summary>Whether a node has to search again. An answer from before the guest's last change is void.</summary>
+    internal static bool LacksFreshAnswer(
+        NodeReport report, ResourceRecord resource, Observations seen, long newestProof)
+    {
+        var guest = report.Of(resource.Id);
+        if (!report.HidesStrangers || guest is { IsReleased: false })
+            return false;
+        var earliest = seen.Now - HostEvidence.MaxAge;
+        if (seen.Hosts.WriterGoneAt.TryGetValue(resource.Id, out var goneAt) && goneAt > earliest)
+            earliest = goneAt;
+        return guest is null
+            || guest.SearchedAsOf < Math.Max(newestProof, Math.Max(resource.ChangedIndex, resource.Token.Index))
+            || !SearchRound.FromNumber(guest.SearchRound).WasAskedSince(earliest, seen);
+    }
 
     private static IEnumerable<ResourceRecord> NotLookedFor(ClusterState state, NodeReport report) => report.HidesStrangers
         ? state.Resources.Values.Where(r => r.Unheard.Contains(report.Session.Boot) && !IsAnswered(r, report))

@@ -13,7 +13,7 @@ public sealed record ManagerSettings(TimeSpan RejoinGrace)
     /// <summary>The defaults: <c>rejoin-grace</c> = <c>node-ttl</c> = 10 s.</summary>
     public static ManagerSettings Default { get; } = new(TimeSpan.FromSeconds(10));
 
-    /// <summary>For how long after its own host's boot a CRM waits for nodes that it has not seen yet: after a power cut of all, some hosts boot later than others.</summary>
+    /// <summary>For how long after its own host's boot a CRM does not fence nodes that it has not seen yet: after a power cut of all, some hosts boot later than others.</summary>
     public TimeSpan BootGrace { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>How long a cluster may be without a majority before a node leaves it for another one.</summary>

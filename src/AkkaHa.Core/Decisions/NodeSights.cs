@@ -22,7 +22,7 @@ internal sealed record BootAnswers(ImmutableArray<NodeSight> Nodes, ImmutableArr
 /// <summary>The nodes under one look: made once, so that a pass over thousands of resources looks each node up by its hash.</summary>
 internal sealed class NodeSights
 {
-    private readonly ImmutableSortedDictionary<NodeName, NodeRecord> _records;
+    private readonly ClusterState _state;
     private readonly Dictionary<NodeName, NodeSight> _nodes;
     private readonly Token _fresh;
     private Dictionary<ResourceId, ImmutableArray<NodeSight>>? _alive;
@@ -33,7 +33,7 @@ internal sealed class NodeSights
 
     public NodeSights(ClusterState state, Observations seen)
     {
-        _records = state.Nodes;
+        _state = state;
         _fresh = new Token(seen.Epoch, state.AppliedIndex);
         _nodes = new Dictionary<NodeName, NodeSight>(state.Nodes.Count);
         foreach (var (name, node) in state.Nodes)
@@ -61,12 +61,13 @@ internal sealed class NodeSights
         return _answers;
     }
 
-    /// <summary>Whether guests can be moved to no online node but those of these boots. Thousands of resources in a row ask the same.</summary>
-    public bool AreAllTakingIn(ImmutableSortedSet<Boot> boots)
+    /// <summary>Whether may-run holds every node that the guest can be moved to. Thousands share one set.</summary>
+    public bool AreAllTakingIn(ResourceRecord guest)
     {
-        if (!ReferenceEquals(_compared, boots))
-            (_compared, _areAllTakingIn) = (boots, LiveBoots.TakingIn(_records).IsSubsetOf(boots));
-        return _areAllTakingIn;
+        var taking = LiveBoots.TakingIn(_state.Nodes);
+        if (!ReferenceEquals(_compared, guest.MayRun))
+            (_compared, _areAllTakingIn) = (guest.MayRun, taking.IsSubsetOf(guest.MayRun));
+        return _areAllTakingIn || ManualStarts.Suspects(_state, guest, taking).IsSubsetOf(guest.MayRun);
     }
 
     private BootAnswers? Collect(ImmutableSortedSet<Boot> boots)

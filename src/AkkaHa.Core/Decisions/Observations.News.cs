@@ -20,8 +20,6 @@ public sealed partial record Observations
     // When the CRM's own node looked last.
     private TimeSpan LookedAt { get; init; }
 
-    internal VanishedWriters VanishedWriters { get; private init; } = VanishedWriters.None;
-
     /// <summary>The same look without its time: two are equal while nothing but time has passed.</summary>
     public Observations Timeless => this with
     {
@@ -78,7 +76,7 @@ public sealed partial record Observations
             SilentBefore = SilentBefore.Remove(name),
         };
         // One that says nothing new leaves what is seen as it was, so that it costs no decision.
-        return known?.SaysTheSameAs(report) == true && !isAwaited ? next : next with { Reports = Reports.SetItem(name, report), VanishedWriters = VanishedWriters.With(report, now) };
+        return known?.SaysTheSameAs(report) == true && !isAwaited ? next : next with { Reports = Reports.SetItem(name, report), Hosts = Hosts.WithReport(report, now) };
     }
 
     /// <summary>
@@ -91,12 +89,13 @@ public sealed partial record Observations
     public Observations WithoutPowerOf(NodeName node, TimeSpan askedAt, bool answers) =>
         Members.Contains(node) || answers || (Absences.TryGetValue(node, out var absence) && absence.Since > askedAt) ? this : this with { WithoutPower = WithoutPower.Add(node) };
 
-    /// <inheritdoc cref="OffHosts.With" />
-    public Observations WithOffHost(NodeName node, long asOf, string? onBy, TimeSpan now) => this with { OffHosts = OffHosts.With(node, asOf, onBy, now) };
+    /// <summary>A host's power was read, or it was proven off.</summary>
+    public Observations WithOffHost(NodeName node, long asOf, string? onBy, TimeSpan now) =>
+        this with { Hosts = Hosts.WithPower(node, new(asOf, now, onBy)) };
 
-    /// <inheritdoc cref="UnaskedHosts.With" />
+    /// <summary>A host's address was probed.</summary>
     public Observations WithProbed(NodeName node, long asOf, bool answers, TimeSpan now) =>
-        (answers ? WithOffHost(node, asOf, NoticePower.ByNetwork, now) : this) with { UnaskedHosts = UnaskedHosts.With(node, asOf, answers, now) };
+        this with { Hosts = Hosts.WithAddress(node, new(asOf, now, answers ? NoticePower.ByNetwork : null)) };
 
     /// <summary>These resources are asked for now.</summary>
     public Observations WithSought(IEnumerable<ResourceRecord> sought, TimeSpan now)

@@ -39,6 +39,9 @@ public sealed partial record Observations
     /// <summary>Members that the failure detector cannot reach now: nothing new is placed there.</summary>
     public ImmutableSortedSet<NodeName> Unreachable { get; init; } = [];
 
+    /// <summary>Whether every configured node has joined with support for this release's log commands.</summary>
+    public bool AreAllUpgraded { get; init; }
+
     /// <summary>The members that are reached now.</summary>
     public ImmutableSortedSet<NodeName> Reached => Members.Except(Unreachable);
 
@@ -48,11 +51,8 @@ public sealed partial record Observations
     /// <summary>Nodes whose fence devices have read off since they are no members.</summary>
     public ImmutableSortedSet<NodeName> WithoutPower { get; init; } = [];
 
-    /// <summary>What the fence devices say of hosts that the log takes for off.</summary>
-    public OffHosts OffHosts { get; init; } = OffHosts.None;
-
-    /// <summary>Which hosts answer whose daemon does not.</summary>
-    public UnaskedHosts UnaskedHosts { get; init; } = UnaskedHosts.None;
+    /// <summary>What probes and earlier reports have shown about the hosts.</summary>
+    internal HostEvidence Hosts { get; init; } = HostEvidence.None;
 
     /// <summary>Resources that were not to be migrated a moment ago: they are let be for a while.</summary>
     public ImmutableSortedSet<ResourceId> PausedMoves { get; init; } = [];
@@ -94,6 +94,9 @@ public sealed partial record Observations
     /// <summary>Takes note of the time if an operator's commands have armed the cluster. A node that read off during the work may be on again, so its devices are read anew.</summary>
     public Observations WithArming(ClusterState? before, ClusterState? after, TimeSpan now) =>
         before is { IsArmed: false } && after is { IsArmed: true } ? this with { ArmedAt = now, WithoutPower = [] } : this;
+
+    /// <summary>Whether a node has not been a member since this CRM's node joined, as after a site power cut.</summary>
+    public bool HasNeverSeen(NodeName node) => !Members.Contains(node) && !Absences.ContainsKey(node);
 
     /// <summary>Whether a member's LRM has given no sign for so long, though this CRM would have heard one.</summary>
     public bool IsSilent(NodeName node, TimeSpan limit) => HeardAt.TryGetValue(node, out var at) && Now - at >= limit && Now - LeadingSince >= limit;

@@ -164,7 +164,7 @@ public sealed record NodeReport(
     public ImmutableSortedDictionary<ResourceId, string> CannotRun { get; init; } =
         ImmutableSortedDictionary<ResourceId, string>.Empty;
 
-    /// <summary>Whether somebody can move a running guest there by hand. Only nodes of earlier versions say no.</summary>
+    /// <summary>Whether its hypervisor has tools of its own that start guests and receive migrations.</summary>
     public bool TakesMovedGuests { get; init; }
 
     /// <summary>Whether the node looks for a guest that it is asked for; one of an earlier version does not.</summary>

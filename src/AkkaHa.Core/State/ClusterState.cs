@@ -37,6 +37,9 @@ public sealed record ClusterState : IStateSnapshot
     /// <summary>Whether the only voter was ever restored from a backup, so that the log may lack entries though it is of one generation.</summary>
     public bool WasRestored { get; init; }
 
+    /// <summary>Whether <see cref="EnableExemptions"/> is committed.</summary>
+    public bool ExemptsHosts { get; init; }
+
     /// <summary>The nodes that were ever admitted.</summary>
     public ImmutableSortedDictionary<NodeName, NodeRecord> Nodes { get; init; } = ImmutableSortedDictionary<NodeName, NodeRecord>.Empty;
 

@@ -60,6 +60,7 @@ public static class ClusterStateMachine
             EndRequest c => ResourceTransitions.Apply(state, entry, c),
             BeginWait c => ResourceTransitions.Apply(state, c),
             SeekGuest c => ResourceTransitions.Apply(state, entry, c),
+            EnableExemptions => GuardedHosts.Reset(state) with { ExemptsHosts = true },
             NoteDiskWriter c => ResourceTransitions.Apply(state, c),
             MarkPausedSource c => ResourceTransitions.Apply(state, c),
             NoteDeparture c => ResourceTransitions.Apply(state, c),

@@ -21,7 +21,7 @@ public static class GuardedHosts
 {
     /// <summary>
     /// Whether the host has no copy of the guest and cannot start one, even after a reboot or with its daemon down.
-    /// For decisions only: replicas of earlier versions lack the records, so no state transition may depend on it.
+    /// Replicas of earlier versions lack the records, so transitions use it only after <see cref="EnableExemptions"/>.
     /// </summary>
     public static bool IsGuarded(ClusterState state, NodeName node, ResourceRecord resource)
     {

@@ -82,6 +82,7 @@ internal static class MayRunTransitions
     public static ResourceRecord WantedAgain(ClusterState state, ResourceRecord resource, long stoppedAt, long index)
     {
         ImmutableSortedSet<Boot> lost = [.. from node in state.Nodes.Values where (node is { Condition: NodeCondition.Lost, Admitted: not null, HoldsStrangers: true } && node.DenialIndex > stoppedAt) || node.HostMayBeOn select node.Admitted!.Value];
+        lost = ManualStarts.Suspects(state, resource, lost);
         return resource is { Owner: null, MayRun.IsEmpty: true } && !lost.IsEmpty ? Ask(Unseen(resource), lost, index) : Unseen(resource);
     }
 
@@ -99,7 +100,10 @@ internal static class MayRunTransitions
         {
             var isReleased = before.Resources[id] is { MayRun.IsEmpty: false } held && !ReferenceEquals(held, resource);
             if (isReleased && resource is { IsWanted: true, Owner: null } && resource.MayRun.All(resource.Unheard.Contains))
-                state = state.With(hosts.IsEmpty ? resource.LongUnseen() : Settle(state, Ask(resource.LongUnseen(), hosts, index)));
+            {
+                var (unseen, suspects) = (resource.LongUnseen(), ManualStarts.Suspects(state, resource, hosts));
+                state = state.With(suspects.IsEmpty ? unseen : Settle(state, Ask(unseen, suspects, index)));
+            }
         }
 
         return state;
@@ -116,7 +120,8 @@ internal static class MayRunTransitions
         foreach (var (_, resource) in state.Resources)
         {
             // One in error, too: it is tried again by itself.
-            if (!resource.MayRun.Contains(boot) && resource.MayRunByHand(now))
+            if (!resource.MayRun.Contains(boot) && resource.MayRunByHand(now)
+                && !ManualStarts.IsExempt(state, state.Nodes[boot.Node], resource))
                 state = state.With(Settle(state, Ask(resource, [boot], index)));
         }
 
@@ -207,7 +212,12 @@ internal static class MayRunTransitions
     public static ResourceRecord AskAgain(ClusterState state, LogEntry entry, ResourceRecord resource, ImmutableArray<Boot> lostLately = default)
     {
         var taking = LiveBoots.TakingIn(state.Nodes);
-        return Settle(state, Ask(resource with { IsAskedTwice = false, MayHaveMoved = resource.Owner is null }, lostLately.IsDefaultOrEmpty ? taking : taking.Union(lostLately.Where(b => IsLost(state, b) && state.Nodes[b.Node].TakesMovedGuests)), entry.Index));
+        if (!lostLately.IsDefaultOrEmpty)
+            taking = taking.Union(lostLately.Where(b => IsLost(state, b) && state.Nodes[b.Node].TakesMovedGuests));
+        var ended = resource with { IsAskedTwice = false, MayHaveMoved = resource.Owner is null };
+        var asked = Ask(ended, ManualStarts.Suspects(state, resource, taking), entry.Index);
+        // With nobody to ask, no copy can hold the disks that it was started with.
+        return Settle(state, asked.MayRun.IsEmpty ? asked with { StartedAs = null } : asked);
     }
 
     /// <summary>A boot was taken out of may-run. Where that was the last one, all nodes are asked once more if one round is not enough.</summary>
@@ -398,7 +408,8 @@ internal static class MayRunTransitions
 
     // The others answered while a copy was alive here; since then it may have been moved to one of them.
     private static bool IsLastUnheard(ClusterState state, ResourceRecord resource, Boot boot) =>
-        resource is { Owner: null, Migration: null, MayRun.Count: 1 } && resource.Unheard.Contains(boot) && !LiveBoots.TakingIn(state.Nodes).IsSubsetOf(resource.MayRun);
+        resource is { Owner: null, Migration: null, MayRun.Count: 1 } && resource.Unheard.Contains(boot)
+        && !ManualStarts.Suspects(state, resource, LiveBoots.TakingIn(state.Nodes)).IsSubsetOf(resource.MayRun);
 
     /// <summary>The denial of a boot was lifted before anything was done about it: what waited for a proof of its death waits no more.</summary>
     public static ClusterState LiftDenial(ClusterState state, Boot boot)

@@ -116,7 +116,7 @@ public sealed record NodeRecord(NodeName Name, string Identity, NodeCondition Co
     /// <summary>The entry that a proof that it is off must name; null while none is asked for. What proved it off before it was switched on proves nothing after that.</summary>
     public long? ProvableIndex => HostMayBeOn && IsOnAgain ? Power!.Index : DenialIndex ?? (HostMayBeOn ? Proof!.DenialIndex : null);
 
-    /// <summary>Whether somebody can move a running guest there by hand.</summary>
+    /// <inheritdoc cref="NodeReport.TakesMovedGuests" />
     public bool TakesMovedGuests { get; init; }
 
     /// <summary>The boot that was admitted last; null before the first admission.</summary>

@@ -200,7 +200,9 @@ internal static class ResourceTransitions
     {
         if (Find(state, command.Id, out var resource) is { } refusal)
             return new Applied(state, refusal);
-        return resource is { Owner: null, MayRun.IsEmpty: true } && LiveBoots.Silent(state.Nodes).Union(command.AsksAwaited ? LiveBoots.Awaited(state.Nodes, resource) : []) is { IsEmpty: false } hosts
+        var hosts = ManualStarts.Suspects(state, resource, LiveBoots.Silent(state.Nodes))
+            .Union(command.AsksAwaited ? LiveBoots.Awaited(state.Nodes, resource) : []);
+        return resource is { Owner: null, MayRun.IsEmpty: true } && !hosts.IsEmpty
             ? state.With(MayRunTransitions.Sought(state, resource, hosts, entry.Index))
             : new Applied(state, $"{command.Id}: no host that answers nobody has to be asked for it.");
     }

@@ -13,7 +13,7 @@ public sealed record StatusRequest
 
 /// <summary>A node in the status.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="Condition"><c>online</c>, <c>lost</c>, <c>offline</c>, <c>unknown</c> before its first admission, or <c>arbiter</c>.</param>
+/// <param name="Condition"><c>online</c>, <c>lost</c>, <c>offline</c>, <c>unknown</c> until it has joined, or <c>arbiter</c>.</param>
 /// <param name="Boot">The admitted boot, shortened; empty if there is none.</param>
 /// <param name="Reason">Why it is not online; empty if it is.</param>
 /// <param name="IsMember">Whether it is a member of the cluster now.</param>
@@ -34,7 +34,11 @@ public sealed record NodeStatus(
 /// <param name="Actual">Where it stands.</param>
 /// <param name="Node">The node that holds it; null where none does.</param>
 /// <param name="Reason">Why it does not run, or why it failed last; empty where all is well.</param>
-public sealed record ResourceStatus(ResourceId Id, string Name, string Requested, string Actual, NodeName? Node, string Reason);
+public sealed record ResourceStatus(ResourceId Id, string Name, string Requested, string Actual, NodeName? Node, string Reason)
+{
+    /// <summary>Why it is not started, the most important first.</summary>
+    public ImmutableList<BlockerStatus> Blockers { get; init; } = [];
+}
 
 /// <summary>How the cluster stands, as one node knows it.</summary>
 public sealed record ClusterStatus

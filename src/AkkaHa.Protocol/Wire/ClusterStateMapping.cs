@@ -15,6 +15,7 @@ internal static class ClusterStateMapping
             Configuration = state.Configuration?.ToWire(),
             AppliedIndex = state.AppliedIndex,
             Restored = state.WasRestored,
+            ExemptsHosts = state.ExemptsHosts,
         };
         wire.Nodes.AddRange(state.Nodes.Values.Select(ToWire));
         wire.Resources.AddRange(state.Resources.Values.Select(r => r.ToWire()));
@@ -39,6 +40,7 @@ internal static class ClusterStateMapping
             Configuration = wire.Configuration?.FromWire(),
             AppliedIndex = wire.AppliedIndex,
             WasRestored = wire.Restored,
+            ExemptsHosts = wire.ExemptsHosts,
             Nodes = wire.Nodes.Select(FromWire).ToImmutableSortedDictionary(n => n.Name, n => n),
             Resources = wire.Resources.Select(r => r.FromWire()).ToImmutableSortedDictionary(r => r.Id, r => r),
             Groups = wire.Groups.Select(g => g.FromWire()).ToImmutableSortedDictionary(g => g.Name, g => g),

@@ -41,6 +41,7 @@ internal static class OperatorMapping
             Actual = r.Actual,
             Node = r.Node?.Value ?? "",
             Reason = r.Reason,
+            Blockers = { r.Blockers.Select(BlockerMapping.ToWire) },
         }));
         wire.Problems.AddRange(status.Problems);
         wire.Incidents.AddRange(status.Incidents.Select(i => new IncidentPb { Index = i.Index, Subject = i.Subject, Text = i.Text }));
@@ -67,7 +68,10 @@ internal static class OperatorMapping
         Resources =
         [
             .. wire.Resources.Select(r => new ResourceStatus(
-                ResourceId.Parse(r.Id), r.Name, r.Requested, r.Actual, ModelMapping.NodeOrNull(r.Node), r.Reason)),
+                ResourceId.Parse(r.Id), r.Name, r.Requested, r.Actual, ModelMapping.NodeOrNull(r.Node), r.Reason)
+            {
+                Blockers = [.. r.Blockers.Select(BlockerMapping.FromWire)],
+            }),
         ],
         Problems = [.. wire.Problems],
         Incidents = [.. wire.Incidents.Select(i => new Incident(i.Index, i.Subject, i.Text))],

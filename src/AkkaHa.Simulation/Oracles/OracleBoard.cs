@@ -35,6 +35,7 @@ internal sealed class OracleBoard
         _selfFence = new SelfFenceOracle(this, world);
         _log = new LogOracle(this);
         Outages = new OutageRecord(world);
+        Blockers = new BlockerOracle(this, world);
         // What the product itself holds for impossible is a finding, too.
         InvariantViolation.WitnessedBy(text => Violated("invariant", text));
     }
@@ -45,6 +46,8 @@ internal sealed class OracleBoard
     public long Checks { get; private set; }
 
     public LogOracle Log => _log;
+
+    public BlockerOracle Blockers { get; }
 
     /// <summary>What the committed entries make.</summary>
     public ClusterState State => _mayRun.State;

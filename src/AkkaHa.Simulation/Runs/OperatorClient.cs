@@ -35,19 +35,19 @@ internal sealed class OperatorClient(SimulatedWorld world)
     public ClusterStatus? Status(NodeName node)
     {
         var question = ++_questions;
-        world.Machine(node).Daemon?.Ask(StatusRequest.Instance, reply =>
+        AskStatus(node, status =>
         {
             // A node that waits for its cluster takes longer to answer than one that is in it.
-            if (reply is ClusterStatus status && _statuses.GetValueOrDefault(node).Question < question)
+            if (_statuses.GetValueOrDefault(node).Question < question)
                 _statuses[node] = (question, status);
         });
         return _statuses.GetValueOrDefault(node).Status;
     }
 
     /// <summary>Asks for the status; only the answer of an acting CRM comes back.</summary>
-    public void Ask(NodeName node, Action<ClusterStatus> onStatus) => world.Machine(node).Daemon?.Ask(StatusRequest.Instance, reply =>
+    public void Ask(NodeName node, Action<ClusterStatus> onStatus) => AskStatus(node, status =>
     {
-        if (reply is ClusterStatus { IsStale: false } status)
+        if (!status.IsStale)
             onStatus(status);
     });
 
@@ -104,6 +104,15 @@ internal sealed class OperatorClient(SimulatedWorld world)
                 break;
         }
     });
+
+    private void AskStatus(NodeName node, Action<ClusterStatus> onStatus) =>
+        world.Machine(node).Daemon?.Ask(StatusRequest.Instance, reply =>
+        {
+            if (reply is not ClusterStatus status)
+                return;
+            world.Oracles.Blockers.Shown(status);
+            onStatus(status);
+        });
 
     private void OnChanged(ChangeVoter change, object reply)
     {

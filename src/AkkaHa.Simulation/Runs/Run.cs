@@ -64,6 +64,7 @@ public sealed class Run
                 HasStorage = plan.HasStorage,
                 SourcesEndEarly = plan.SourcesEndEarly,
                 StartsByCommand = plan.StartsByCommand,
+                HasManualTools = plan.HasManualTools,
                 ClockDrift = plan.DriftPercent / 100,
                 EntriesPerMessage = plan.EntriesPerMessage,
                 RepairAfter = TimeSpan.FromSeconds(plan.RepairSeconds),

@@ -65,6 +65,9 @@ public sealed record RunPlan
     /// <summary>Whether commands of the host start the guests, as with OCF agents: their work goes on without the daemon, and no guest moves live.</summary>
     public bool StartsByCommand { get; init; }
 
+    /// <summary>Whether the hypervisor has its own tools that start guests, as libvirt has.</summary>
+    public bool HasManualTools { get; init; } = true;
+
     /// <summary>Whether the operator restores state logs with <c>--disarm</c>.</summary>
     public bool RestoresDisarmed { get; init; }
 

@@ -154,7 +154,7 @@ public static class Swarm
             plan = plan with { Faults = [.. plan.Faults, .. ControllerOfStranger(stranger, options.SafetySeconds, names)] };
         var button = new Chance(seed, "switched on by hand");
         if (!button.Is(ShareWithHandStarts) || !options.Faults.IsEmpty || plan.Operator.Any(step => step.Verb == "disk") || !ShowsPowerReturn(plan))
-            return plan;
+            return plan with { HasManualTools = NeedsManualTools(plan) || new Chance(seed, "manual tools").Is(0.3) };
         var switchedOn = DrawStep(button, Math.Round(plan.SafetySeconds * (0.4 + (button.NextDouble() * 0.3)), 3), names, vms);
         var verb = button.Of(["start-without-daemon", "start-after-shutdown"]);
         // A quick failover waits for no such host, so the node that the guest leaves has to stay.
@@ -165,6 +165,10 @@ public static class Swarm
     /// <summary>The name of a run's node.</summary>
     /// <param name="number">From 1 on.</param>
     public static string Node(int number) => string.Create(CultureInfo.InvariantCulture, $"n{number}");
+
+    private static bool NeedsManualTools(RunPlan plan) => plan.StartsByCommand || plan.SourcesEndEarly
+        || plan.Operator.Any(step =>
+            step.Verb is "by-hand" or "by-hand-ignored" or "start-by-hand" or "lend-disks" or "rescue");
 
     // That a host is on again shows on the network, or by a controller that answers for its own machine. Where both fail, nothing can tell.
     private static bool ShowsPowerReturn(RunPlan plan) => !Has(plan, FaultKind.HypervisorSilent) && (IsNetworkWhole(plan)

@@ -132,6 +132,7 @@ internal sealed class Daemon
             Migration = settings.Hypervisor.Migration,
             MigrationDeadline = MigrationDeadline,
             SystemUuid = _machine.SystemUuid,
+            HasManualTools = world.Settings.HasManualTools,
             Witness = new SimulatedLinkWitness(_machine, settings.Timing.AcceptablePause),
             HostProbe = new SimulatedHostProbe(_machine, _devices),
             DiskSight = new SimulatedDiskSight(_machine, _devices),

@@ -40,6 +40,9 @@ internal sealed record WorldSettings
     /// <summary>Whether commands of the host start the guests, as with OCF agents: their work goes on without the daemon, and no guest moves live.</summary>
     public bool StartsByCommand { get; init; }
 
+    /// <inheritdoc cref="NodeReport.TakesMovedGuests" />
+    public bool HasManualTools { get; init; } = true;
+
     /// <summary>By how much the fastest machine's clock may run faster than the slowest one's: 0.01 is one percent.</summary>
     public double ClockDrift { get; init; }
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Cluster.Crm;
 using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
@@ -18,13 +19,14 @@ public sealed class StatusReportTests
             Unheard = [.. boots],
         };
 
-        Assert.Equal("pve1, pve2 are asked whether it runs there already", StatusReport.Reason(added, ClusterState.Empty, seen: null));
-        Assert.Null(StatusReport.Reason(added with { Unheard = [] }, ClusterState.Empty, seen: null));
-
         // One has answered: the other one holds it up.
         var state = ClusterState.Empty.With(new NodeRecord(boots[0].Node, "machine-1", NodeCondition.Online) { Admitted = boots[0], Session = new Session(boots[0], 1) });
         var report = new NodeReport(new Session(boots[0], 1), "machine-1", 1, 1024, ImmutableSortedDictionary<ResourceId, GuestReport>.Empty);
-        var seen = new Observations { Now = TimeSpan.Zero, LeadingSince = TimeSpan.Zero, Members = [boots[0].Node], Reports = ImmutableSortedDictionary<NodeName, NodeReport>.Empty.Add(boots[0].Node, report) };
-        Assert.StartsWith("waits for pve2 to say whether it runs there;", StatusReport.Reason(added with { Reason = "pve1: it crashed" }, state, seen), StringComparison.Ordinal);
+        var seen = new Observations { Now = TimeSpan.Zero, LeadingSince = TimeSpan.Zero, Members = [boots[0].Node, boots[1].Node], Reports = ImmutableSortedDictionary<NodeName, NodeReport>.Empty.Add(boots[0].Node, report) };
+        var blockers = Explain.Of(state.With(added), seen, PlacementSettings.Default, added.Id)!.Blockers;
+
+        const string Wait = "waits for pve2 to say whether it runs there";
+        Assert.Equal([Wait], StatusReport.Remarks(added, state, seen, blockers));
+        Assert.Equal(["crashed", Wait], StatusReport.Remarks(added with { Reason = "crashed" }, state, seen, blockers));
     }
 }

@@ -6,6 +6,7 @@ using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
@@ -106,9 +107,9 @@ internal static class Mistakes
     [HarmonyPatch]
     public static class EndTakenForDeath
     {
-        [HarmonyPatch(typeof(FreshAnswers), nameof(FreshAnswers.Allow))]
+        [HarmonyPatch(typeof(StartCheck), nameof(StartCheck.BeforeStart))]
         [HarmonyPostfix]
-        public static void AskNobody(ref Func<ResourceId, bool> __result) => __result = _ => true;
+        public static void AskNobody(ref IEnumerable<StartBlocker> __result) => __result = [];
 
         [HarmonyPatch(typeof(MayRunTransitions), nameof(MayRunTransitions.Ended))]
         [HarmonyPrefix]
@@ -190,8 +191,8 @@ internal static class Mistakes
         public static void AskNobody(ref IEnumerable<ResourceRecord> __result) => __result = [];
 
         [HarmonyPostfix]
-        [HarmonyPatch(typeof(FreshAnswers), nameof(FreshAnswers.Allow))]
-        public static void StartUnasked(ref Func<ResourceId, bool> __result) => __result = _ => true;
+        [HarmonyPatch(typeof(StartCheck), nameof(StartCheck.BeforeStart))]
+        public static void StartUnasked(ref IEnumerable<StartBlocker> __result) => __result = [];
     }
 
     /// <summary>What a new session does not name in its first report is taken for gone.</summary>
@@ -327,10 +328,25 @@ internal static class Mistakes
     }
 
     /// <summary>A guest that has ended is started again though a host answers that has no daemon.</summary>
-    [HarmonyPatch(typeof(UnaskedHosts), nameof(UnaskedHosts.With))]
+    [HarmonyPatch(typeof(Observations), nameof(Observations.WithProbed))]
     public static class HostWithoutDaemonIgnored
     {
         public static void Prefix(ref bool answers) => answers = false;
+    }
+
+    /// <summary>The planner has a wait of its own, outside the start check. It ends in time for L1.</summary>
+    [HarmonyPatch(typeof(Plan), nameof(Plan.Starts))]
+    public static class WaitWithoutBlocker
+    {
+        public static void Postfix(Observations seen, ref IEnumerable<LogCommand> __result) =>
+            __result = seen.Now - seen.LeadingSince < TimeSpan.FromSeconds(80) ? [] : __result;
+    }
+
+    /// <summary>The status does not say that a guest waits for a proof.</summary>
+    [HarmonyPatch(typeof(StartCheck), nameof(StartCheck.InLog))]
+    public static class BlockerNotShown
+    {
+        public static void Postfix(ref IEnumerable<StartBlocker> __result) => __result = [];
     }
 
     /// <summary>A guest is started though another one writes its disk.</summary>

@@ -44,6 +44,12 @@ internal static class MutationPlans
                 Faults = [new(FaultKind.BmcOfStranger, 5, 90, [hit]), new(FaultKind.DaemonCrash, at, 40, [hit])],
             },
             nameof(Mistakes.HostWithoutDaemonIgnored) => plan with { HasBmcs = true, Operator = [new(at, Other(hit), "move-without-daemon", chance.Of(Vms(plan)), hit)] },
+            nameof(Mistakes.BlockerNotShown) => plan with
+            {
+                HasWatchdogs = false,
+                SafetySeconds = 150,
+                Faults = [new(FaultKind.PowerCut, at, 150, [hit])],
+            },
             nameof(Mistakes.AttachedDiskIgnored) => plan with { Operator = [new(at, Other(hit), "lend-disks", chance.Of(Vms(plan)), hit)] },
             // The node stands still between request and answer, is cut off meanwhile, and what it goes on with after the answer cannot be killed.
             nameof(Mistakes.LeaseFromReply) => plan with

@@ -1,4 +1,4 @@
-using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Simulation.Tests.Processes;
@@ -96,6 +96,6 @@ public sealed class DepartureTests
     private static void AssertParked(OneGuestCluster cluster)
     {
         Assert.False(cluster.World.RunUntil(() => cluster.Runs, TimeSpan.FromSeconds(60)));
-        Assert.True(MovedGuests.IsReason(cluster.Resource.Reason!));
+        Assert.Equal(StartCheck.Migrated(cluster.Resource)!.Describe(), cluster.Resource.Reason);
     }
 }

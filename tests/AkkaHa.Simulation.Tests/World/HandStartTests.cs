@@ -1,4 +1,3 @@
-using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Hypervisors;
@@ -144,7 +143,7 @@ public sealed class HandStartTests
 
         Assert.False(world.RunUntil(() => Runner(world) is not null, TimeSpan.FromSeconds(60)));
         Assert.True(world.RunUntil(() => client.Status(_nodes[0])?.Resources is [{ Actual: "error" }], TimeSpan.FromSeconds(5)));
-        Assert.True(MovedGuests.IsReason(Assert.Single(client.Status(_nodes[0])!.Resources).Reason));
+        Assert.Equal("migrated-away", Assert.Single(client.Status(_nodes[0])!.Resources[0].Blockers).Kind);
         Want(client);
         Assert.False(world.RunUntil(() => Runner(world) is not null, TimeSpan.FromSeconds(20)));
         client.Submit(_nodes[0], new ClearError(_vm));

@@ -1,4 +1,4 @@
-using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Simulation.Tests.Processes;
@@ -24,7 +24,7 @@ public sealed class PausedSourceTests
         cluster.Client.Submit(cluster.Other, new SetArmed(true, ""));
 
         Assert.False(cluster.World.RunUntil(() => cluster.Runs, TimeSpan.FromSeconds(60)));
-        Assert.True(MovedGuests.IsReason(cluster.Resource.Reason!));
+        Assert.Equal(StartCheck.Migrated(cluster.Resource)!.Describe(), cluster.Resource.Reason);
         cluster.Client.Submit(cluster.Other, new ClearError(_vm));
         Assert.True(cluster.World.RunUntil(() => cluster.Runs, TimeSpan.FromSeconds(20)));
     }

@@ -1,4 +1,3 @@
-using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Simulation.Tests.Processes;
@@ -86,7 +85,7 @@ public sealed class UnseenEndTests
         cluster.Client.Submit(cluster.Other, new ClearError(OneGuestCluster.Vm));
 
         Assert.True(cluster.World.RunUntil(() => cluster.Resource.Owner is null, TimeSpan.FromSeconds(10)));
-        Assert.True(HandStarts.IsLate(cluster.Resource, cluster.Resource.AwaySince!.Value));
+        Assert.True(ManualStarts.IsLate(cluster.Resource, cluster.Resource.AwaySince!.Value));
         AssertRunsOnlyOn(cluster, host);
     }
 

@@ -51,7 +51,7 @@ internal sealed class Auditor
         var twice = Copies.Twice(committed, seen);
         foreach (var id in _suspected.Keys.Where(id => !twice.Contains(id) || !_suspected[id].HoldsIn(committed)).ToList())
             _suspected.Remove(id);
-        Round = FreshAnswers.Round(seen);
+        Round = SearchRound.Of(seen).Number;
         ImmutableSortedSet<NodeName> ask = [];
         foreach (var id in twice)
         {

@@ -108,16 +108,6 @@ public static class Copies
         return found ?? (IReadOnlyList<AdoptGuest>)[];
     }
 
-    /// <summary>Whether a copy that nobody was ordered to make waits for somebody to send the guest.</summary>
-    internal static bool IsArriving(ResourceRecord resource, NodeSights nodes) =>
-        nodes.Alive(resource.Id).Any(sight => sight.Report!.Of(resource.Id) is { State: GuestState.Incoming });
-
-    /// <summary>Why a guest waits for such a copy; null where it does not. A memory image that was restored paused looks the same, and never runs by itself.</summary>
-    internal static string? WaitOf(ClusterState state, ResourceRecord resource, Observations seen) => resource.Actual != ActualState.Recovery ? null : (
-        from node in state.Nodes.Values
-        where node.IsOnline && seen.ReportOf(node)?.Of(resource.Id) is { State: GuestState.Incoming }
-        select $"waits for a paused copy on {node.Name} that HA has not made. If nobody is migrating it there, end that copy: its memory may be older than its disks").FirstOrDefault();
-
     /// <summary>The resources that a node runs although HA has started them nowhere: somebody else's hand did, and nothing need speak against it.</summary>
     public static ImmutableSortedSet<ResourceId> Unexpected(ClusterState state, Observations seen)
     {

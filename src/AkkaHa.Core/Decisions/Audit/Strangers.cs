@@ -10,8 +10,10 @@ namespace AkkaHa.Core.Decisions.Audit;
 /// </summary>
 public static class Strangers
 {
-    /// <summary>The resources that live with them.</summary>
-    internal static HashSet<ResourceId> Guests(ClusterState state, Observations seen) => [.. Of(state, seen).SelectMany(Living)];
+    /// <summary>For each resource, those of them that run it.</summary>
+    internal static ILookup<ResourceId, NodeName> Guests(ClusterState state, Observations seen) => Of(state, seen)
+        .SelectMany(Living, (report, id) => (Id: id, report.Session.Node))
+        .ToLookup(copy => copy.Id, copy => copy.Node);
 
     /// <summary>Those that are not admitted, and guests that the log has lost, as sentences with what to do.</summary>
     public static IEnumerable<string> Problems(ClusterState state, Observations seen)

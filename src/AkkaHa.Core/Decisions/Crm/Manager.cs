@@ -7,6 +7,7 @@ using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Decisions.Rules;
+using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
@@ -41,8 +42,10 @@ public static class Manager
                 .Where(command => IsApplicable(projected, command))];
         }
 
+        if (seen.AreAllUpgraded && !projected.ExemptsHosts)
+            return [new EnableExemptions()];
         // The writers first: a node that leaves or is lost takes its report with it.
-        var nodes = ForeignWriters.Decide(projected, seen)
+        var nodes = EvidenceNotes.Writers(projected, seen)
             .Concat(Proofs(projected, seen))
             .Concat(Admissions.Decide(projected, seen, settings))
             .Concat(Disarming.Decide(projected, seen))

@@ -1,6 +1,4 @@
 using System.Collections.Immutable;
-using AkkaHa.Core.Decisions.Audit;
-using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -44,23 +42,22 @@ public sealed record WaitingGuests
         var due = waits.Where(w => !w.Value.IsTold && seen.Now - w.Value.Since >= LimitOf(committed.Resources[w.Key])).Select(w => w.Key).Order().ToList();
         if (due.Count == 0)
             return (this with { Waits = waits.ToImmutable(), LookedAt = seen.Now }, []);
-        var placements = Plan.All(committed, seen, settings).ToDictionary(d => d.Resource);
-        // One that has its node and waits for others to be ready has its own order.
-        due.RemoveAll(id => committed.Resources[id].WaitsSince is not null && placements.GetValueOrDefault(id)?.Chosen is not null);
+        var blockers = Plan.Check(committed, seen, settings)
+            .Where(verdict => !verdict.Blockers.IsEmpty)
+            .ToDictionary(verdict => verdict.Guest.Id, verdict => verdict.Blockers[0]);
+        // A dependency or a start delay is a wait that the operator has configured.
+        due.RemoveAll(id => blockers.GetValueOrDefault(id) is not { } blocker
+            || (committed.Resources[id] is { WaitsSince: not null, Unheard.IsEmpty: true } && blocker.Remedy is null));
         foreach (var id in due)
             waits[id] = waits[id] with { IsTold = true };
         var frozen = due.ToLookup(id => committed.Resources[id].Actual == ActualState.Frozen);
         return (
             this with { Waits = waits.ToImmutable(), LookedAt = seen.Now },
             [
-                .. frozen[false].Select(id => new WaitingGuest(id, FormattableString.Invariant($"{id} should run and has waited for {Limit.TotalSeconds:0} s: {Reason(committed, seen, committed.Resources[id], placements)}"))),
+                .. frozen[false].Select(id => new WaitingGuest(id, FormattableString.Invariant($"{id} should run and has waited for {Limit.TotalSeconds:0} s: {blockers[id].Describe()}"))),
                 .. frozen[true].GroupBy(id => committed.Resources[id].LastNode).Select(guests => Frozen(guests.Key, [.. guests])),
             ]);
     }
-
-    /// <summary>What keeps a guest from starting that has a node to go to, and of which the log does not tell; null where nothing does.</summary>
-    public static string? HeldUpBy(ClusterState committed, ResourceRecord resource, Observations seen) =>
-        Copies.WaitOf(committed, resource, seen) ?? FreshAnswers.WaitOf(committed, resource, seen) ?? seen.OffHosts.WaitOf(committed, resource, seen) ?? seen.UnaskedHosts.WaitOf(committed, resource, seen);
 
     private static TimeSpan LimitOf(ResourceRecord resource) => resource.Actual == ActualState.Frozen ? FrozenLimit : Limit;
 
@@ -69,14 +66,4 @@ public sealed record WaitingGuests
         guests[0],
         FormattableString.Invariant($"{guests[0]}{(guests.Count == 1 ? "" : $" and {guests.Count - 1} more")} should run and wait for {node}, which went away on purpose and has not come back for {FrozenLimit.TotalMinutes:0} minutes. ")
             + $"To start one elsewhere: akkaha thaw {guests[0]}");
-
-    private static string Reason(ClusterState committed, Observations seen, ResourceRecord resource, Dictionary<ResourceId, PlacementDecision> placements)
-    {
-        var silent = GuestSearch.Awaited(committed, seen, resource).ToList();
-        if (silent.Count == 0 || Copies.WaitOf(committed, resource, seen) is not null)
-            return HeldUpBy(committed, resource, seen) ?? placements.GetValueOrDefault(resource.Id)?.Why ?? "no node can take it";
-        var wayOut = silent.Where(name => committed.Nodes.GetValueOrDefault(name) is { HostMayBeOn: true })
-            .Select(name => $": {FencePursuit.WayOutOfSilence(name)}").FirstOrDefault();
-        return $"{string.Join(", ", silent)} must say first whether it runs there, and does not answer{wayOut}";
-    }
 }

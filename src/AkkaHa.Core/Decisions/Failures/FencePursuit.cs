@@ -88,9 +88,6 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
     /// <summary>What an operator can do about a lost node that nothing proves off.</summary>
     public static string WayOut(NodeName node) => $"make sure that {node} has no power, then say so: akkaha fence confirm {node} --i-know-it-is-off";
 
-    /// <summary>What an operator can do about a host that answers nobody while a guest may run there.</summary>
-    public static string WayOutOfSilence(NodeName host) => $"start the daemon of {host} (what somebody has started there is started anew then), or {WayOut(host)}";
-
     /// <summary>The CRM has authority: what is due may begin.</summary>
     /// <param name="sight">What is known.</param>
     /// <param name="until">Until when the authority holds: no device is asked later.</param>

@@ -19,7 +19,8 @@ public static class LostNodes
                 continue;
             if (node.Condition == NodeCondition.Online && Reason(state, node, seen, settings) is { } reason)
                 yield return Loss(node, reason, seen, settings);
-            else if (node is { Condition: NodeCondition.Lost, Fence: null } && settings.Fenceable?.Contains(node.Name) != false && !IsBack(node, seen, settings) && !MayBeOnItsWay(node, seen, settings))
+            else if (node is { Condition: NodeCondition.Lost, Fence: null } && settings.Fenceable?.Contains(node.Name) != false && !IsBack(node, seen, settings) && !MayBeOnItsWay(node, seen, settings)
+                && !MayBeBooting(state, node, seen, settings))
                 yield return FenceStorm.HoldsBack(state, node, seen.Clock, settings.FenceStormLimit) ? FenceStorm.Incident(node, settings.FenceStormLimit) : new StartFence(boot);
         }
     }
@@ -32,8 +33,15 @@ public static class LostNodes
             ? []
             : from node in state.Nodes.Values
               where !seen.Members.Contains(node.Name)
-                  && ((node is { Condition: NodeCondition.Online, Admitted: not null } && !seen.WithoutPower.Contains(node.Name)) || HoldsUp(state, node) || IsOffAgain(node))
+                  && ((IsUnfenced(node, seen) && !seen.WithoutPower.Contains(node.Name)) || HoldsUp(state, node) || IsOffAgain(node))
               select node.Name;
+
+    /// <summary>An operator's word ends the grace of a node that this CRM has never seen.</summary>
+    internal static LoseNode? ByWord(ClusterState state, Boot boot, Observations seen, ManagerSettings settings) =>
+        state.IsArmed && seen.HasNeverSeen(boot.Node)
+            && state.Nodes.GetValueOrDefault(boot.Node) is { IsOnline: true } node && node.Admitted == boot
+            ? Loss(node, $"{node.Name} has not joined, and an operator says that it is off", seen, settings)
+            : null;
 
     /// <summary>Whether time proves a node dead once it is denied: its watchdog is armed, and its guests go by the lease.</summary>
     public static bool EndsByTime(NodeRecord node) => node.Terms.IsArmed && node.LeaseFreeSince is null;
@@ -56,6 +64,10 @@ public static class LostNodes
         Quarantines = Quarantine.IsDue(node, seen.Clock, settings.FlapLimit),
         HoldsStrangers = true,
     };
+
+    private static bool IsUnfenced(NodeRecord node, Observations seen) =>
+        node is { Condition: NodeCondition.Online, Admitted: not null }
+        || (node is { Condition: NodeCondition.Lost, Fence: null } && seen.HasNeverSeen(node.Name));
 
     // Such a host is read at once: somebody may pull its plugs next, and then its controller can prove nothing.
     private static bool IsOffAgain(NodeRecord node) => node is { HostMayBeOn: true, Power: { WasOn: true, Open: false } };
@@ -88,14 +100,22 @@ public static class LostNodes
             return seen.Now - since >= grace ? $"{node.Name} left the membership and did not come back" : null;
         }
 
-        // It may still be in the cluster of before, and leave that only when it has had no majority for a while. And after a power cut of all, some hosts boot later than
-        // others: to switch them off then would leave them off.
-        return seen.Now - seen.LeadingSince >= grace + settings.QuorumTimeout && seen.HostUptime >= settings.BootGrace ? $"{node.Name} was no member when this CRM began to lead" : null;
+        // It may still be in the cluster of before, and leave that only when it has had no majority for a while.
+        return seen.Now - seen.LeadingSince >= grace + settings.QuorumTimeout ? $"{node.Name} was no member when this CRM began to lead" : null;
     }
 
     // It may have come back since the backup and run guests. Then it needs as long to join as one that the log takes for online.
     private static bool MayBeOnItsWay(NodeRecord node, Observations seen, ManagerSettings settings) =>
         node.MayHaveReturned && seen.Now - seen.LeadingSince < settings.RejoinGrace + settings.QuorumTimeout;
+
+    // After a site power cut some hosts boot later than others, and fencing them would leave them off. They are lost
+    // nevertheless, so that time or an operator can prove their former boot dead.
+    internal static bool MayBeBooting(
+        ClusterState state, NodeRecord node, Observations seen, ManagerSettings settings) =>
+        seen.HostUptime < settings.BootGrace
+        && seen.HasNeverSeen(node.Name)
+        && !seen.WithoutPower.Contains(node.Name)
+        && !state.LeftOut.Contains(node.Name);
 
     private static bool IsBack(NodeRecord node, Observations seen, ManagerSettings settings) =>
         seen.Members.Contains(node.Name) && !seen.IsSilent(node.Name, settings.SilenceLimit);

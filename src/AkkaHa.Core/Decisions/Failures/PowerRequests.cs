@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.State;
 
@@ -36,7 +37,7 @@ public static class PowerRequests
             yield return new EndPower(ended.Task.Node, ended.Task.Request.Index, ended.Result);
         foreach (var node in state.Nodes.Values.Where(node => IsOutdated(state, node)))
             yield return new EndPower(node.Name, node.Power!.Index, $"{node.Name} is not switched on: 'akkaha quorum expected' has named it as dead since the order was given");
-        foreach (var notice in seen.OffHosts.Notices(state, seen))
+        foreach (var notice in EvidenceNotes.PowerReturns(state, seen))
             yield return notice;
         // Voters that were left out do not know of it, and would form the old majority: only a person knows when they can reach this cluster.
         foreach (var name in settings.SwitchedOnAgain.Except(state.LeftOut).Where(n => settings.Fenceable?.Contains(n) != false))

@@ -30,7 +30,7 @@ internal static class Unheard
         {
             // Others were released earlier, while a copy was alive here: their answers are older than its end, and it may live on with one of them.
             var isLast = resource.Owner is null && without.Length == resource.MayRun.Count;
-            return new ReleaseUnheard(resource.Id, without, resource.UnheardSince) { MayLiveOn = isLast && !nodes.AreAllTakingIn(resource.MayRun) };
+            return new ReleaseUnheard(resource.Id, without, resource.UnheardSince) { MayLiveOn = isLast && !nodes.AreAllTakingIn(resource) };
         }
 
         // One that is still arriving is waited for.

@@ -42,13 +42,13 @@ public sealed record PlacementDecision(ResourceId Resource, Candidate? Chosen, I
     /// <summary>The resource's group; null where it has none.</summary>
     public GroupName? Group { get; init; }
 
-    /// <summary>Why it is not started now although a node is chosen; null where nothing holds it back.</summary>
+    /// <summary>The blocker that outranks the placement in <see cref="Why"/>; null without one.</summary>
     public string? WaitsFor { get; init; }
 
     /// <summary>The decision as a sentence.</summary>
-    public string Why => Chosen is null
+    public string Why => WaitsFor ?? (Chosen is null
         ? $"no node can run {Resource}: {string.Join("; ", Candidates.Select(c => $"{c.Node}: {c.Refusal}"))}"
-        : WaitsFor ?? Reason(Chosen.Node, Chosen.Rank, Group);
+        : Reason(Chosen.Node, Chosen.Rank, Group));
 
     /// <summary>Why a node was chosen, as a sentence.</summary>
     public static string Reason(NodeName node, Rank rank, GroupName? group)

@@ -9,7 +9,11 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// <param name="Standing">Where it stands, as a sentence.</param>
 /// <param name="Rules">Everything that speaks for or against a node: its group, its affinity rules, what it is started after.</param>
 /// <param name="Decision">Every node with its reason, as if it were placed now.</param>
-public sealed record Explanation(ResourceRecord Resource, string Standing, ImmutableList<string> Rules, PlacementDecision Decision);
+public sealed record Explanation(ResourceRecord Resource, string Standing, ImmutableList<string> Rules, PlacementDecision Decision)
+{
+    /// <summary>Why it is not started.</summary>
+    public ImmutableArray<StartBlocker> Blockers { get; init; } = [];
+}
 
 /// <summary>Explains placements.</summary>
 public static class Explain
@@ -20,11 +24,17 @@ public static class Explain
         if (!state.Resources.TryGetValue(id, out var resource) || resource.Removed)
             return null;
         // What waits is placed under the load of what is placed before it.
-        var decision = Plan.All(state, seen, settings).FirstOrDefault(d => d.Resource == id) ?? new PlacementRound(state, seen, settings).Choose(resource);
-        return new Explanation(resource, Standing(state, resource, decision), [.. Rules(state, resource), .. Away(state, resource, decision)], decision);
+        var verdict = Plan.Check(state, seen, settings).FirstOrDefault(v => v.Guest.Id == id);
+        var blockers = verdict?.Blockers ?? [];
+        var decision = (verdict?.Placement ?? new PlacementRound(state, seen, settings).Choose(resource)) with
+        {
+            WaitsFor = blockers.FirstOrDefault(blocker => blocker.IsQueued)?.Text,
+        };
+        ImmutableList<string> rules = [.. Rules(state, resource), .. Away(state, resource, decision)];
+        return new Explanation(resource, Standing(resource), rules, decision) { Blockers = blockers };
     }
 
-    private static string Standing(ClusterState state, ResourceRecord resource, PlacementDecision decision)
+    private static string Standing(ResourceRecord resource)
     {
         var id = resource.Id;
         var requested = resource.Requested.Word();
@@ -33,8 +43,8 @@ public static class Explain
         {
             ActualState.Started or ActualState.Starting or ActualState.Stopping or ActualState.Migrating or ActualState.Relocating =>
                 $"{id} is {resource.Actual.Word()} on {resource.Owner?.Node.Value ?? "no node"}, requested {requested}",
-            ActualState.Recovery => $"{id} waits for a node: {decision.Why}",
-            ActualState.Fence => $"{id} waits for a proof that {string.Join(", ", resource.MayRun.Where(b => MayRunTransitions.IsLost(state, b)).Select(b => b.Node))} is off",
+            ActualState.Recovery => $"{id} waits for a node",
+            ActualState.Fence => $"{id} waits for fencing",
             ActualState.Error => $"{id} is in error{reason}",
             ActualState.Stopped or ActualState.Frozen => $"{id} is {resource.Actual.Word()}, requested {requested}{reason}",
             _ => throw new InvariantViolation($"{id} is in the unknown state {resource.Actual}"),

@@ -1,104 +1,131 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Audit;
+using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Placement;
 
-/// <summary>Places what waits for a node: feasible → ranked → chosen, each under the load that the ones before it make.</summary>
-public static class Plan
+/// <summary>
+/// Checks and places the guests that wait for a start, each under the load of those before it. Whatever decides,
+/// probes or explains a start reads <see cref="Check"/>.
+/// </summary>
+public sealed class Plan
 {
-    /// <summary>The decisions for everything that waits, with the reason kept for every node: for people.</summary>
-    public static IEnumerable<PlacementDecision> All(ClusterState state, Observations seen, PlacementSettings settings)
+    private readonly StartCheck _check;
+    private readonly PlacementRound _round;
+    private readonly StartGate _gate;
+    private readonly int _startsPerNode;
+    private readonly bool _isFull;
+
+    private Plan(StartCheck check, ClusterState state, Observations seen, PlacementSettings settings, bool isFull)
+    {
+        _check = check;
+        _round = new PlacementRound(state, seen, settings);
+        _gate = new StartGate(state, seen);
+        _startsPerNode = settings.StartsPerNode;
+        _isFull = isFull;
+    }
+
+    /// <summary>The placements of all guests that need a node, with the reason for every node.</summary>
+    public static IEnumerable<PlacementDecision> All(
+        ClusterState state, Observations seen, PlacementSettings settings) =>
+        Check(state, seen, settings).Select(verdict => verdict.Placement).OfType<PlacementDecision>();
+
+    /// <summary>The starts and adoptions that are due.</summary>
+    public static IEnumerable<LogCommand> Starts(ClusterState state, Observations seen, PlacementSettings settings) =>
+        Check(state, seen, settings, isFull: false).Select(verdict => verdict.Command).OfType<LogCommand>();
+
+    /// <summary>A verdict for each guest that needs a node or has a blocker.</summary>
+    /// <param name="state">The state.</param>
+    /// <param name="seen">The evidence.</param>
+    /// <param name="settings">The placement settings.</param>
+    /// <param name="isFull">False skips what leads to no command or probe: thousands may wait while few start.</param>
+    internal static IEnumerable<CheckedStart> Check(
+        ClusterState state, Observations seen, PlacementSettings settings, bool isFull = true)
     {
         var waiting = PlacementPriority.QueueOf(state);
+        if (waiting.Count == 0 && !isFull)
+            yield break;
+        var check = new StartCheck(state, seen);
+        foreach (var guest in isFull ? state.Resources.Values : [])
+        {
+            if (guest.Actual != ActualState.Recovery && check.BeforePlacement(guest).ToList() is [_, ..] blockers)
+                yield return new CheckedStart(guest, blockers);
+        }
+
         if (waiting.Count == 0)
             yield break;
-        var round = new PlacementRound(state, seen, settings);
-        var gate = new StartGate(state, seen);
-        while (waiting.TryDequeue(out var resource, out _))
+        var plan = new Plan(check, state, seen, settings, isFull);
+        // A guest that was started manually has its place before anything is placed beside it.
+        foreach (var (guest, _) in waiting.UnorderedItems)
         {
-            var decision = round.Choose(resource);
-            if (decision.Chosen is { } chosen)
-            {
-                decision = decision with { WaitsFor = gate.WaitsFor(resource) };
-                gate.Hold(resource);
-                round.Reserve(resource, chosen.Node);
-            }
+            foreach (var copy in check.Nodes.Alive(guest.Id))
+                plan._round.Reserve(guest, copy.Node.Name, starts: false);
+        }
 
-            yield return decision;
+        while ((isFull || plan._round.TakesStarts) && waiting.TryDequeue(out var guest, out _))
+        {
+            if (plan.Judge(guest) is { } verdict)
+                yield return verdict;
         }
     }
 
-    /// <summary>The starts that are due. What runs already where somebody started it by hand is adopted there: a second start would only meet its locks.</summary>
-    public static IEnumerable<LogCommand> Starts(ClusterState state, Observations seen, PlacementSettings settings)
+    private CheckedStart? Judge(ResourceRecord guest)
     {
-        var (mayStart, areOff) = (FreshAnswers.Allow(state, seen), AreHostsOff(state, seen));
-        return Turns(state, seen, settings)
-            .Select(command => command is PlaceStart start && HandStarts.MustSeek(state, start.Id, seen.Clock) ? new SeekGuest(start.Id) : command)
-            .Where(command => command is not PlaceStart start || (mayStart(start.Id) && areOff(start.Id)))
-            .Select(command => command is PlaceStart start && MovedGuests.Park(state.Resources[start.Id]) is { } park ? park : command);
-    }
-
-    /// <summary>The resources whose turn it is, and that nodes or fence devices must be asked for first; and those that were started without all answers.</summary>
-    public static ImmutableList<ResourceRecord> Sought(ClusterState state, Observations seen, PlacementSettings settings)
-    {
-        if (!state.IsArmed)
-            return [];
-        var mayStart = FreshAnswers.Allow(state, seen with { SoughtSince = seen.SoughtSince.Clear() });
-        var areOff = AreHostsOff(state, seen);
-        return
-        [
-            .. Turns(state, seen, settings).OfType<PlaceStart>().Where(start => !mayStart(start.Id) || !areOff(start.Id)).Select(start => state.Resources[start.Id]),
-            .. FreshAnswers.AskedOn(state, seen).Where(r => !mayStart(r.Id)),
-        ];
-    }
-
-    private static Func<ResourceId, bool> AreHostsOff(ClusterState state, Observations seen)
-    {
-        var (byReading, byProbe) = (seen.OffHosts.Allow(state, seen), seen.UnaskedHosts.Allow(state, seen));
-        return id => byReading(id) && byProbe(id);
-    }
-
-    private static IEnumerable<LogCommand> Turns(ClusterState state, Observations seen, PlacementSettings settings)
-    {
-        var waiting = PlacementPriority.QueueOf(state);
-        if (waiting.Count == 0)
-            yield break;
-        var round = new PlacementRound(state, seen, settings);
-        var gate = new StartGate(state, seen);
-        var nodes = new NodeSights(state, seen);
-        var strange = Strangers.Guests(state, seen);
-        // What somebody has started by hand has its place before anything is placed beside it.
-        foreach (var (resource, _) in waiting.UnorderedItems)
+        var placement = _isFull ? _round.Choose(guest) : null;
+        var copies = Copies.ByHand(guest, _check.Nodes);
+        var early = _check.BeforePlacement(guest);
+        if (copies.Count > 0)
         {
-            foreach (var copy in nodes.Alive(resource.Id))
-                round.Reserve(resource, copy.Node.Name, starts: false);
+            var found = copies.Select(copy => new StartBlocker(BlockerKind.UnmanagedCopy, guest.Id, copy.Session.Node));
+            return new(guest, [.. early, .. found]) { Placement = placement, Command = copies is [var c] ? c : null };
         }
 
-        // Thousands may wait while a few are started: once no node takes another start, where they would go does not matter yet.
-        while (round.TakesStarts && waiting.TryDequeue(out var resource, out _))
+        if (early.Any())
+            return _isFull ? new(guest, [.. early]) { Placement = placement } : null;
+        if (_round.Best(guest, out var rank) is not { } slot)
         {
-            if (Copies.ByHand(resource, nodes) is { Count: > 0 } running)
-            {
-                if (running.Count == 1)
-                    yield return running[0];
-                continue;
-            }
-
-            // It may live on wherever nobody has looked yet. And on a node that it is just moved to, a start would be taken for a failure.
-            if (!resource.Unheard.IsEmpty || strange.Contains(resource.Id) || Copies.IsArriving(resource, nodes))
-                continue;
-
-            if (round.Best(resource, out var rank) is not { } slot)
-                continue;
-            // What waits keeps its place: a later resource must not take it meanwhile.
-            var isHeld = gate.WaitsFor(resource) is not null || slot.Starting >= settings.StartsPerNode;
-            gate.Hold(resource);
-            round.Reserve(resource, slot.Name, starts: !isHeld);
-            if (!isHeld)
-                yield return new PlaceStart(resource.Id, slot.Node.Session!.Value, PlacementDecision.Reason(slot.Name, rank, resource.Definition.Group));
+            return placement is null
+                ? null
+                : new(guest, [new(BlockerKind.NoNode, guest.Id) { Detail = placement.Why }]) { Placement = placement };
         }
+
+        var queued = _gate.WaitsFor(guest)
+            ?? (slot.Starting >= _startsPerNode ? new(BlockerKind.StartLimit, guest.Id, slot.Name) : null);
+        _gate.Hold(guest);
+        if (queued is not null)
+        {
+            // It keeps its place: a later guest must not take it meanwhile.
+            _round.Reserve(guest, slot.Name, starts: false);
+            return _isFull
+                ? new(guest, [queued, .. _check.BeforeStart(guest).Where(b => !b.IsProbeDue)]) { Placement = placement }
+                : null;
+        }
+
+        ImmutableArray<StartBlocker> blockers = [.. _check.BeforeStart(guest)];
+        // Guests that wait for an operator must not use up the node's concurrent starts.
+        _round.Reserve(guest, slot.Name, starts: blockers.All(blocker => blocker.Remedy is null));
+        return new(guest, blockers)
+        {
+            Placement = placement,
+            Probes = [.. blockers.Where(blocker => blocker.IsProbeDue)],
+            Command = CommandFor(guest, blockers, slot, rank),
+        };
+    }
+
+    private static LogCommand? CommandFor(
+        ResourceRecord guest, ImmutableArray<StartBlocker> blockers, NodeSlot slot, Rank rank)
+    {
+        // Such a host joins may-run, so that only its answer or a proof releases the guest.
+        if (blockers.Any(blocker => blocker.Kind == BlockerKind.HostMayBeOn))
+            return new SeekGuest(guest.Id);
+        if (!blockers.All(blocker => blocker.IsExpired))
+            return null;
+        if (StartCheck.Migrated(guest) is { } migrated)
+            return new ParkResource(guest.Id, migrated.Describe());
+        var reason = PlacementDecision.Reason(slot.Name, rank, guest.Definition.Group);
+        return new PlaceStart(guest.Id, slot.Node.Session!.Value, reason);
     }
 }

@@ -31,16 +31,16 @@ internal sealed class StartGate
             _lowest = resource;
     }
 
-    /// <summary>What the resource waits for, as a sentence; null where it may start.</summary>
-    public string? WaitsFor(ResourceRecord resource)
+    /// <summary>What the resource waits for; null where it may start.</summary>
+    public StartBlocker? WaitsFor(ResourceRecord resource)
     {
         var definition = resource.Definition;
         if (_lowest is not null && definition.BootOrder > _lowest.Definition.BootOrder)
-            return FormattableString.Invariant($"it waits for {_lowest.Id}, which has the lower boot order {_lowest.Definition.BootOrder}, to be started");
+            return Wait($"it waits for {_lowest.Id}, which has the lower boot order {_lowest.Definition.BootOrder}");
         if (definition.After.IsEmpty && definition.StartDelay <= TimeSpan.Zero)
             return null;
         if (resource.WaitsSince is not { } since)
-            return "it begins to wait for what it is started after";
+            return Wait($"it begins to wait for what it is started after");
         var free = since;
         foreach (var id in definition.After)
         {
@@ -54,13 +54,20 @@ internal sealed class StartGate
 
             var limit = Later(since, other.Actual == ActualState.Started ? other.StartedAt : null) + definition.ReadinessTimeout;
             if (IsAhead(limit, definition.ReadinessTimeout))
-                return FormattableString.Invariant($"it waits for {id}, which is not ready yet, until {limit:yyyy-MM-dd HH:mm:ss} UTC at most");
+                return Wait($"it waits for {id}, which is not ready yet, until {limit:yyyy-MM-dd HH:mm:ss} UTC", limit);
         }
 
         var start = free + definition.StartDelay;
         return IsAhead(start, definition.StartDelay)
-            ? FormattableString.Invariant($"its start delay lasts until {start:yyyy-MM-dd HH:mm:ss} UTC")
+            ? Wait($"its start delay lasts until {start:yyyy-MM-dd HH:mm:ss} UTC", start)
             : null;
+
+        StartBlocker Wait(FormattableString text, DateTimeOffset? until = null) =>
+            new(BlockerKind.StartOrder, resource.Id)
+            {
+                Detail = FormattableString.Invariant(text),
+                TimeLeft = until - _seen.Clock,
+            };
     }
 
     private bool IsReady(ResourceRecord resource)

@@ -175,7 +175,7 @@ public sealed class MovedByHandTests
         cluster.AwaitByHand(1, node: 2);
         cluster.Run();
         Assert.Equal((ActualState.Recovery, starts), (cluster[1].Actual, cluster.Starts.Count));
-        Assert.StartsWith("waits for a paused copy on pve2", WaitingGuests.HeldUpBy(cluster.State, cluster[1], cluster.Seen()), StringComparison.Ordinal);
+        Assert.StartsWith("waits for a paused copy on pve2", cluster.Blocker(1)?.Text, StringComparison.Ordinal);
 
         cluster.RunByHand(1, node: 2);
         Assert.Equal("pve2", cluster.Run().Where(1));

@@ -31,12 +31,15 @@ public sealed class LostNodesTests
     [Theory]
     [InlineData(4, false)]
     [InlineData(5, true)]
-    public void After_a_power_cut_of_all_a_host_that_boots_late_has_its_time(int minutesSinceBoot, bool isLost)
+    public void After_a_power_cut_of_all_a_host_that_boots_late_is_lost_but_not_fenced(int minutesSinceBoot, bool isFenced)
     {
         var seen = _cluster.Seen() with { HostUptime = TimeSpan.FromMinutes(minutesSinceBoot), Absences = _cluster.Seen().Absences.Clear() };
         seen = seen with { Members = seen.Members.Remove(Cluster.Node(3)) };
 
-        Assert.Equal(isLost, LostNodes.Decide(_cluster.State, seen, ManagerSettings.Default).Any());
+        _cluster.Give(Assert.IsType<LoseNode>(LostNodes.Decide(_cluster.State, seen, _cluster.Manager).Single()));
+
+        Assert.Equal([Cluster.Node(3)], LostNodes.Awaited(_cluster.State, seen));
+        Assert.Equal(isFenced, LostNodes.Decide(_cluster.State, seen, ManagerSettings.Default).Any());
         Assert.NotEmpty(LostNodes.Decide(_cluster.State, seen with { WithoutPower = [Cluster.Node(3)] }, ManagerSettings.Default));
     }
 

@@ -30,6 +30,36 @@ public sealed class StartGuardTests
         Assert.False(IsGuarded(2));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_host_whose_daemon_is_stopped_blocks_starts_only_if_it_is_unguarded(bool isGuarded)
+    {
+        _cluster.Give(new EnableExemptions());
+        Sync(1);
+        Sync(2);
+        Sync(3, isEnforcing: isGuarded);
+        _cluster.Leave(3);
+        _cluster.Clock += TimeSpan.FromHours(1);
+
+        _cluster.Die(1, node: 1);
+        Assert.Equal(isGuarded ? "pve1" : null, _cluster.Run().Where(1));
+
+        _cluster.Give(new SetRequested(_vm, RequestedState.Stopped));
+        _cluster.Run().Give(new SetRequested(_vm, RequestedState.Started));
+        Assert.Equal(isGuarded ? "pve1" : null, _cluster.Run().Where(1));
+    }
+
+    [Fact]
+    public void Acknowledgements_that_replicas_of_the_previous_release_have_dropped_exempt_no_host()
+    {
+        Sync(3);
+
+        _cluster.Give(new EnableExemptions());
+
+        Assert.False(IsGuarded(3));
+    }
+
     [Fact]
     public void A_host_with_a_copy_from_before_the_list_is_not_guarded()
     {

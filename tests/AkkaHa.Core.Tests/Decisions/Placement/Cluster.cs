@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Crm;
+using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
@@ -24,9 +25,11 @@ internal sealed class Cluster
 
     private readonly HashSet<NodeName> _members = [];
     private readonly List<Proof> _proofs = [];
+    private readonly bool _hasManualTools;
 
-    public Cluster(int nodes, int memoryMib = 65_536, int cpus = 0)
+    public Cluster(int nodes, int memoryMib = 65_536, int cpus = 0, bool hasManualTools = true)
     {
+        _hasManualTools = hasManualTools;
         MemoryMib = memoryMib;
         Cpus = cpus;
         var names = Enumerable.Range(1, nodes).Select(Node).ToList();
@@ -71,7 +74,7 @@ internal sealed class Cluster
     public Epoch Epoch { get; set; } = new(1, Node(1), 1);
 
     /// <summary>What the fence devices say of hosts that are off.</summary>
-    public OffHosts OffHosts { get; set; } = OffHosts.None;
+    public HostEvidence Hosts { get; set; } = HostEvidence.None;
 
     /// <summary>What the disks of canaries tell.</summary>
     public CanaryCount? Canaries { get; set; }
@@ -110,6 +113,10 @@ internal sealed class Cluster
     public ResourceRecord this[int vm] => State.Resources[Vm(vm)];
 
     public string? Where(int vm) => this[vm].Actual == ActualState.Started ? this[vm].Owner!.Value.Node.Value : null;
+
+    /// <summary>The most important blocker of a guest.</summary>
+    public StartBlocker? Blocker(int vm, Observations? seen = null, ClusterState? state = null) =>
+        Explain.Of(state ?? State, seen ?? Seen(), Settings, Vm(vm))!.Blockers.FirstOrDefault();
 
     /// <summary>Gives a command that must be applied.</summary>
     public void Give(LogCommand command)
@@ -247,7 +254,7 @@ internal sealed class Cluster
         Proofs = [.. _proofs],
         Epoch = Epoch,
         Canaries = Canaries,
-        OffHosts = OffHosts,
+        Hosts = Hosts,
         DrillProblem = DrillProblem,
     };
 
@@ -326,7 +333,7 @@ internal sealed class Cluster
             Cpus = Cpus,
             MigratesLive = MigratesLive,
             FindsCopies = !OldNodes.Contains(name),
-            TakesMovedGuests = true,
+            TakesMovedGuests = _hasManualTools,
             Storages = _storages.GetValueOrDefault(name, NoStorages),
             Foreign = Foreign.GetValueOrDefault(name, ForeignLoad.None),
         };

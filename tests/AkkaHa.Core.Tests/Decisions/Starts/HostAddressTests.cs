@@ -6,9 +6,9 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;
 
-namespace AkkaHa.Core.Tests.Decisions;
+namespace AkkaHa.Core.Tests.Decisions.Starts;
 
-public sealed class UnaskedHostsTests
+public sealed class HostAddressTests
 {
     [Fact]
     public void A_guest_that_ended_waits_for_a_host_without_daemon_as_long_as_that_answers()
@@ -18,13 +18,13 @@ public sealed class UnaskedHostsTests
         cluster.Run().Die(1, node: 1);
         var state = cluster.State;
         state = state.With(cluster[1] with { Owner = null, MayRun = [], Actual = ActualState.Recovery });
-        var unasked = cluster.Seen() with { UnaskedHosts = new UnaskedHosts { Probed = [Cluster.Node(3)] } };
+        var unasked = cluster.Seen() with { Hosts = new() { Addressable = [Cluster.Node(3)] } };
         Observations Probed(bool answers) => unasked.WithProbed(Cluster.Node(3), state.AppliedIndex, answers, unasked.Now);
 
         Assert.Empty(Plan.Starts(state, unasked, cluster.Settings));
-        Assert.Equal([Cluster.Node(3)], unasked.UnaskedHosts.Due(state, Plan.Sought(state, unasked, cluster.Settings), unasked));
+        Assert.Equal([Cluster.Node(3)], StartProbes.Due(state, unasked, cluster.Settings).Addresses);
         Assert.Empty(Plan.Starts(state, Probed(answers: true), cluster.Settings));
-        Assert.StartsWith("may have been moved to pve3", WaitingGuests.HeldUpBy(state, state.Resources[Cluster.Vm(1)], Probed(answers: true)), StringComparison.Ordinal);
+        Assert.Equal(BlockerKind.HostWithoutDaemon, cluster.Blocker(1, Probed(answers: true), state)?.Kind);
         Assert.Single(Plan.Starts(state, Probed(answers: false), cluster.Settings));
     }
 
@@ -40,9 +40,9 @@ public sealed class UnaskedHostsTests
             cluster.Give(new ReleaseGuest(Cluster.Vm(1), cluster[1].Owner!.Value, cluster[1].Token, ReleaseCause.Died, null) { MayLiveOn = true });
         cluster.Kill(1);
         var state = cluster.State.With(cluster[1] with { MayRun = [], Unheard = [], Actual = ActualState.Recovery });
-        var seen = (cluster.Seen() with { UnaskedHosts = new UnaskedHosts { Probed = [Cluster.Node(4)] } }).WithProbed(Cluster.Node(4), state.AppliedIndex, answers: true, cluster.Seen().Now);
+        var seen = (cluster.Seen() with { Hosts = new() { Addressable = [Cluster.Node(4)] } }).WithProbed(Cluster.Node(4), state.AppliedIndex, answers: true, cluster.Seen().Now);
 
-        Assert.Equal(hasEndedBefore, seen.UnaskedHosts.WaitOf(state, state.Resources[Cluster.Vm(1)], seen) is not null);
+        Assert.Equal(hasEndedBefore, cluster.Blocker(1, seen, state)?.Host == Cluster.Node(4));
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class UnaskedHostsTests
         var cluster = new Cluster(2).Add(1, on: 1).Run();
         cluster.Die(1, node: 1);
         var state = cluster.State.With(cluster[1] with { Owner = null, MayRun = [], Actual = ActualState.Recovery });
-        var unasked = cluster.Seen() with { UnaskedHosts = new UnaskedHosts { Probed = [Cluster.Node(3)] } };
+        var unasked = cluster.Seen() with { Hosts = new() { Addressable = [Cluster.Node(3)] } };
         Observations Probed(bool answers) => unasked.WithProbed(Cluster.Node(3), state.AppliedIndex, answers, unasked.Now);
 
         Assert.Empty(Plan.Starts(state, unasked, cluster.Settings));
@@ -70,8 +70,8 @@ public sealed class UnaskedHostsTests
             cluster.Give(new MarkRestore());
         cluster.Kill(1);
         var state = cluster.State.With(cluster[1] with { MayRun = [], Unheard = [], Actual = ActualState.Recovery, AwaySince = isTimeKnown ? cluster.Clock : null });
-        var seen = (cluster.Seen() with { UnaskedHosts = new UnaskedHosts { Probed = [Cluster.Node(4)] } }).WithProbed(Cluster.Node(4), state.AppliedIndex, answers: true, cluster.Seen().Now);
+        var seen = (cluster.Seen() with { Hosts = new() { Addressable = [Cluster.Node(4)] } }).WithProbed(Cluster.Node(4), state.AppliedIndex, answers: true, cluster.Seen().Now);
 
-        Assert.Equal(waits, seen.UnaskedHosts.WaitOf(state, state.Resources[Cluster.Vm(1)], seen) is not null);
+        Assert.Equal(waits, cluster.Blocker(1, seen, state)?.Host == Cluster.Node(4));
     }
 }

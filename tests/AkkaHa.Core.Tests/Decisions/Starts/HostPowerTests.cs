@@ -1,21 +1,20 @@
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Failures;
-using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;
 
-namespace AkkaHa.Core.Tests.Decisions;
+namespace AkkaHa.Core.Tests.Decisions.Starts;
 
 /// <summary>pve3 was fenced, and somebody may have switched it on by hand.</summary>
-public sealed class OffHostsTests
+public sealed class HostPowerTests
 {
     private static readonly NodeName _pve3 = Cluster.Node(3);
     private static readonly DeviceWord _on = new(IsOff: false, IsOn: true, "");
-    private readonly Cluster _cluster = new Cluster(5) { OffHosts = new OffHosts([_pve3]) }.Add(1, on: 1).Run();
+    private readonly Cluster _cluster = new Cluster(5) { Hosts = new() { Readable = [_pve3] } }.Add(1, on: 1).Run();
 
-    public OffHostsTests() => _cluster.Kill(3);
+    public HostPowerTests() => _cluster.Kill(3);
 
     [Fact]
     public void A_new_guest_starts_once_the_host_was_read_and_is_not_on()
@@ -177,7 +176,7 @@ public sealed class OffHostsTests
         };
 
         Assert.Empty(Decided(TimeSpan.FromMinutes(1), NoticePower.ByNetwork));
-        Assert.StartsWith("waits until pve3 is off", WaitingGuests.HeldUpBy(state, _cluster[2], Seen(TimeSpan.FromMinutes(1), NoticePower.ByNetwork)), StringComparison.Ordinal);
+        Assert.StartsWith("waits until pve3 is off", _cluster.Blocker(2, Seen(TimeSpan.FromMinutes(1), NoticePower.ByNetwork), state)?.Text, StringComparison.Ordinal);
         Assert.Equal([typeof(PlaceStart)], Decided(TimeSpan.FromMinutes(1), onBy: null));
         Assert.Equal([typeof(NoticePower)], Decided(TimeSpan.FromMinutes(3), NoticePower.ByNetwork));
     }
@@ -193,8 +192,9 @@ public sealed class OffHostsTests
         Assert.Null(ClusterStateMachine.Refusal(_cluster.State.With(reset), new NoticePower(_pve3, NoticePower.ByNetwork, _cluster.State.AppliedIndex)));
     }
 
-    private void Read(string? onBy) => _cluster.OffHosts = _cluster.OffHosts.With(_pve3, _cluster.State.AppliedIndex, onBy, _cluster.Seen().Now);
+    private void Read(string? onBy) =>
+        _cluster.Hosts = _cluster.Hosts.WithPower(_pve3, new(_cluster.State.AppliedIndex, _cluster.Seen().Now, onBy));
 
     private IEnumerable<NodeName> Due() =>
-        _cluster.OffHosts.Due(_cluster.State, Plan.Sought(_cluster.State, _cluster.Seen(), _cluster.Settings), _cluster.Seen()).Select(host => host.Name);
+        StartProbes.Due(_cluster.State, _cluster.Seen(), _cluster.Settings).Power.Select(host => host.Name);
 }

@@ -1,14 +1,14 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Crm;
-using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;
 
-namespace AkkaHa.Core.Tests.Decisions;
+namespace AkkaHa.Core.Tests.Decisions.Starts;
 
-public sealed class FreshAnswersTests
+public sealed class MemberAnswerTests
 {
     private static readonly TimeSpan _moment = TimeSpan.FromMilliseconds(1);
     private readonly Cluster _cluster = new Cluster(3).Add(1, on: 1).Run();
@@ -24,18 +24,18 @@ public sealed class FreshAnswersTests
         Assert.Equal([Cluster.Node(2), Cluster.Node(3)], searches.Select(s => s.Session.Node));
         Assert.All(searches, s => Assert.Equal(Cluster.Vm(1), Assert.Single(s.Unwatched).Id));
 
-        Assert.Single(Starts(Seen(FreshAnswers.Age, answered: searches[0].Round)));
-        Assert.Empty(Searches(Seen(FreshAnswers.Age, answered: searches[0].Round)));
+        Assert.Single(Starts(Seen(HostEvidence.MaxAge, answered: searches[0].Round)));
+        Assert.Empty(Searches(Seen(HostEvidence.MaxAge, answered: searches[0].Round)));
         // Somebody may have started it by hand since.
-        Assert.Empty(Starts(Seen(FreshAnswers.Age + _moment, answered: searches[0].Round)));
-        Assert.Equal(2, Searches(Seen(FreshAnswers.Age + _moment, answered: searches[0].Round)).Count);
+        Assert.Empty(Starts(Seen(HostEvidence.MaxAge + _moment, answered: searches[0].Round)));
+        Assert.Equal(2, Searches(Seen(HostEvidence.MaxAge + _moment, answered: searches[0].Round)).Count);
     }
 
     [Fact]
     public void A_guest_whose_disk_another_one_writes_waits_however_long_and_says_for_whom()
     {
         _cluster.Kill(1);
-        var answered = Seen(FreshAnswers.Patience, answered: FreshAnswers.Round(Seen(FreshAnswers.Patience))) with { SoughtSince = Seen(TimeSpan.Zero).SoughtSince.SetItem(Cluster.Vm(1), TimeSpan.Zero) };
+        var answered = Seen(StartCheck.AnswerTimeout, answered: Round(Seen(StartCheck.AnswerTimeout))) with { SoughtSince = Seen(TimeSpan.Zero).SoughtSince.SetItem(Cluster.Vm(1), TimeSpan.Zero) };
         var report = answered.Reports[Cluster.Node(3)];
         var written = answered with
         {
@@ -44,9 +44,9 @@ public sealed class FreshAnswersTests
 
         Assert.Single(Starts(answered));
         Assert.Empty(Starts(written));
-        Assert.Empty(FreshAnswers.Unanswered(_cluster.State, written, [_cluster[1]]));
-        Assert.Single(FreshAnswers.Unanswered(_cluster.State, Seen(TimeSpan.Zero), [_cluster[1]]));
-        Assert.StartsWith($"{Cluster.Vm(2)} on pve3 writes a disk of it", WaitingGuests.HeldUpBy(_cluster.State, _cluster[1], written), StringComparison.Ordinal);
+        Assert.Empty(Sought(written));
+        Assert.Single(Sought(Seen(TimeSpan.Zero)));
+        Assert.StartsWith("vm:2 on pve3 writes", _cluster.Blocker(1, written)?.Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class FreshAnswersTests
     {
         _cluster.Epoch = new Epoch(epoch, Cluster.Node(2), 1);
 
-        Assert.True(FreshAnswers.Round(_cluster.Seen()) >= 0);
+        Assert.True(Round(_cluster.Seen()) >= 0);
     }
 
     [Fact]
@@ -126,7 +126,7 @@ public sealed class FreshAnswersTests
         _cluster.Lose(3);
         Assert.Equal(ActualState.Fence, _cluster[1].Actual);
         Assert.Equal(Cluster.Node(3), Assert.Single(_cluster[1].Unheard).Node);
-        Assert.Empty(Starts(Seen(FreshAnswers.Patience)));
+        Assert.Empty(Starts(Seen(StartCheck.AnswerTimeout)));
     }
 
     [Fact]
@@ -134,7 +134,7 @@ public sealed class FreshAnswersTests
     {
         _cluster.Kill(1);
         var asked = Seen(TimeSpan.Zero).WithSought([_cluster[1]], TimeSpan.FromHours(1));
-        var late = asked with { Now = asked.Now + FreshAnswers.Patience };
+        var late = asked with { Now = asked.Now + StartCheck.AnswerTimeout };
 
         Assert.Single(Starts(late));
         Assert.Empty(Starts(late with { Members = late.Members.Remove(Cluster.Node(3)) }));
@@ -166,8 +166,8 @@ public sealed class FreshAnswersTests
         _cluster.Kill(1);
         var asked = Seen(TimeSpan.Zero).WithSought([_cluster[1]], TimeSpan.FromHours(1));
 
-        Assert.Empty(Starts(asked with { Now = asked.Now + FreshAnswers.Patience - _moment }));
-        Assert.Single(Starts(asked with { Now = asked.Now + FreshAnswers.Patience }));
+        Assert.Empty(Starts(asked with { Now = asked.Now + StartCheck.AnswerTimeout - _moment }));
+        Assert.Single(Starts(asked with { Now = asked.Now + StartCheck.AnswerTimeout }));
     }
 
     [Fact]
@@ -177,10 +177,10 @@ public sealed class FreshAnswersTests
         _cluster.Run();
         _cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Started));
         var asked = Seen(TimeSpan.Zero).WithSought([_cluster[1]], TimeSpan.FromHours(1));
-        var late = asked with { Now = asked.Now + FreshAnswers.Patience };
+        var late = asked with { Now = asked.Now + StartCheck.AnswerTimeout };
 
         Assert.Empty(Starts(late));
-        Assert.StartsWith("waits for pve1 to say whether it runs there", WaitingGuests.HeldUpBy(_cluster.State, _cluster[1], late), StringComparison.Ordinal);
+        Assert.Equal(new(BlockerKind.AnswerOverdue, Cluster.Vm(1), Cluster.Node(1)), _cluster.Blocker(1, late));
     }
 
     [Theory]
@@ -193,7 +193,7 @@ public sealed class FreshAnswersTests
         _cluster.Give(isCleared ? new ClearError(Cluster.Vm(1)) : new SetRequested(Cluster.Vm(1), RequestedState.Started));
         var asked = Seen(TimeSpan.Zero).WithSought([_cluster[1]], TimeSpan.FromHours(1));
 
-        Assert.Empty(Starts(asked with { Now = asked.Now + FreshAnswers.Patience }));
+        Assert.Empty(Starts(asked with { Now = asked.Now + StartCheck.AnswerTimeout }));
         _cluster.Run();
         Assert.Equal((ActualState.Started, false), (_cluster[1].Actual, _cluster[1].AwaitsEveryAnswer));
     }
@@ -208,8 +208,8 @@ public sealed class FreshAnswersTests
         _cluster.Give(new Thaw(Cluster.Vm(1)));
         var asked = Seen(TimeSpan.Zero).WithSought([_cluster[1]], TimeSpan.FromHours(1));
 
-        Assert.Empty(Starts(asked with { Now = asked.Now + FreshAnswers.Patience }));
-        Assert.Single(Starts(Seen(TimeSpan.Zero, answered: FreshAnswers.Round(asked))));
+        Assert.Empty(Starts(asked with { Now = asked.Now + StartCheck.AnswerTimeout }));
+        Assert.Single(Starts(Seen(TimeSpan.Zero, answered: Round(asked))));
     }
 
     [Fact]
@@ -217,7 +217,7 @@ public sealed class FreshAnswersTests
     {
         _cluster.Kill(1);
         var asked = Seen(TimeSpan.Zero).WithSought([_cluster[1]], TimeSpan.FromHours(1));
-        var late = asked with { Now = asked.Now + FreshAnswers.Patience };
+        var late = asked with { Now = asked.Now + StartCheck.AnswerTimeout };
         var joined = _cluster.State.With(_cluster.State.Nodes[Cluster.Node(3)] with { AdmittedIndex = _cluster.State.AppliedIndex });
 
         Assert.Single(Starts(late));
@@ -232,16 +232,16 @@ public sealed class FreshAnswersTests
         _cluster.Run();
         Assert.Equal(ActualState.Started, _cluster[1].Actual);
 
-        var later = Seen(TimeSpan.Zero) with { SoughtSince = asked.SoughtSince, Now = asked.Now + FreshAnswers.Patience };
-        Assert.Contains(_cluster[1], Plan.Sought(_cluster.State, later, _cluster.Settings));
-        Assert.Empty(Plan.Sought(_cluster.State, later with { SoughtSince = later.SoughtSince.Clear() }, _cluster.Settings));
+        var later = Seen(TimeSpan.Zero) with { SoughtSince = asked.SoughtSince, Now = asked.Now + StartCheck.AnswerTimeout };
+        Assert.Contains(_cluster[1], Sought(later));
+        Assert.Empty(Sought(later with { SoughtSince = later.SoughtSince.Clear() }));
     }
 
     [Fact]
     public void When_another_writer_has_vanished_all_nodes_are_asked_anew_and_get_their_time_to_answer()
     {
         _cluster.Kill(1);
-        var answered = Seen(FreshAnswers.Patience, answered: FreshAnswers.Round(Seen(FreshAnswers.Patience - _moment))).WithSought([_cluster[1]], TimeSpan.Zero);
+        var answered = Seen(StartCheck.AnswerTimeout, answered: Round(Seen(StartCheck.AnswerTimeout - _moment))).WithSought([_cluster[1]], TimeSpan.Zero);
         var free = answered.Reports[Cluster.Node(3)];
         var written = free with { Guests = free.Guests.SetItem(Cluster.Vm(1), free.Of(Cluster.Vm(1))! with { DiskWriter = "vm:2" }) };
 
@@ -253,9 +253,14 @@ public sealed class FreshAnswersTests
         Assert.Equal(2, Searches(vanished).Count);
     }
 
+    private static long Round(Observations seen) => SearchRound.Of(seen).Number;
+
+    private ImmutableList<ResourceRecord> Sought(Observations seen) =>
+        StartProbes.Due(_cluster.State, seen, _cluster.Settings).Searches;
+
     private IEnumerable<PlaceStart> Starts(Observations seen) => Manager.Decide(_cluster.State, seen, _cluster.Manager).OfType<PlaceStart>();
 
-    private ImmutableList<GuestSearch> Searches(Observations seen) => GuestSearch.Open(_cluster.State, seen, Plan.Sought(_cluster.State, seen, _cluster.Settings));
+    private ImmutableList<GuestSearch> Searches(Observations seen) => GuestSearch.Open(_cluster.State, seen, Sought(seen));
 
     private Observations Seen(TimeSpan later, long? answered = null, long? asOf = null)
     {

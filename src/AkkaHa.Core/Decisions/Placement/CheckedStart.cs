@@ -1,0 +1,30 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Log;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Core.Decisions.Placement;
+
+/// <summary>The result of the start check for one guest.</summary>
+internal sealed class CheckedStart
+{
+    public CheckedStart(ResourceRecord guest, IReadOnlyCollection<StartBlocker> found)
+    {
+        Guest = guest;
+        Blockers = [.. found.Where(blocker => !blocker.IsExpired).OrderBy(b => b.IsProbeDue || b.IsQueued)];
+    }
+
+    public ResourceRecord Guest { get; }
+
+    /// <summary>Why it is not started, routine waits last. Empty if it may start.</summary>
+    public ImmutableArray<StartBlocker> Blockers { get; }
+
+    /// <summary>The probes to run because it is this guest's turn, including those that have timed out.</summary>
+    public ImmutableArray<StartBlocker> Probes { get; init; } = [];
+
+    /// <summary>What the CRM proposes for it now.</summary>
+    public LogCommand? Command { get; init; }
+
+    /// <summary>Every node with its reason. Set in a full check, for guests that need a node.</summary>
+    public PlacementDecision? Placement { get; init; }
+}

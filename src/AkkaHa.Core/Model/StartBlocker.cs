@@ -1,0 +1,84 @@
+namespace AkkaHa.Core.Model;
+
+/// <summary>One reason why a guest that should run is not started.</summary>
+/// <param name="Kind">The reason.</param>
+/// <param name="Guest">The guest.</param>
+/// <param name="Host">The host that it concerns, if any.</param>
+public sealed record StartBlocker(BlockerKind Kind, ResourceId Guest, NodeName? Host = null)
+{
+    /// <summary>What the kind leaves open, such as the name of a writer or the cause of an error.</summary>
+    public string Detail { get; init; } = "";
+
+    /// <summary>The time until the start stops waiting for it; null without a deadline.</summary>
+    public TimeSpan? TimeLeft { get; init; }
+
+    /// <summary>Whether it only stands for a probe that is due. A healthy cluster clears it within seconds.</summary>
+    public bool IsProbeDue => Kind is BlockerKind.AnswerPending or BlockerKind.PowerUnknown or BlockerKind.HostUnprobed;
+
+    /// <summary>Whether it is only the guest's place in the sequence of starts.</summary>
+    public bool IsQueued => Kind is BlockerKind.StartOrder or BlockerKind.StartLimit;
+
+    /// <summary>Whether its probe has timed out. The probe is repeated, but the start no longer waits for it.</summary>
+    public bool IsExpired => IsProbeDue && TimeLeft <= TimeSpan.Zero;
+
+    /// <summary>The probe whose result can clear it.</summary>
+    public BlockerProbe Probe => Kind switch
+    {
+        BlockerKind.AnswerPending or BlockerKind.AnswerOverdue => BlockerProbe.Search,
+        BlockerKind.DiskWriter or BlockerKind.PendingWrites => BlockerProbe.Search,
+        BlockerKind.PowerUnknown or BlockerKind.HostMayBeOn or BlockerKind.HostShuttingDown => BlockerProbe.Power,
+        BlockerKind.HostUnprobed or BlockerKind.HostWithoutDaemon or BlockerKind.HostNeverJoined =>
+            BlockerProbe.Address,
+        _ => BlockerProbe.None,
+    };
+
+    /// <summary>What the guest waits for.</summary>
+    public string Text => Kind switch
+    {
+        BlockerKind.Disarmed => "the cluster is disarmed",
+        BlockerKind.MigratedAway =>
+            $"it was migrated away from {Host} by hand, and no node runs it. It may run outside the cluster",
+        BlockerKind.FencePending => $"waits for a proof that {Host} is off",
+        BlockerKind.NodeAbsent => $"waits for {Host} to rejoin the cluster or be declared lost",
+        BlockerKind.AnswerPending or BlockerKind.AnswerOverdue => $"waits for {Host} to say whether it runs there",
+        BlockerKind.HostMayBeOn => $"may run on {Host}, whose daemon does not answer and whose host may be on",
+        BlockerKind.PowerUnknown => $"waits for a check that {Host} is still off",
+        BlockerKind.HostShuttingDown => $"waits until {Host} is off: it is shutting down and still answers",
+        BlockerKind.HostUnprobed => $"waits for a check whether {Host} answers on the network",
+        BlockerKind.HostWithoutDaemon => $"may run on {Host}, whose host is on and whose daemon does not answer",
+        BlockerKind.HostNeverJoined => $"may run on {Host}, whose host is on and whose daemon has never joined",
+        BlockerKind.UnmanagedCopy => $"{Host} reports a copy that AkkaHa cannot adopt yet",
+        BlockerKind.IncomingCopy => $"waits for a paused copy on {Host} that AkkaHa did not create",
+        BlockerKind.DiskWriter => $"{Detail} on {Host} writes one of its disks, or an overlay on one",
+        BlockerKind.PendingWrites => $"the kernel of {Host} still holds writes to one of its disks",
+        BlockerKind.StartLimit => $"waits for other starts on {Host} to finish",
+        BlockerKind.Error or BlockerKind.Frozen or BlockerKind.NodePreparing => Detail,
+        BlockerKind.NoNode or BlockerKind.StartOrder => Detail,
+        _ => throw new InvariantViolation($"{Guest} has a blocker of the unknown kind {Kind}"),
+    };
+
+    /// <summary>What an operator can do; null where the cluster clears it without help.</summary>
+    public string? Remedy => Kind switch
+    {
+        BlockerKind.Disarmed => "akkaha arm",
+        BlockerKind.Error => $"fix the cause, then: akkaha clear {Guest}",
+        BlockerKind.MigratedAway =>
+            $"if it does: akkaha remove {Guest}; if it is off or back on a node: akkaha clear {Guest}",
+        BlockerKind.Frozen => $"to start it elsewhere: akkaha thaw {Guest}",
+        BlockerKind.FencePending => "if this lasts: akkaha fence status",
+        BlockerKind.AnswerOverdue => $"fix the hypervisor there, or power it off: akkaha fence off {Host}",
+        BlockerKind.HostMayBeOn =>
+            $"start that daemon, or make sure that {Host} has no power: akkaha fence confirm {Host} --i-know-it-is-off",
+        BlockerKind.HostWithoutDaemon => $"start that daemon, or power {Host} off",
+        BlockerKind.HostNeverJoined => $"start that daemon, power {Host} off, or remove it from akkaha.nodes",
+        BlockerKind.UnmanagedCopy => "if this lasts, stop that copy with the hypervisor's tools",
+        BlockerKind.IncomingCopy => "if nobody is migrating it, kill that copy: its memory may be older than its disks",
+        BlockerKind.DiskWriter => "detach the disk there, or stop that writer",
+        BlockerKind.PendingWrites => $"restore its access to the storage, or power it off: akkaha fence off {Host}",
+        BlockerKind.NoNode => $"see akkaha explain {Guest}",
+        _ => null,
+    };
+
+    /// <summary>The text with the remedy. A text that was recorded or composed elsewhere is left as it is.</summary>
+    public string Describe() => Remedy is { } remedy && Text != Detail ? $"{Text}; {remedy}" : Text;
+}

@@ -1,0 +1,25 @@
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Protocol.Wire;
+
+/// <summary>The blockers in a status, between records and the wire.</summary>
+internal static class BlockerMapping
+{
+    public static BlockerStatusPb ToWire(BlockerStatus blocker) => new()
+    {
+        Kind = blocker.Kind,
+        Host = blocker.Host?.Value ?? "",
+        Probe = blocker.Probe,
+        DeadlineTicks = blocker.Deadline?.UtcTicks ?? 0,
+        Text = blocker.Text,
+        Remedy = blocker.Remedy,
+    };
+
+    public static BlockerStatus FromWire(BlockerStatusPb wire) => new(
+        wire.Kind,
+        ModelMapping.NodeOrNull(wire.Host),
+        wire.Probe,
+        wire.DeadlineTicks == 0 ? null : new DateTimeOffset(wire.DeadlineTicks, TimeSpan.Zero),
+        wire.Text,
+        wire.Remedy);
+}
