@@ -103,9 +103,16 @@ internal static class EventTexts
 
     /// <summary>A recovery that took longer than it is promised.</summary>
     private static RecordEvent? SlowRecovery(LogEntry entry, ClusterState before, ClusterState after) =>
-        entry.Command is ConfirmStart { Id: var id } && before.Resources[id].AwaySince is not null && RecoveryPromises.OfLast(after.Resources[id]) is { } slow
+        Recovered(entry.Command, before) is { } id && RecoveryPromises.OfLast(after.Resources[id]) is { } slow
             ? new RecordEvent(EventKinds.RecoverySlow, id.ToString(), slow, entry.Epoch)
             : null;
+
+    private static ResourceId? Recovered(LogCommand command, ClusterState before) => command switch
+    {
+        ConfirmStart start when before.Resources[start.Id].AwaySince is not null => start.Id,
+        ConfirmHealthy healthy => healthy.Id,
+        _ => null,
+    };
 
     private static string Ended(ReleaseCause cause) => cause switch
     {

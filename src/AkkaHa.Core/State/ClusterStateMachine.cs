@@ -51,6 +51,7 @@ public static class ClusterStateMachine
             ClearError c => OperatorTransitions.Apply(state, entry, c),
             PlaceStart c => ResourceTransitions.Apply(state, entry, c),
             ConfirmStart c => ResourceTransitions.Apply(state, c),
+            ConfirmHealthy c => RecoveryTransitions.Apply(state, c),
             OrderStop c => ResourceTransitions.Apply(state, entry, c),
             ReleaseGuest c => ResourceTransitions.Apply(state, entry, c),
             ReleaseUnheard c => ResourceTransitions.Apply(state, entry, c),
@@ -101,6 +102,7 @@ public static class ClusterStateMachine
         // These come by the thousand.
         PlaceStart c => ResourceTransitions.Refusal(state, c),
         ConfirmStart c => ResourceTransitions.Refusal(state, c),
+        ConfirmHealthy c => RecoveryTransitions.Refusal(state, c),
         OrderStop c => ResourceTransitions.Refusal(state, c),
         ReleaseGuest c => ResourceTransitions.Refusal(state, c),
         ReleaseUnheard c => ResourceTransitions.Refusal(state, c),

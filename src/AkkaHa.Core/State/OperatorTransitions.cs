@@ -117,6 +117,7 @@ internal static class OperatorTransitions
         {
             Requested = requested,
             AwaySince = requested == RequestedState.Started ? resource.AwaySince : null,
+            UnhealthySince = requested == RequestedState.Started ? resource.UnhealthySince : null,
             StopWithin = stopWithin,
             ChangedIndex = entry.Index,
             RequestEnd = until is { } end ? new RequestEnd(end, before == RequestedState.Ignored ? resource.RequestEnd?.Then ?? RequestedState.Started : before) : null,

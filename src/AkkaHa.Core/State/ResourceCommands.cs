@@ -16,6 +16,9 @@ public sealed record PlaceStart(ResourceId Id, Session Session, string Why) : Lo
 /// <param name="Token">The token it was started with.</param>
 public sealed record ConfirmStart(ResourceId Id, Session Session, Token Token) : LogCommand
 {
+    /// <summary>Whether its recovery time runs on until a <see cref="ConfirmHealthy"/>.</summary>
+    public bool AwaitsHealth { get; init; }
+
     /// <summary>When the CRM heard it, on its wall clock; null where that does not matter.</summary>
     public DateTimeOffset? At { get; init; }
 }

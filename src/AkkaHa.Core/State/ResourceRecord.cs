@@ -122,6 +122,9 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     /// <summary>How long it was away when it was recovered last; null where it never was, or an operator has taken note of it.</summary>
     public TimeSpan? LastAway { get; init; }
 
+    /// <summary>When the outage began, while a recovered guest has yet to pass its health check; otherwise null.</summary>
+    public DateTimeOffset? UnhealthySince { get; init; }
+
     /// <summary>Why it is in <see cref="ActualState.Error"/>, or why the newest attempt failed; null where all is well.</summary>
     public string? Reason { get; init; }
 

@@ -42,9 +42,8 @@ internal static class ResourceTransitions
     public static Applied Apply(ClusterState state, ConfirmStart command) =>
         Refusal(state, command) is { } refusal
             ? new Applied(state, refusal)
-            : state.With(state.Resources[command.Id] with
+            : state.With(RecoveryTransitions.Started(state.Resources[command.Id], command) with
             {
-                LastAway = command.At - state.Resources[command.Id].AwaySince ?? state.Resources[command.Id].LastAway,
                 AwaySince = null,
                 UnseenSince = null,
                 AwaitsEveryAnswer = false,

@@ -56,6 +56,7 @@ internal static class CommandMapping
         SetRequested c => new LogCommandPb { SetRequested = ResourceCommandMapping.ToWire(c) },
         SetResource c => new LogCommandPb { SetResource = ResourceCommandMapping.ToWire(c) },
         PlaceStart c => new LogCommandPb { PlaceStart = new PlaceStartPb { Id = c.Id.ToString(), Session = c.Session.ToWire(), Why = c.Why } },
+        ConfirmHealthy c => new LogCommandPb { ConfirmStart = ResourceCommandMapping.ToWire(c) },
         ConfirmStart c => new LogCommandPb { ConfirmStart = ResourceCommandMapping.ToWire(c) },
         OrderStop c => new LogCommandPb { OrderStop = new OrderStopPb { Id = c.Id.ToString(), Again = c.IsAgain } },
         ReleaseGuest c => new LogCommandPb { ReleaseGuest = ResourceCommandMapping.ToWire(c) },

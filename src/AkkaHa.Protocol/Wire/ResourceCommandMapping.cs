@@ -1,3 +1,4 @@
+using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
@@ -57,13 +58,29 @@ internal static class ResourceCommandMapping
     public static ConfirmStartPb ToWire(ConfirmStart command)
     {
         var wire = new ConfirmStartPb { Id = command.Id.ToString(), Session = command.Session.ToWire(), Token = command.Token.ToWire() };
+        wire.AwaitsHealth = command.AwaitsHealth;
         if (command.At is { } at)
             wire.AtTicks = at.UtcTicks;
         return wire;
     }
 
-    public static ConfirmStart FromWire(ConfirmStartPb wire) =>
-        new(ResourceId.Parse(wire.Id), wire.Session.FromWire(), wire.Token.FromWire()) { At = TimeMapping.Time(wire.HasAtTicks, wire.AtTicks) };
+    // An earlier version would stall on an unknown command. It reads this as the confirmation of a start that was never
+    // ordered, which changes nothing.
+    public static ConfirmStartPb ToWire(ConfirmHealthy command)
+    {
+        var wire = ToWire(new ConfirmStart(command.Id, command.Session, Token.None) { At = command.At });
+        wire.Healthy = true;
+        return wire;
+    }
+
+    public static LogCommand FromWire(ConfirmStartPb wire)
+    {
+        var (id, session) = (ResourceId.Parse(wire.Id), wire.Session.FromWire());
+        var at = TimeMapping.Time(wire.HasAtTicks, wire.AtTicks);
+        return wire.Healthy && at is { } time
+            ? new ConfirmHealthy(id, session, time)
+            : new ConfirmStart(id, session, wire.Token.FromWire()) { At = at, AwaitsHealth = wire.AwaitsHealth };
+    }
 
     public static ReleaseGuestPb ToWire(ReleaseGuest command)
     {

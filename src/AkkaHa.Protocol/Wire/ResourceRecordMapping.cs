@@ -66,6 +66,8 @@ internal static class ResourceRecordMapping
             wire.StartedAtTicks = started.UtcTicks;
         if (resource.AwaySince is { } gone)
             wire.AwaySinceTicks = gone.UtcTicks;
+        if (resource.UnhealthySince is { } unhealthy)
+            wire.UnhealthySinceTicks = unhealthy.UtcTicks;
         if (resource.LastAway is { } away)
             wire.LastAwayTicks = away.Ticks;
         return wire;
@@ -103,6 +105,7 @@ internal static class ResourceRecordMapping
         StartedAt = TimeMapping.Time(wire.HasStartedAtTicks, wire.StartedAtTicks),
         UnseenSince = TimeMapping.Time(wire.HasUnseenSinceTicks, wire.UnseenSinceTicks),
         AwaySince = TimeMapping.Time(wire.HasAwaySinceTicks, wire.AwaySinceTicks),
+        UnhealthySince = TimeMapping.Time(wire.HasUnhealthySinceTicks, wire.UnhealthySinceTicks),
         LastAway = TimeMapping.Duration(wire.HasLastAwayTicks, wire.LastAwayTicks),
         Reason = wire.HasReason ? wire.Reason : null,
         Removed = wire.Removed,

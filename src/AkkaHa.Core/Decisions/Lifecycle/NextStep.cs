@@ -34,7 +34,11 @@ internal static class NextStep
             // A start that nobody confirmed yet is called back, whatever else is wanted now: whether it was carried out must be answered.
             ActualState.Starting when resource.Requested != RequestedState.Started && owner is not null => new OrderStop(resource.Id),
             ActualState.Starting when answered && guest!.State == GuestState.Running =>
-                new ConfirmStart(resource.Id, owner!.Session!.Value, resource.Token) { At = seen.Clock },
+                new ConfirmStart(resource.Id, owner!.Session!.Value, resource.Token)
+                {
+                    At = seen.Clock,
+                    AwaitsHealth = guest.IsStartingUp && resource.Definition.Rto is not null,
+                },
             // Where a copy may have been alive elsewhere, no start was ordered that could have failed.
             ActualState.Starting when answered && guest!.IsReleased =>
                 Release(state, resource, owner!, guest!, resource.MayRun.Count > 1 ? ReleaseCause.Stopped : ReleaseCause.StartFailed, seen),
@@ -55,6 +59,8 @@ internal static class NextStep
             ActualState.Starting or ActualState.Started when answered && Copies.WaitsInVain(resource, sight!.Report!) => new OrderStop(resource.Id),
             // A start may wait long for its hypervisor, and a person who waits for it starts the guest elsewhere.
             ActualState.Starting when owner is not null && RunsByHand(resource, nodes) => new OrderStop(resource.Id),
+            ActualState.Started when answered && RecoveryPromises.HasBecomeHealthy(resource, guest!) =>
+                new ConfirmHealthy(resource.Id, owner!.Session!.Value, seen.Clock),
             ActualState.Starting or ActualState.Started or ActualState.Stopping or ActualState.Relocating => null,
             ActualState.Recovery when resource is { IsWanted: true, WaitsSince: null } && MustWait(resource.Definition) => new BeginWait(resource.Id, seen.Clock),
             ActualState.Error when resource.RetryAt is { } due && IsDue(due, seen.Clock) => new RetryError(resource.Id, due),

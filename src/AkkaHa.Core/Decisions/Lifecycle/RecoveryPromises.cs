@@ -18,10 +18,22 @@ public static class RecoveryPromises
         ? $"{resource.Id} was away for {Time(away)} when it was recovered last, and is promised {Time(resource.Definition.Rto.Value)}"
         : null;
 
-    private static string? Problem(ResourceRecord resource, DateTimeOffset? clock) =>
-        resource.Actual != ActualState.Started && clock - resource.AwaySince is { } away && away > resource.Definition.Rto
-            ? $"{resource.Id} has been away for {Time(away)}, and is promised {Time(resource.Definition.Rto.Value)}"
-            : OfLast(resource) is { } last ? $"{last}; 'akkaha clear {resource.Id}' ends this note" : null;
+    /// <summary>Whether a report ends a recovery that waits for the guest's health check.</summary>
+    internal static bool HasBecomeHealthy(ResourceRecord resource, GuestReport guest) =>
+        resource.UnhealthySince is not null && guest is { State: GuestState.Running, IsStartingUp: false };
+
+    private static string? Problem(ResourceRecord resource, DateTimeOffset? clock)
+    {
+        var runs = resource.Actual == ActualState.Started;
+        var since = resource.UnhealthySince ?? (runs ? null : resource.AwaySince);
+        if (clock - since is { } away && away > resource.Definition.Rto)
+        {
+            return $"{resource.Id} has been away for {Time(away)}, and is promised {Time(resource.Definition.Rto.Value)}"
+                + (runs ? "; it runs, but its health check has not passed yet" : "");
+        }
+
+        return OfLast(resource) is { } last ? $"{last}; 'akkaha clear {resource.Id}' ends this note" : null;
+    }
 
     private static string Time(TimeSpan time) => time < TimeSpan.FromMinutes(2)
         ? string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0.#} s")

@@ -42,5 +42,42 @@ public sealed class RecoveryPromiseTests
         Assert.Empty(Problems());
     }
 
+    [Fact]
+    public void A_recovery_counts_until_the_health_check_passes_across_further_restarts()
+    {
+        _cluster.StartingUp.Add(Cluster.Vm(1));
+        Crash();
+        _cluster.Clock += TimeSpan.FromSeconds(35);
+        Assert.EndsWith("its health check has not passed yet", Assert.Single(Problems()), StringComparison.Ordinal);
+        Crash();
+        _cluster.Clock += TimeSpan.FromSeconds(10);
+
+        _cluster.StartingUp.Clear();
+        _cluster.Run().Clock += TimeSpan.FromHours(1);
+
+        Assert.StartsWith("vm:1 was away for 45 s", Assert.Single(Problems()), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_stop_ends_the_wait_for_the_health_check()
+    {
+        _cluster.StartingUp.Add(Cluster.Vm(1));
+        Crash();
+        _cluster.Give(new SetRequested(Cluster.Vm(1), Core.Model.RequestedState.Stopped));
+        _cluster.Run().Clock += TimeSpan.FromHours(1);
+        _cluster.Give(new SetRequested(Cluster.Vm(1), Core.Model.RequestedState.Started));
+        Assert.Empty(Problems());
+
+        _cluster.Run().Clock += TimeSpan.FromHours(1);
+
+        Assert.Empty(Problems());
+    }
+
+    private void Crash()
+    {
+        _cluster.Die(1, node: 2);
+        Assert.Equal("pve2", _cluster.Run().Where(1));
+    }
+
     private IEnumerable<string> Problems() => RecoveryPromises.Problems(_cluster.State, _cluster.Clock);
 }
