@@ -69,6 +69,9 @@ public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Tok
     /// <summary>What made it fail, where it did.</summary>
     public FailureCause Cause { get; init; }
 
+    /// <summary>Whether its start is retried until the lock on one of its images is released.</summary>
+    internal bool AwaitsImageLock => State == GuestState.Starting && Cause == FailureCause.Storage;
+
     /// <summary>Whether its health check has not passed yet; false where it has none.</summary>
     public bool IsStartingUp { get; init; }
 

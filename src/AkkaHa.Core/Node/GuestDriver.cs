@@ -17,6 +17,11 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     private static readonly TimeSpan HypervisorPause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(100);
 
+    // An NFSv4 server keeps a dead client's locks for its lease of 90 s and somewhat longer. A lock that outlasts this
+    // timeout needs an administrator, and must not hold up the guests with a later boot order for ever.
+    private static readonly TimeSpan ImageLockTimeout = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan ImageLockRetry = TimeSpan.FromSeconds(1);
+
     // What a start has left is ended for so long before a person is asked to do it: on a host that is busy after a failover commands answer late.
     private static readonly TimeSpan EndingPatience = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan EndingPause = TimeSpan.FromSeconds(5);
@@ -138,8 +143,21 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
             outcome.HeldBy is { } holder ? g.AskAbout(holder, order, outcome)
             : outcome.Verdict == StartVerdict.Unreachable && g.Now - (since ?? g.Now) < HypervisorPatience
                 ? g.Tell(GuestState.Starting, outcome.Detail).Then(g => g.Again(g => g.SpawnAgain(order, outcome, since ?? g.Now), HypervisorPause))
+            : outcome is { Verdict: StartVerdict.DiskLocked, Guest: null } && g.Now - (since ?? g.Now) < ImageLockTimeout
+                ? g.AwaitImageLock(order, outcome, since ?? g.Now)
             : g.Started(outcome),
         (g, why) => g.StartBrokeOff(why));
+
+    private GuestStep AwaitImageLock(Order.Start order, StartOutcome outcome, TimeSpan since)
+    {
+        if (Waiting is not null)
+            return Stay();
+        var reason = "waits for an image lock, retrying every second (NFSv4 keeps a dead node's lock for about 90 s): "
+            + outcome.Detail;
+        var report = new GuestReport(Id, Uuid, GuestState.Starting, Token, reason) { Cause = FailureCause.Storage };
+        return Do(new GuestEffect.Tell(report))
+            .Then(g => g.Again(g => g.SpawnAgain(order, outcome, since), ImageLockRetry));
+    }
 
     // The stop ends what is left, and shuts down in order a guest that ran here before.
     private GuestStep StartBrokeOff(string why) => IsCalledBack ? Stay() : CleanUp(why);

@@ -334,7 +334,7 @@ public sealed partial class VmHost(IHypervisor hypervisor, TimeProvider time, Fu
         try
         {
             if (await volumes.ActivateAsync(definition, cancellationToken).ConfigureAwait(false) is { } missing)
-                return refuse(new StartOutcome(StartVerdict.DiskLocked, $"{definition.Id} was not started: {missing}"));
+                return refuse(new StartOutcome(StartVerdict.DiskMissing, $"{definition.Id} was not started: {missing}"));
             var made = await make().ConfigureAwait(false);
             mayLive = outcomeOf(made) is { Runs: true } or { Guest: not null };
             return made;

@@ -47,7 +47,7 @@ public sealed class SharedVolumesTests
 
         var outcome = await host.StartAsync(Guest, Real.Token(1));
 
-        Assert.Equal((StartVerdict.DiskLocked, null), (outcome.Verdict, outcome.Guest));
+        Assert.Equal((StartVerdict.DiskMissing, null), (outcome.Verdict, outcome.Guest));
         Assert.EndsWith("cannot be activated here: Failed to find logical volume \"akvg/vm-100-disk-0\"", outcome.Detail, StringComparison.Ordinal);
         Assert.Empty(hypervisor.Calls);
     }

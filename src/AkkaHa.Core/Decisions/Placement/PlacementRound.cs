@@ -35,7 +35,8 @@ public sealed partial class PlacementRound
             if (resource.Owner is { } owner && _byName.TryGetValue(owner.Node, out var slot))
             {
                 slot.Add(resource.Definition);
-                if (resource.Actual == ActualState.Starting)
+                if (resource.Actual == ActualState.Starting
+                    && seen.Reports.GetValueOrDefault(owner.Node)?.Of(resource.Id) is not { AwaitsImageLock: true })
                     slot.AddStart();
             }
 
