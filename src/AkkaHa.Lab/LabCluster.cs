@@ -71,12 +71,15 @@ internal sealed class LabCluster : IAsyncDisposable
             HasFenceDevices = options.Power != "none",
             HasWatchdogs = options.HasWatchdogs,
             NetworkName = options.HasNamespaces ? $"ah{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(3))}" : null,
+            UsesCeph = options.UsesCeph,
             HasTls = options.HasTls,
             HasQuarantine = options.HasQuarantine,
             Settings = options.Settings,
         };
+        if (plan.UsesCeph && (plan.UsesQemu ? LabCeph.Obstacle : "--storage ceph needs --hypervisor qemu.") is { } why)
+            throw new LabException(why);
         Directory.CreateDirectory(plan.DiskFolder);
-        foreach (var vm in plan.Vms)
+        foreach (var vm in plan.UsesCeph ? [] : plan.Vms)
             CanaryDisk.Create(plan.Disk(vm));
         if (plan.HasTls)
             Certify(plan, time);
@@ -157,7 +160,9 @@ internal sealed class LabCluster : IAsyncDisposable
             await bmc.StartAsync(stop).ConfigureAwait(false);
         if (!Plan.UsesIpmi)
             StartHelper(Plan.ControllerPidFile, LabProgram.PowerControllerName, Plan.ControllerSocket, Plan.MachinesFolder);
-        if (Network is { } network && Plan.UsesQemu)
+        if (Plan.UsesCeph)
+            await StartCeph(tell, stop).ConfigureAwait(false);
+        else if (Network is { } network && Plan.UsesQemu)
             StartStorage(network);
         if (Plan.HasWatchdogs)
             StartHelper(Plan.WatchdogsPidFile, LabProgram.EmulatedWatchdogName, Plan.MachinesFolder);
@@ -192,6 +197,7 @@ internal sealed class LabCluster : IAsyncDisposable
                 await helper.KillAndWaitAsync(TimeSpan.FromSeconds(5), _time).ConfigureAwait(false);
         }
 
+        await Plan.Ceph.StopAsync(_time).ConfigureAwait(false);
         if (Network is { } network)
             await network.RemoveAsync().ConfigureAwait(false);
         if (!keepFiles)
@@ -253,10 +259,10 @@ internal sealed class LabCluster : IAsyncDisposable
     {
         var status = await WaitFor(AllRun, Plan.Nodes, TimeSpan.FromSeconds(60), "all VMs to run", stop).ConfigureAwait(false);
         var started = _time.GetTimestamp();
-        while (Plan.Vms.FirstOrDefault(vm => CanaryDisk.Read(Plan.Disk(vm)).State is null) is { Number: > 0 } silent)
+        while (Plan.Vms.FirstOrDefault(vm => Plan.ReadCanary(vm).State is null) is { Number: > 0 } silent)
         {
             if (_time.GetElapsedTime(started) > TimeSpan.FromSeconds(30))
-                throw new LabException($"{silent} is said to run, but its guest has written nothing on {Plan.Disk(silent)}.");
+                throw new LabException($"{silent} is said to run, but its guest has written nothing on {Plan.DiskAddress(silent)}.");
             await Task.Delay(PollInterval, _time, stop).ConfigureAwait(false);
         }
 
@@ -336,6 +342,16 @@ internal sealed class LabCluster : IAsyncDisposable
         var log = ChildStream.AppendTo(Path.Combine(Plan.Folder, "storage.log"));
         using var child = ChildProcess.Start(new ChildOptions(network.AtStorage[0], arguments) { Output = log, Error = log });
         PidFile.Write(Plan.StoragePidFile, child.Process.Id);
+    }
+
+    private async Task StartCeph(Action<string> tell, CancellationToken stop)
+    {
+        if (Network is not null)
+            await Network.ObserveStorageAsync(stop).ConfigureAwait(false);
+        await Plan.Ceph.StartAsync(Network?.AtStorage ?? [], new ToolRunner(_time), stop).ConfigureAwait(false);
+        foreach (var vm in Plan.Vms)
+            CanaryDisk.CreateNew(Plan.Image(vm));
+        tell($"Ceph is up; try: rbd --conf {Plan.Ceph.AdminConfig} ls --long {Plan.Ceph.Access.Pool}");
     }
 
     private static void StartHelper(string pidFile, params IReadOnlyList<string> arguments)

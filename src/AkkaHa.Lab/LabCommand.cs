@@ -18,6 +18,7 @@ internal static class LabCommand
     private static readonly Option<bool> _json = new("--json") { Description = "The report alone, as one JSON object." };
     private static readonly Option<DirectoryInfo?> _reports = new("--reports") { Description = "Where reports are saved; this folder if it is not given." };
     private static readonly Option<string> _hypervisor = Choice("--hypervisor", "What runs the VMs.", "auto", "qemu", "embedded");
+    private static readonly Option<string> _storage = Choice("--storage", "What holds the disks.", "dir", "ceph");
     private static readonly Option<long?> _bandwidth = new("--migration-bandwidth") { Description = "Bytes per second that a migration may take." };
     private static readonly Option<FileInfo?> _settings = new("--settings") { Description = "A file of settings for every node over the defaults, such as config/fast.conf." };
     private static readonly Option<string> _power = Choice("--power", "What switches the machines.", "auto", "ipmi", "controller", "none");
@@ -31,7 +32,7 @@ internal static class LabCommand
 
     public static Command Create()
     {
-        var up = new Command("up", "Start a lab and leave it running.") { _folder, _nodes, _vms, _arbiter, _hypervisor, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces };
+        var up = new Command("up", "Start a lab and leave it running.") { _folder, _nodes, _vms, _arbiter, _hypervisor, _storage, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces };
         up.SetAction((parsed, stop) => CommandRunner.Run(() => Up(parsed, stop)));
         var status = new Command("status", "How a lab's cluster stands.") { _folder };
         status.SetAction((parsed, stop) => CommandRunner.Run(() => Status(Folder(parsed), stop)));
@@ -45,7 +46,7 @@ internal static class LabCommand
         var rounds = new Option<int>("--rounds") { Description = "How many.", DefaultValueFactory = _ => 100 };
         var migrate = new Command("migrate", "Move a VM from node to node; cut the source or the destination in every second round.")
         {
-            rounds, _folder, _nodes, _vms, _hypervisor, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces, _json, _reports,
+            rounds, _folder, _nodes, _vms, _hypervisor, _storage, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces, _json, _reports,
         };
         migrate.SetAction((parsed, stop) => CommandRunner.Run(() =>
         {
@@ -63,7 +64,7 @@ internal static class LabCommand
         var seed = new Option<int>("--seed") { Description = "What the commands and failures are drawn from.", DefaultValueFactory = _ => 1 };
         var command = new Command("commands", "Give random operator commands and break machines at random; no acknowledged command may be lost, and no VM forgotten or run twice.")
         {
-            minutes, seed, _folder, _nodes, _vms, _arbiter, _hypervisor, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces, _json, _reports,
+            minutes, seed, _folder, _nodes, _vms, _arbiter, _hypervisor, _storage, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces, _json, _reports,
         };
         command.SetAction((parsed, stop) => CommandRunner.Run(() =>
         {
@@ -82,7 +83,7 @@ internal static class LabCommand
         var drill = new Command("drill", "Start a lab, break it on purpose, report, and take it down.");
         foreach (var (name, description, run) in Drills)
         {
-            var command = new Command(name, description) { _folder, _nodes, _vms, _arbiter, _hypervisor, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces, _json, limit, _reports };
+            var command = new Command(name, description) { _folder, _nodes, _vms, _arbiter, _hypervisor, _storage, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces, _json, limit, _reports };
             command.SetAction((parsed, stop) => CommandRunner.Run(() => RunDrill(
                 Options(parsed, ScratchFolder), run, TimeSpan.FromSeconds(parsed.GetValue(limit) ?? (parsed.GetValue(_power) == "none" ? 30 : 15)), parsed.GetValue(_json), parsed.GetValue(_reports), stop)));
             drill.Subcommands.Add(command);
@@ -202,6 +203,7 @@ internal static class LabCommand
         MigrationBandwidth = parsed.GetValue(_bandwidth),
         HasWatchdogs = parsed.GetValue(_watchdog),
         HasNamespaces = parsed.GetValue(_namespaces),
+        UsesCeph = parsed.GetValue(_storage) == "ceph",
         HasTls = parsed.GetValue(_tls),
         Settings = parsed.GetValue(_settings)?.FullName,
     };

@@ -40,7 +40,7 @@ internal static class LabConfiguration
               }
               api.socket = {{Quote(plan.ApiSocket(node))}}
               storage {
-                {{LabPlan.Storage}} { type = dir, path = {{Quote(plan.DiskFolder)}}, shared = on }
+                {{LabPlan.Storage}} { {{Storage(plan)}} }
               }
               # All the nodes of a lab share one machine, which may be busy with other things.
               storage-probe { deadline = 20s, rise = 1, fail-after = 60s }
@@ -74,6 +74,15 @@ internal static class LabConfiguration
 
         text.Append("}\n");
         return text.ToString();
+    }
+
+    private static string Storage(LabPlan plan)
+    {
+        if (!plan.UsesCeph)
+            return $"type = dir, path = {Quote(plan.DiskFolder)}, shared = on";
+        var ceph = plan.Ceph.Access;
+        return $"type = rbd, pool = {ceph.Pool}, monitors = [{Quote(ceph.Monitors!)}], user = {ceph.User}, "
+            + $"keyring = {Quote(ceph.Keyring!)}, config-file = {Quote(ceph.ConfigFile!)}";
     }
 
     private static string Second(LabPlan plan, NodeName node) =>

@@ -2,7 +2,9 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Lab.Machines;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
@@ -35,6 +37,9 @@ internal sealed record LabPlan(string Folder, string AddressPrefix, int NodeCoun
 
     /// <summary>Whether nodes that fail again and again are quarantined.</summary>
     public bool HasQuarantine { get; init; } = true;
+
+    /// <summary>Whether the disks are images in a Ceph cluster of its own.</summary>
+    public bool UsesCeph { get; init; }
 
     public const int RemotingPort = 4400;
 
@@ -124,9 +129,19 @@ internal sealed record LabPlan(string Folder, string AddressPrefix, int NodeCoun
     public string Disk(ResourceId vm) => Path.Combine(DiskFolder, vm.ToString().Replace(':', '-') + ".raw");
 
     /// <summary>What the VMs' hypervisors know the disk by: with networks of its own, the lab serves disks over the storage network.</summary>
-    public string DiskAddress(ResourceId vm) => NetworkName is null || !UsesQemu
-        ? Disk(vm)
+    public string DiskAddress(ResourceId vm) =>
+        UsesCeph ? RbdPath.Prefix + Image(vm)
+        : NetworkName is null || !UsesQemu ? Disk(vm)
         : string.Create(CultureInfo.InvariantCulture, $"nbd://{AddressPrefix[..AddressPrefix.LastIndexOf('.')]}.{(int)LabLink.Storage}.{LabNetwork.StorageServer}:{NbdPort}/{vm.ToString().Replace(':', '-')}");
+
+    /// <summary>Its Ceph cluster, which runs only if <see cref="UsesCeph"/>.</summary>
+    public LabCeph Ceph => new(
+        Path.Combine(Folder, "ceph"),
+        Addresses?.Address(LabLink.Storage, LabNetwork.StorageServer) ?? Address(Name(1)));
+
+    public RbdImage Image(ResourceId vm) => new(Ceph.Access, vm.ToString().Replace(':', '-'));
+
+    public CanaryReport ReadCanary(ResourceId vm) => UsesCeph ? CanaryDisk.Read(Image(vm)) : CanaryDisk.Read(Disk(vm));
 
     public string StoragePidFile => Path.Combine(Folder, "storage.pid");
 
@@ -142,6 +157,7 @@ internal sealed record LabPlan(string Folder, string AddressPrefix, int NodeCoun
         ["fenceDevices"] = HasFenceDevices,
         ["watchdogs"] = HasWatchdogs,
         ["network"] = NetworkName,
+        ["ceph"] = UsesCeph,
         ["tls"] = HasTls,
         ["quarantine"] = HasQuarantine,
         ["settings"] = Settings,
@@ -158,6 +174,7 @@ internal sealed record LabPlan(string Folder, string AddressPrefix, int NodeCoun
                 HasFenceDevices = (bool)json["fenceDevices"]!,
                 HasWatchdogs = (bool)json["watchdogs"]!,
                 NetworkName = (string?)json["network"],
+                UsesCeph = (bool?)json["ceph"] ?? false,
                 HasTls = (bool?)json["tls"] ?? false,
                 HasQuarantine = (bool?)json["quarantine"] ?? true,
                 Settings = (string?)json["settings"],

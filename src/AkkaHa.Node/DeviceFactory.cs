@@ -170,6 +170,7 @@ public sealed class DeviceFactory(
                 Cpu = hypervisor.Cpu,
                 User = hypervisor.QemuUser,
                 Sandbox = hypervisor.QemuSandbox,
+                Storages = [.. settings.Storages.Values.Select(storage => storage.Definition)],
                 AllowHostCache = hypervisor.AllowHostCache,
                 MigrationTlsFolder = hypervisor.MigrationTlsFolder,
                 Cgroup = hypervisor.MemoryOverheadBytes is { } overhead ? new GuestCgroup(GuestCgroup.DefaultRoot, "akkaha", overhead) : null,
@@ -239,7 +240,7 @@ public sealed class DeviceFactory(
     /// <summary>The probes of the storages that this node has. They outlive actor systems: one that hangs is known to the next.</summary>
     public ImmutableList<IStorageProbe> StorageProbes(NodeSettings settings) => settings.Self.IsArbiter
         ? []
-        : [.. settings.Storages.Values.Where(s => s.IsOn(settings.Node)).Select(s => new StorageProbe(s.Definition, settings.Node, tools, time))];
+        : [.. settings.Storages.Values.Where(s => s.IsOn(settings.Node)).Select(s => StorageProbe.For(s.Definition, settings.Node, tools, time))];
 
     /// <summary>The logical volumes that this node shares with others.</summary>
     public SharedVolumes SharedVolumes(NodeSettings settings) => new(settings.Storages.Values.Where(s => s.IsOn(settings.Node)).Select(s => s.Definition), tools);

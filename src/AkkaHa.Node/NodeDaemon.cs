@@ -22,6 +22,7 @@ using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Network;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Node.Checks;
 using AkkaHa.Node.Guard;
 using AkkaHa.Node.Remoting;
@@ -94,8 +95,12 @@ public sealed class NodeDaemon
             throw new InvalidOperationException(guests);
         var sight = _devices.DiskSight(_settings);
         var faults = _devices.Faults(_settings);
-        var canaries = new CanaryReader(_settings.StorageProbing.Deadline, _time);
-        var ownership = new DiskOwnership(boot, probes.Select(p => p.Storage), _settings.StorageProbing.Deadline, _time);
+        var (storages, storageDeadline) = (probes.ConvertAll(p => p.Storage), _settings.StorageProbing.Deadline);
+        var canaries = new CanaryReader(storageDeadline, _time) { Storages = storages };
+        var ownership = new DiskOwnership(boot, storages, storageDeadline, _time)
+        {
+            StaleLocks = new StaleRbdLocks(storages, storageDeadline, _time, text => Console.Error.WriteLine(text)),
+        };
         var volumes = _devices.SharedVolumes(_settings);
         using var released = hypervisor.Watch(exit => _ = exit.Id is { } id ? volumes.EndedAsync(id) : Task.CompletedTask);
         var departures = DepartureFile.Open(_settings.Hypervisor.RunDirectory, (bootFolder, _time));

@@ -387,10 +387,35 @@ public sealed class SettingsReaderTests : IDisposable
     [InlineData("s { type = rbd, path = /a, records-in = s }", "storage.s.records-in is 's', which has no files that all nodes see")]
     [InlineData("s { type = rbd, path = /a, records-in = n }, n { type = nfs, path = /mnt/vm, nodes = [pve1] }", "storage.s.records-in is 'n', which not all of its nodes have")]
     [InlineData("s { type = nfs, path = /a, records-in = n }, n { type = nfs, path = /mnt/vm }", "storage.s.records-in is 'n', and this storage keeps its records itself")]
+    [InlineData("s { type = rbd }", "storage.s.pool is missing")]
+    [InlineData("s { type = rbd, path = /a, user = vm }", "storage.s.pool is missing")]
+    [InlineData("s { type = rbd, pool = a/b }", "storage.s.pool must not contain '/'")]
+    [InlineData("s { type = rbd, pool = a, monitors = [] }", "storage.s.monitors lacks an address")]
+    [InlineData("s { type = rbd, pool = a, keyring = key }", "storage.s.keyring must be the absolute path")]
+    [InlineData("s { type = iscsi, portal = san }", "storage.s.target is missing")]
+    [InlineData("s { type = iscsi, portal = san, target = t, user = u }", "storage.s.password-file is missing")]
+    [InlineData("s { type = iscsi, portal = san, target = t, path = /a }", "storage.s.path is for a target that")]
     [InlineData("s { type = dir, path = disks }", "expected a path from the root on")]
     [InlineData("s { type = dir, path = /a, nodes = [pve9] }", "names pve9, which is none of the nodes under akkaha.nodes (pve1, pve2, pve3)")]
     public void A_storage_that_cannot_be_is_refused(string storage, string reason) =>
         Assert.Contains(reason, Assert.Throws<SettingsException>(() => Read($"{Good}\nakkaha.storage {{ {storage} }}")).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public void A_Ceph_pool_and_an_iSCSI_target_need_no_path_and_no_share()
+    {
+        var storages = Read(Good + """
+
+            akkaha.storage {
+              ceph { type = rbd, pool = vms, namespace = a, monitors = [m1, m2], user = client.vm, keyring = /k }
+              san { type = iscsi, portal = "san:3260", target = t, user = u, password-file = /p, records-in = ceph }
+            }
+            """).Storages;
+        var (ceph, san) = (storages["ceph"].Definition, storages["san"].Definition);
+
+        Assert.Equal(new("vms") { Namespace = "a", Monitors = "m1;m2", User = "vm", Keyring = "/k" }, ceph.Ceph);
+        Assert.Equal(new("san:3260", "t") { User = "u", PasswordFile = "/p" }, san.Iscsi);
+        Assert.Equal(("rbd:vms/a/disk", "iscsi://san:3260/t/1"), (ceph.PathOf("disk"), san.PathOf("1")));
+    }
 
     [Fact]
     public void A_program_can_give_its_settings_as_text_or_parsed_and_over_others()

@@ -23,9 +23,9 @@ internal static class DoctorCommand
 
     private static IEnumerable<Finding> Records(NodeSettings settings) =>
         from storage in settings.Storages.Values.Select(s => s.Definition)
-        where storage is { HasFiles: false, IsShared: true, RecordsIn: null }
+        where storage is { KeepsRecords: false, IsShared: true, RecordsIn: null }
         select new Finding(false, $"Disks on '{storage.Name}' have no owner record: fence devices and the state log alone keep a second writer away. "
-            + $"akkaha.storage.{storage.Name}.records-in can name a shared storage with files for them.");
+            + $"akkaha.storage.{storage.Name}.records-in can name a shared storage with files, or a Ceph pool, for them.");
 
     private static async Task<int> Look(FileInfo config)
     {

@@ -6,7 +6,6 @@ using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Canary;
 using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
 using Spectre.Console;
@@ -178,7 +177,7 @@ internal static class DrillCommand
     private static Command Canary()
     {
         var id = ResourceCommands.Id();
-        var disk = new Option<string>("--disk") { Description = "Where its disk of 1 MiB goes: STORAGE:PATH on a shared storage, as this host sees it.", Required = true };
+        var disk = new Option<string>("--disk") { Description = "Where its disk of 1 MiB goes: STORAGE:PATH on a shared storage, as this host sees it, or STORAGE:IMAGE on Ceph.", Required = true };
         var on = new Option<string?>("--on") { Description = "The node it is configured on: preferred where no rule speaks for another." };
         var wait = new WaitOption();
         var command = OperatorCommand.Asking("canary", "Add a tiny guest that does nothing but count on its disk: drills show with it that nothing runs twice.", [id], [disk, on], parsed =>
@@ -188,7 +187,7 @@ internal static class DrillCommand
             var waiting = wait.Read(parsed);
             return async (client, endpoint, stop) =>
             {
-                CanaryDisk.CreateNew(place.Path);
+                place = CanaryPlace.Create(place, parsed.GetValue<FileInfo?>("--config"));
                 var definition = new ResourceDefinition(resource, new Guid(RandomNumberGenerator.GetBytes(16)), "canary", CanaryMemoryMib, 1, [place]) { IsCanary = true };
                 await OperatorCommand.Give(client, endpoint, new AddResource(definition, Core.Model.RequestedState.Started) { Node = node }).ConfigureAwait(false);
                 return await WaitOption.Until(waiting, client, endpoint, resource, Core.Model.RequestedState.Started, stop).ConfigureAwait(false);

@@ -52,9 +52,9 @@ internal sealed class FirstStart(string file, TimeProvider time)
 
     /// <summary>The commands that show a first failover; none where no fence device or no shared storage is configured.</summary>
     private static string[][] Drill(NodeSettings settings) =>
-        settings.Storages.Values.Select(s => s.Definition).FirstOrDefault(s => s is { HasFiles: true, IsShared: true }) is { } storage
+        settings.Storages.Values.Select(s => s.Definition).FirstOrDefault(s => s.KeepsRecords) is { } storage
         && settings.Nodes.Values.LastOrDefault(n => !n.IsArbiter && n.Name != settings.Node && settings.FenceLevels.ContainsKey(n.Name)) is { } node
-            ? [["drill", "canary", Canary, "--disk", $"{storage.Name}:{Path.Combine(storage.Path, "akkaha-canary.raw")}", "--on", node.Name.Value, "--wait"], ["drill", "run", "power-off", node.Name.Value]]
+            ? [["drill", "canary", Canary, "--disk", $"{storage.Name}:{storage.PathOf("akkaha-canary.raw")}", "--on", node.Name.Value, "--wait"], ["drill", "run", "power-off", node.Name.Value]]
             : [];
 
     /// <summary>Whether all nodes are there. It waits for a cluster that can form, and not for nodes that do not listen yet.</summary>

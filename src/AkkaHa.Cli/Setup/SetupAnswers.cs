@@ -22,7 +22,7 @@ internal sealed record SetupAnswers
     /// <summary>qemu or libvirt.</summary>
     public string Hypervisor { get; init; } = "qemu";
 
-    /// <summary>Storages that all nodes share, each with the folder that it is mounted on.</summary>
+    /// <summary>Storages that all nodes share, each with its directory or Ceph pool.</summary>
     public ImmutableSortedDictionary<string, string> Storages { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>The address of each node's BMC.</summary>
@@ -39,7 +39,7 @@ internal sealed record SetupAnswers
     public static ImmutableSortedDictionary<string, string> Folders(IEnumerable<string> typed, string option)
     {
         var folders = Pairs(typed, option, "nfs=/mnt/vm").ToImmutableSortedDictionary(pair => pair.Key, pair => pair.Value, StringComparer.Ordinal);
-        return folders.FirstOrDefault(folder => !Path.IsPathFullyQualified(folder.Value)) is { Key: { } wrong }
+        return folders.FirstOrDefault(folder => !Path.IsPathFullyQualified(folder.Value) && SetupStorages.CephSettings(folder.Value) is null) is { Key: { } wrong }
             ? throw new FormatException($"{option}: '{folders[wrong]}' is no path from the root on; expected for example {wrong}=/mnt/vm.")
             : folders;
     }

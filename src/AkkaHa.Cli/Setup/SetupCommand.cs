@@ -28,7 +28,7 @@ internal static class SetupCommand
             Description = "qemu or libvirt. Default: libvirt if it runs on this host.",
         };
         hypervisor.AcceptOnlyFromAmong("qemu", "libvirt");
-        var storages = new Option<string[]>("--storage") { Description = "A folder that all nodes share, with a name for it: nfs=/mnt/vm.", AllowMultipleArgumentsPerToken = true };
+        var storages = new Option<string[]>("--storage") { Description = "A shared directory or Ceph pool, with a name for it: nfs=/mnt/vm, ceph=rbd:POOL:id=USER.", AllowMultipleArgumentsPerToken = true };
         var switches = new Option<string[]>("--bmc") { Description = "The address of each node's BMC: pve1=10.0.1.1,pve2=10.0.1.2.", AllowMultipleArgumentsPerToken = true };
         var user = new Option<string>("--bmc-user") { Description = "Who signs in to the BMCs.", DefaultValueFactory = _ => "fence" };
         var password = new Option<FileInfo?>("--bmc-password-file") { Description = "A file with that user's password." };
@@ -59,7 +59,7 @@ internal static class SetupCommand
                 Nodes = SetupAnswers.Addresses(Given(parsed, nodes, "Every node with its address (pve1=10.0.0.1, pve2=10.0.0.2, pve3=10.0.0.3):"), nodes.Name),
                 Arbiter = parsed.GetValue(arbiter) is { } voter ? Commands.Words.Node(voter) : null,
                 Hypervisor = parsed.GetValue(hypervisor) ?? (LibvirtSetup.IsPresent ? "libvirt" : "qemu"),
-                Storages = SetupAnswers.Folders(Given(parsed, storages, "Folders that all nodes share (nfs=/mnt/vm), empty for none:"), storages.Name),
+                Storages = await SetupStorages.Choose(parsed.GetValue(storages) ?? []).ConfigureAwait(false),
                 Bmcs = SetupAnswers.Addresses(Given(parsed, switches, "The BMC of each node (pve1=10.0.1.1, …), empty for none:"), switches.Name),
                 PowerUser = parsed.GetValue(user)!,
             };

@@ -45,7 +45,7 @@ internal sealed class SetupFiles(string folder)
         {
             text.Append("  storage {\n");
             foreach (var (name, path) in answers.Storages)
-                text.Append(CultureInfo.InvariantCulture, $"    {Quoted(name)} {{ type = dir, path = {Quoted(path)}, shared = on, mount-point = {Quoted(MountPoint(path))} }}\n");
+                text.Append(CultureInfo.InvariantCulture, $"    {Quoted(name)} {{ {StorageSettings(path)} }}\n");
             text.Append("  }\n");
         }
 
@@ -83,6 +83,9 @@ internal sealed class SetupFiles(string folder)
         }
 
         """);
+
+    private static string StorageSettings(string place) => SetupStorages.CephSettings(place)
+        ?? $"type = dir, path = {Quoted(place)}, shared = on, mount-point = {Quoted(MountPoint(place))}";
 
     /// <summary>What must be mounted for a shared folder to be there: else its empty mount point would pass for it.</summary>
     private static string MountPoint(string folder) => DriveInfo.GetDrives().Select(mount => mount.Name)

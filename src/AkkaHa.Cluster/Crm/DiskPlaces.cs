@@ -21,7 +21,7 @@ internal static class DiskPlaces
 
     private static ResourceDefinition Complete(ResourceDefinition definition, IReadOnlyCollection<StorageDefinition> storages)
     {
-        if (definition.AllDisks.All(disk => FolderOf(disk, storages) is null))
+        if (definition.AllDisks.All(disk => Complete(disk, storages) == disk))
             return definition;
         var firmware = definition.Hardware.Firmware;
         return definition with
@@ -34,11 +34,7 @@ internal static class DiskPlaces
     }
 
     private static DiskDefinition Complete(DiskDefinition disk, IReadOnlyCollection<StorageDefinition> storages) =>
-        FolderOf(disk, storages) is { } folder ? disk with { Path = $"{folder.TrimEnd('/')}/{disk.Path}" } : disk;
-
-    /// <summary>The folder that a disk's name lacks; null where it lacks none, or nobody knows it.</summary>
-    private static string? FolderOf(DiskDefinition disk, IReadOnlyCollection<StorageDefinition> storages) =>
-        // What stands before a colon is the driver of QEMU that reaches it.
-        disk.Path.Length == 0 || disk.Path.StartsWith('/') || disk.Path.Split('/')[0].Contains(':', StringComparison.Ordinal) ? null
-        : storages.FirstOrDefault(storage => storage.Name == disk.Storage && storage.Type is not (StorageType.Rbd or StorageType.Iscsi))?.Path;
+        storages.FirstOrDefault(storage => storage.Name == disk.Storage) is { } known
+            ? disk with { Path = known.PathOf(disk.Path) }
+            : disk;
 }

@@ -70,7 +70,7 @@ internal static class FoundGuests
 
     private static bool Lies(string path, StorageDefinition storage) => path.StartsWith('/')
         ? path.StartsWith(storage.Path.TrimEnd('/') + "/", StringComparison.Ordinal)
-        : storage.Type == StorageType.Rbd && path.StartsWith("rbd:", StringComparison.Ordinal);
+        : storage.HasRemoteDisk(path);
 
     private static string? Unreachable(ResourceDefinition guest, IReadOnlyCollection<StorageDefinition> storages) => StorageRefusals.OfRunning(
         from disk in guest.AllDisks

@@ -84,6 +84,9 @@ public sealed partial record Observations
     /// <summary>What the disks of canaries tell, for the open drill; null while nobody has read them.</summary>
     public CanaryCount? Canaries { get; init; }
 
+    /// <summary>The first writes of the canaries that a drill has hit; null if this CRM reads no disks.</summary>
+    public ImmutableList<CanaryWrite>? CanaryWrites { get; init; }
+
     /// <summary>
     /// Since when a node that is lost gave no sign, on the wall clock: since its last report, or since this CRM's node missed it if that never got one. Null where
     /// neither is known.

@@ -8,7 +8,6 @@ internal static partial class DiskNames
 {
     private const int NbdPort = 10809;
     private const int SshPort = 22;
-    private const string DefaultPool = "rbd";
 
     /// <summary>The disks that a name stands for: one, unless it is a tree of QEMU's options.</summary>
     /// <param name="storage">The storage that it is said to lie on: what a relative path is relative to.</param>
@@ -23,7 +22,7 @@ internal static partial class DiskNames
         {
             "json" => BlockOptions.Read(storage, rest),
             "file" or "host_device" => [File(storage, rest)],
-            "rbd" => [RbdName(rest)],
+            "rbd" => [OfRbd(RbdName.Parse(rest))],
             _ when Url().Match(name) is { Success: true } url => [OfUrl(driver, url, name)],
             "nbd" => [NbdName(rest)],
             _ => [new DiskIdentity(name, [])],
@@ -42,7 +41,7 @@ internal static partial class DiskNames
 
     /// <summary>An image of a Ceph cluster.</summary>
     public static DiskIdentity Rbd(string pool, string space, string image, string monitors) =>
-        new($"rbd:{(pool.Length == 0 ? DefaultPool : pool)}/{space}/{image}", [.. Monitor().Matches(monitors).Select(m => DiskIdentity.Server(m.Groups["host"].Value))]);
+        new($"rbd:{(pool.Length == 0 ? RbdName.DefaultPool : pool)}/{space}/{image}", [.. Monitor().Matches(monitors).Select(m => DiskIdentity.Server(m.Groups["host"].Value))]);
 
     /// <summary>A unit of an iSCSI target: its name is its own all over the world, whatever portal leads to it.</summary>
     public static DiskIdentity Iscsi(string target, string unit) =>
@@ -104,16 +103,11 @@ internal static partial class DiskNames
         return Nbd(host, port, export);
     }
 
-    // POOL/[NAMESPACE/]IMAGE[@SNAPSHOT][:OPTION=VALUE…], with a backslash before what stands for itself
-    private static DiskIdentity RbdName(string rest)
+    private static DiskIdentity OfRbd(RbdName name)
     {
-        var parts = Unescaped(':').Split(rest);
-        var image = Unescaped('@').Split(parts[0]);
-        var place = Unescaped('/').Split(image[0]).Select(Plain).ToList();
-        var monitors = parts.Skip(1).Select(Plain).Where(option => option.StartsWith("mon_host=", StringComparison.Ordinal) || option.StartsWith("mon-host=", StringComparison.Ordinal));
         // A snapshot is another disk than its image: nobody can write it.
-        var snapshot = image.Length > 1 ? "@" + Plain(image[1]) : "";
-        return Rbd(place.Count > 1 ? place[0] : "", place.Count > 2 ? place[1] : "", place[^1] + snapshot, string.Join(';', monitors.Select(option => option["mon_host=".Length..]))) with
+        var snapshot = name.Snapshot.Length > 0 ? "@" + name.Snapshot : "";
+        return Rbd(name.Pool, name.Namespace, name.Image + snapshot, string.Join(';', name.Values("mon_host"))) with
         {
             IsBelow = snapshot.Length > 0,
         };
@@ -143,10 +137,6 @@ internal static partial class DiskNames
         return string.Join('/', parts);
     }
 
-    private static Regex Unescaped(char separator) => new($@"(?<!\\){Regex.Escape(separator.ToString())}", RegexOptions.CultureInvariant);
-
-    private static string Plain(string escaped) => Escape().Replace(escaped, "$1");
-
     // The device mapper doubles the dashes within names, to tell them from the one between them.
     private static string Single(string mapped) => mapped.Replace("--", "-", StringComparison.Ordinal);
 
@@ -155,9 +145,6 @@ internal static partial class DiskNames
 
     [GeneratedRegex(@"(\A|&)socket=(?<path>[^&]*)", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Socket();
-
-    [GeneratedRegex(@"\\(.)", RegexOptions.CultureInvariant)]
-    private static partial Regex Escape();
 
     // 10.0.0.1:6789, ceph1, [fd00::1]:6789, [v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0]
     [GeneratedRegex(@"(\A|[,;\s\[]+)(v[12]:)?(?<host>\[[0-9a-fA-F:]+\]|[^\[\],;:/\s]+)(:[0-9]+)?(/[0-9]+)?\]?", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]

@@ -1,3 +1,5 @@
+using AkkaHa.Devices.Storage.Ceph;
+
 namespace AkkaHa.Devices.Canary;
 
 /// <summary>A stretch of states that one writer wrote without another in between.</summary>
@@ -59,6 +61,27 @@ public static class CanaryDisk
                 throw new EndOfStreamException($"{path} is too small for a canary's disk: {done} bytes, expected {bytes.Length}.");
             done += count;
         }
+        return Parse(bytes);
+    }
+
+    /// <summary>Creates an RBD image that boots the canary; one that does so already is kept.</summary>
+    /// <exception cref="IOException">Another image has that name, or Ceph refuses.</exception>
+    public static void CreateNew(RbdImage image)
+    {
+        var boot = BootSector();
+        if (!image.TryCreate(SizeBytes, boot) && !image.Read(boot.Length).SequenceEqual(boot))
+            throw new IOException($"The image {image} exists and is not a canary's disk; nothing was written.");
+    }
+
+    /// <summary>Reads an RBD image; it may be in use.</summary>
+    /// <exception cref="IOException">The image cannot be read or is too small.</exception>
+    public static CanaryReport Read(RbdImage image) =>
+        image.Read((int)CanaryState.DiskSize) is { LongLength: CanaryState.DiskSize } bytes
+            ? Parse(bytes)
+            : throw new EndOfStreamException($"The image {image} is too small for a canary's disk.");
+
+    private static CanaryReport Parse(byte[] bytes)
+    {
         var state = CanaryState.Read(Sector(bytes, CanaryState.StateSector));
         return new CanaryReport(state, state is null ? [] : Stretches(bytes, state));
     }

@@ -1,5 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Storage.Ceph;
 
 namespace AkkaHa.Devices.Canary;
 
@@ -9,14 +11,23 @@ public interface ICanaryReader
     /// <summary>Counts how often these canaries found that somebody else had written.</summary>
     /// <returns>The count, or null and why there is none.</returns>
     Task<(long? Conflicts, string Problem)> CountAsync(IReadOnlyCollection<ResourceDefinition> canaries);
+
+    /// <summary>Watches a canary's disk for a while, and returns as soon as its counter advances.</summary>
+    /// <returns>Whether it did; null if this host cannot read the disk.</returns>
+    Task<bool?> WritesAsync(ResourceDefinition canary) => Task.FromResult<bool?>(null);
 }
 
-/// <summary>Reads the disks as this host sees them: the files and devices of shared storages.</summary>
+/// <summary>Reads the disks as this host sees them: the files, devices and RBD images of shared storages.</summary>
 /// <param name="timeout">How long all of them together may take.</param>
 /// <param name="time">The clock.</param>
 public sealed class CanaryReader(TimeSpan timeout, TimeProvider time) : ICanaryReader
 {
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+
     private readonly DeviceThread _thread = new("canaries");
+
+    /// <summary>The storages of this node, for the logins to Ceph.</summary>
+    public IReadOnlyCollection<StorageDefinition> Storages { get; init; } = [];
 
     /// <inheritdoc />
     public async Task<(long? Conflicts, string Problem)> CountAsync(IReadOnlyCollection<ResourceDefinition> canaries)
@@ -31,6 +42,45 @@ public sealed class CanaryReader(TimeSpan timeout, TimeProvider time) : ICanaryR
         }
     }
 
-    private static long Conflicts(DiskDefinition disk) =>
-        Path.IsPathRooted(disk.Path) ? CanaryDisk.Read(disk.Path).State?.Conflicts ?? 0 : throw new IOException($"{disk.Path} is no file or device of this host.");
+    /// <inheritdoc />
+    public async Task<bool?> WritesAsync(ResourceDefinition canary)
+    {
+        var started = time.GetTimestamp();
+        long? first = null;
+        while (time.GetElapsedTime(started) < timeout)
+        {
+            try
+            {
+                var now = await _thread.RunAsync(() => canary.Disks.Sum(Counter), timeout, time).ConfigureAwait(false);
+                if (now != (first ??= now))
+                    return true;
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                return null;
+            }
+            catch (TimeoutException)
+            {
+                // A storage that stalls this read most likely stalls the canary too.
+            }
+
+            await Task.Delay(PollInterval, time).ConfigureAwait(false);
+        }
+
+        return false;
+    }
+
+    private long Conflicts(DiskDefinition disk) => Read(disk).State?.Conflicts ?? 0;
+
+    private long Counter(DiskDefinition disk) => Read(disk).State?.Counter ?? 0;
+
+    private CanaryReport Read(DiskDefinition disk)
+    {
+        if (RbdPath.Resolve(disk.Path, disk.Storage, Storages) is { } image)
+            return CanaryDisk.Read(image);
+        if (!Path.IsPathRooted(disk.Path))
+            throw new IOException($"{disk.Path} is no file or device of this host.");
+        using var owner = ShareOwner.ForReading(disk.Path);
+        return CanaryDisk.Read(disk.Path);
+    }
 }

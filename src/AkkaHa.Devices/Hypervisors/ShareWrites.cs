@@ -4,6 +4,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Network;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Hypervisors;
 
@@ -150,6 +151,7 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
     // A refusal is an answer of the share as well, and a write that has failed lands no more.
     private static bool IsWrittenOut(string path)
     {
+        using var owner = ShareOwner.ForReading(path);
         var file = LibC.Open(path, LibC.OReadOnly | LibC.OCloseOnExec, 0);
         if (file < 0)
             return Marshal.GetLastPInvokeError() is not (LibC.EMFile or LibC.ENFile);

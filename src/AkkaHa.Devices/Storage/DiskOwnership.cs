@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Storage.Ceph;
 
 namespace AkkaHa.Devices.Storage;
 
@@ -31,7 +32,7 @@ public interface IDiskOwnership
 }
 
 /// <summary>
-/// The records of this node's storages, one of the guest, as earlier versions know it, and one of each disk. What has no files has them on another storage, if one is named for it. One that is not shared keeps none: nobody else could write there.
+/// The records of this node's storages, one of the guest, as earlier versions know it, and one of each disk. A storage that cannot keep them uses another, if one is named for it. One that is not shared keeps none: nobody else could write there.
 /// </summary>
 /// <param name="self">This boot.</param>
 /// <param name="storages">The storages that this node has.</param>
@@ -44,9 +45,12 @@ public sealed class DiskOwnership(Boot self, IEnumerable<StorageDefinition> stor
     private readonly ConcurrentDictionary<OwnershipRecord, bool> _forgotten = new();
     private volatile StrongBox<Guid> _cluster = new();
 
+    /// <summary>Breaks the previous owner's locks once a start has taken the records; null leaves that to Ceph.</summary>
+    public StaleRbdLocks? StaleLocks { get; init; }
+
     private static ImmutableSortedDictionary<string, OwnershipFile> Records(ImmutableList<StorageDefinition> storages, TimeSpan timeout, TimeProvider time)
     {
-        var files = storages.Where(s => s is { HasFiles: true, IsShared: true })
+        var files = storages.Where(s => s.KeepsRecords)
             .ToImmutableSortedDictionary(s => s.Name, s => new OwnershipFile(s, timeout, time), StringComparer.Ordinal);
         return files.AddRange(
             from storage in storages
@@ -100,6 +104,8 @@ public sealed class DiskOwnership(Boot self, IEnumerable<StorageDefinition> stor
                 return outcome;
         }
 
+        if (!arrives && StaleLocks is not null)
+            await StaleLocks.BreakAsync(definition, cancellationToken).ConfigureAwait(false);
         return null;
 
         // Of an earlier boot of this node nothing is left.

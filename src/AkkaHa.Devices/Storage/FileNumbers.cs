@@ -40,5 +40,14 @@ internal readonly record struct FileNumbers(DeviceNumber FileSystem, ulong Numbe
             Numbers(answer[136..]), BitConverter.ToUInt64(answer[32..]), type == BlockDevice ? Numbers(answer[128..]) : null, type == Socket);
     }
 
+    /// <summary>Who owns the file behind a path; null if that cannot be read.</summary>
+    public static unsafe (uint User, uint Group)? OwnerOf(string path)
+    {
+        var answer = stackalloc byte[AnswerLength];
+        return LibC.Statx(CurrentFolder, path, 0, BasicStats, answer) == 0
+            ? (*(uint*)(answer + 20), *(uint*)(answer + 24))
+            : null;
+    }
+
     private static DeviceNumber Numbers(ReadOnlySpan<byte> at) => new(BitConverter.ToUInt32(at), BitConverter.ToUInt32(at[4..]));
 }

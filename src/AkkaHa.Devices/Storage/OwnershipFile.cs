@@ -2,12 +2,13 @@ using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Storage.Ceph;
 
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>
-/// The ownership records of a storage with files, compared and swapped under a lock of the file system: <c>.akkaha/vm-101.owner</c> of a guest, and
-/// <c>.akkaha/disk-….owner</c> of a disk, whatever it is called. The last line behind log and fence, never a proof.
+/// The owner records on a storage, updated by compare-and-swap: <c>vm-101.owner</c> for a guest, and <c>disk-….owner</c>
+/// for a disk under any of its names. They are the last defence behind the log and fencing, never a proof.
 /// </summary>
 public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, TimeProvider time)
 {
@@ -15,11 +16,18 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
 
     private readonly DeviceThread _thread = new($"storage {storage.Name}");
 
+    private readonly IRecordStore _store =
+        storage.Ceph is { } pool ? new CephRecordStore(pool) : new FileRecordStore(storage);
+
+    private readonly TimeSpan _updateTimeout = storage.Ceph is null ? timeout : CephConnection.RequestTimeout;
+
+    private readonly TimeSpan _readTimeout = timeout;
+
     /// <summary>The record of a VM; null if there is none.</summary>
     /// <exception cref="IOException">The storage or the record cannot be read.</exception>
     /// <exception cref="TimeoutException">The storage does not answer.</exception>
     public Task<OwnershipRecord?> ReadAsync(ResourceId id, CancellationToken cancellationToken = default) =>
-        _thread.RunAsync(() => Read(RecordPath(id)), timeout, time, cancellationToken);
+        RunAsync(() => Read(VmDefinition.NameOf(id)), _readTimeout, cancellationToken);
 
     /// <summary>The records of the block device that a disk is on this node; none where they cannot be read.</summary>
     internal Task<List<OwnershipRecord>> ReadDeviceAsync(VmDisk disk, CancellationToken cancellationToken) => ReadAllAsync(() => DiskRecordName.OfDevice(storage, disk), cancellationToken);
@@ -32,7 +40,9 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
     {
         try
         {
-            return await _thread.RunAsync(() => names().Select(name => Read(RecordPath(name))).OfType<OwnershipRecord>().ToList(), timeout, time, cancellationToken).ConfigureAwait(false);
+            return await RunAsync(
+                () => names().Select(Read).OfType<OwnershipRecord>().ToList(), _readTimeout, cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or TimeoutException)
         {
@@ -46,7 +56,7 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
     /// </summary>
     public Task<OwnershipOutcome> TakeAsync(ResourceId id, OwnershipRecord wanted, CancellationToken cancellationToken = default) =>
         TakeAsync(
-            id, wanted, () => RecordPath(id),
+            id, wanted, () => VmDefinition.NameOf(id),
             (path, found) => IsForeign(wanted, found) ? new OwnershipOutcome(OwnershipVerdict.Taken, $"{path} is the record of another cluster's {id}.", found)
                 : found.Token > wanted.Token ? Newer(id, wanted, path, found) : null,
             cancellationToken);
@@ -76,7 +86,7 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
             return DiskRecordName.Of(storage, disk);
         }
 
-        Task<OwnershipOutcome> TakeRecordAsync(Func<string> name) => TakeAsync(id, wanted with { Guest = id, Disk = disk.Path }, () => RecordPath(name()), Judge, cancellationToken);
+        Task<OwnershipOutcome> TakeRecordAsync(Func<string> name) => TakeAsync(id, wanted with { Guest = id, Disk = disk.Path }, name, Judge, cancellationToken);
 
         OwnershipOutcome? Judge(string path, OwnershipRecord found) =>
             IsForeign(wanted, found) ? Foreign(id, path, found)
@@ -88,17 +98,17 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
     }
 
     private async Task<OwnershipOutcome> TakeAsync(
-        ResourceId id, OwnershipRecord wanted, Func<string> path, Func<string, OwnershipRecord, OwnershipOutcome?> refuse, CancellationToken cancellationToken)
+        ResourceId id, OwnershipRecord wanted, Func<string> name, Func<string, OwnershipRecord, OwnershipOutcome?> refuse, CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
         try
         {
             while (true)
             {
-                var left = timeout - time.GetElapsedTime(started);
+                var left = _updateTimeout - time.GetElapsedTime(started);
                 if (left <= TimeSpan.Zero)
                     throw new TimeoutException("the record is held by another node's lock");
-                if (await _thread.RunAsync(() => TrySwap(id, wanted, path, refuse), left, time, cancellationToken).ConfigureAwait(false) is { } outcome)
+                if (await RunAsync(() => TrySwap(id, wanted, name(), refuse), left, cancellationToken).ConfigureAwait(false) is { } outcome)
                     return outcome;
                 await Task.Delay(LockPause, time, cancellationToken).ConfigureAwait(false);
             }
@@ -106,45 +116,36 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or TimeoutException or Win32Exception)
         {
             return new OwnershipOutcome(OwnershipVerdict.Unreachable,
-                $"The ownership record of {id} on storage '{storage.Name}' ({storage.Path}) cannot be taken for {wanted.Owner.Node}: {e.Message}");
+                $"The ownership record of {id} on storage '{storage.Name}' ({storage.Ceph?.PoolSpec ?? storage.Path}) cannot be taken for {wanted.Owner.Node}: {e.Message}");
         }
     }
 
-    private string Folder => Path.Combine(storage.Path, ".akkaha");
-
-    private string RecordPath(ResourceId id) => RecordPath(VmDefinition.NameOf(id));
-
-    private string RecordPath(string name) => Path.Combine(Folder, name + ".owner");
-
-    // Null if another node holds the lock now.
-    private OwnershipOutcome? TrySwap(ResourceId id, OwnershipRecord wanted, Func<string> pathOf, Func<string, OwnershipRecord, OwnershipOutcome?> refuse)
+    private Task<T> RunAsync<T>(Func<T> call, TimeSpan limit, CancellationToken cancellationToken)
     {
-        if (Mounts.Problem(storage) is { } problem)
-            throw new IOException(problem);
-        if (!Directory.Exists(storage.Path))
-            throw new IOException($"{storage.Path} is not there; is the storage mounted?");
-        Directory.CreateDirectory(Folder);
-        var path = pathOf();
-        using var guard = LockFile.TryTake(path + ".lock");
-        if (guard is null)
-            return null;
-        var found = Read(path);
-        if (found is not null && refuse(path, found) is { } refusal)
-            return refusal;
-        try
-        {
-            DurableFile.Replace(path, wanted.ToText());
-        }
-        catch (IOException) when (found is not null)
-        {
-            // A storage that is full must not keep the guests of a dead node from their disks.
-            DurableFile.Overwrite(path, wanted.ToText());
-        }
+        return _thread.RunAsync(WithAccess, limit, time, cancellationToken);
 
-        var written = Read(path);
-        return written == wanted
-            ? new OwnershipOutcome(OwnershipVerdict.Taken, $"{id} belongs to {wanted.Owner.Node} ({wanted.Token}).", found)
-            : throw new IOException("what is read back is not what was written");
+        T WithAccess()
+        {
+            using var access = _store.Enter();
+            return call();
+        }
+    }
+
+    // Null if another node is updating the record.
+    private OwnershipOutcome? TrySwap(
+        ResourceId id, OwnershipRecord wanted, string name, Func<string, OwnershipRecord, OwnershipOutcome?> refuse)
+    {
+        OwnershipOutcome? outcome = null;
+        return _store.TryUpdate(name, Update) ? outcome : null;
+
+        string? Update(string? text)
+        {
+            var found = Parse(name, text);
+            var refusal = found is null ? null : refuse(_store.Describe(name), found);
+            outcome = refusal
+                ?? new(OwnershipVerdict.Taken, $"{id} belongs to {wanted.Owner.Node} ({wanted.Token}).", found);
+            return refusal is null ? wanted.ToText() : null;
+        }
     }
 
     private static bool IsForeign(OwnershipRecord wanted, OwnershipRecord found) =>
@@ -161,19 +162,17 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
         + $"than this one ({wanted.Token}), says {path} on storage '{storage.Name}'. "
         + $"It may run there: see that {found.Owner.Node} is off, or that it runs nothing. Only then, and if the record is of another cluster or of a state that is gone, remove the record by hand.", found);
 
-    private static OwnershipRecord? Read(string path)
+    private OwnershipRecord? Read(string name) => Parse(name, _store.Read(name));
+
+    private OwnershipRecord? Parse(string name, string? text)
     {
         try
         {
-            return OwnershipRecord.Parse(File.ReadAllText(path));
-        }
-        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
-        {
-            return null;
+            return text is null ? null : OwnershipRecord.Parse(text);
         }
         catch (FormatException e)
         {
-            throw new IOException($"{path} holds {e.Message}; it does not say where the VM may run: remove it by hand only after every node that could run it is off, or is seen not to run it", e);
+            throw new IOException($"{_store.Describe(name)} holds {e.Message}; it does not say where the VM may run: remove it by hand only after every node that could run it is off, or is seen not to run it", e);
         }
     }
 }

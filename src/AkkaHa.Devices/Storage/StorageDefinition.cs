@@ -1,3 +1,7 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Storage.Ceph;
+using AkkaHa.Devices.Storage.Iscsi;
+
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>What kind of storage it is. The names are those of the configuration, lower case.</summary>
@@ -45,6 +49,40 @@ public sealed record StorageDefinition(string Name, StorageType Type, string Pat
 
     /// <summary>The shared storage with files that keeps the ownership records of this one, which has none itself; null without.</summary>
     public string? RecordsIn { get; init; }
+
+    /// <summary>How its Ceph pool is reached; null if it is configured by a path alone, or is no pool.</summary>
+    public CephAccess? Ceph { get; init; }
+
+    /// <summary>How QEMU reaches its iSCSI target; null if the host logs in itself, or it is no target.</summary>
+    public IscsiAccess? Iscsi { get; init; }
+
+    /// <summary>Whether it can keep owner records, its own and those of other storages.</summary>
+    public bool KeepsRecords => IsShared && (HasFiles || (Ceph is not null && RecordsIn is null));
+
+    /// <summary>The full path of a file, volume, image or LUN on it. A full path is returned unchanged.</summary>
+    public string PathOf(string disk)
+    {
+        // What precedes a colon is the name of a QEMU block driver.
+        var isFull = disk is "" or ['/', ..] || disk.Split('/')[0].Contains(':', StringComparison.Ordinal);
+        if (isFull)
+            return disk;
+        if (Ceph is not null)
+            return RbdPath.Prefix + (disk.Contains('/', StringComparison.Ordinal) ? disk : $"{Ceph.PoolSpec}/{disk}");
+        if (Iscsi is not null)
+            return $"{Iscsi.Url}/{disk}";
+        return Type is StorageType.Rbd or StorageType.Iscsi ? disk : $"{Path.TrimEnd('/')}/{disk}";
+    }
+
+    /// <summary>Whether a disk that QEMU reaches over the network is on it.</summary>
+    internal bool HasRemoteDisk(string path)
+    {
+        if (Ceph is not null)
+            return RbdPath.IsIn(path, Ceph);
+        if (Iscsi is null)
+            return Type == StorageType.Rbd && path.StartsWith(RbdPath.Prefix, StringComparison.Ordinal);
+        return path.StartsWith("iscsi://", StringComparison.Ordinal)
+            && DiskNames.Read("", path).First().Key == DiskNames.Iscsi(Iscsi.Target, path.Split('/')[^1]).Key;
+    }
 
     /// <summary>Makes a definition; whether it is shared follows from its type and may be overridden where the type leaves it open.</summary>
     /// <exception cref="ArgumentException">The override contradicts the type.</exception>

@@ -1,4 +1,6 @@
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Storage.Ceph;
+using AkkaHa.Devices.Storage.Iscsi;
 
 namespace AkkaHa.Devices.Storage;
 
@@ -10,6 +12,16 @@ public static class StorageLook
     /// <summary>Null if it is there, else a sentence that says what is wrong.</summary>
     public static async Task<string?> ProblemAsync(StorageDefinition storage, IToolRunner tools)
     {
+        if (storage.Iscsi is { } target)
+            return await ProblemAsync(new IscsiProbe(storage, target, tools)).ConfigureAwait(false);
+        if (storage.Ceph is { } pool)
+        {
+#pragma warning disable RS0030 // It bounds a call to a real server, in a command that is never simulated.
+            var probe = new CephProbe(storage, pool, TimeProvider.System) { IsReadOnly = true };
+#pragma warning restore RS0030
+            return await ProblemAsync(probe).ConfigureAwait(false);
+        }
+
         // The images of rbd lie in no folder of this host.
         if (storage.Type == StorageType.Rbd)
             return null;
@@ -20,5 +32,18 @@ public static class StorageLook
         return look.Succeeded ? null
             : look.TimedOut ? FormattableString.Invariant($"The storage {storage.Name} does not answer: {storage.Path} hangs for more than {Deadline.TotalSeconds:0} s.")
             : $"The storage {storage.Name} is not there: {storage.Path} does not exist on this node.";
+    }
+
+    private static async Task<string?> ProblemAsync(IStorageProbe probe)
+    {
+        try
+        {
+            var result = await probe.ProbeAsync(Deadline).ConfigureAwait(false);
+            return result.Succeeded ? null : $"The storage {result.Error}";
+        }
+        catch (Exception e) when (e is ToolMissingException or InvalidOperationException)
+        {
+            return $"The storage {probe.Storage.Name} cannot be probed. {e.Message}";
+        }
     }
 }

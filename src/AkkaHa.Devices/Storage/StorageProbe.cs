@@ -1,6 +1,8 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Storage.Ceph;
+using AkkaHa.Devices.Storage.Iscsi;
 
 namespace AkkaHa.Devices.Storage;
 
@@ -13,10 +15,16 @@ public sealed class StorageProbe(StorageDefinition storage, NodeName node, ITool
     private const int RecordLength = 4096;
 
     // dd is on every host, starts in a millisecond, and knows O_DIRECT. Its errors name file and cause. What it read comes out first, then the space.
+    // If the share denies root, the probe runs as the directory's owner, by the same rule as ShareOwner.
     private const string Script = """
-        [ -d "$1/.akkaha" ] || mkdir -p "$1/.akkaha" || exit 1
-        dd of="$2" bs=4096 count=1 conv=notrunc,fsync iflag=fullblock oflag="$3" status=none || exit 1
-        dd if="$2" bs=4096 count=1 iflag="$3" status=none || exit 1
+        dir=$1/.akkaha as=
+        [ -d "$dir" ] || dir=$1
+        if [ -d "$dir" ] && ! [ -w "$dir" ] && [ "$(id -u)" = 0 ]; then
+          as=$(stat -L -c 'setpriv --reuid %u --regid %g --clear-groups' "$dir")
+        fi
+        [ -d "$1/.akkaha" ] || $as mkdir -p "$1/.akkaha" || exit 1
+        $as dd of="$2" bs=4096 count=1 conv=notrunc,fsync iflag=fullblock oflag="$3" status=none || exit 1
+        $as dd if="$2" bs=4096 count=1 iflag="$3" status=none || exit 1
         exec stat -f -c '%S %b %f' "$1"
         """;
 
@@ -30,6 +38,7 @@ public sealed class StorageProbe(StorageDefinition storage, NodeName node, ITool
             0) exit 0 ;;
             5 | 108 | 110) echo "$said" >&2; exit 1 ;;
           esac
+          [ -e "$1" ] || { echo "$said (set the storage's pool, user and keyring)" >&2; exit 1; }
         fi
         if [ "$2" = Lvm ] && ! [ -e "$1" ] && command -v vgs > /dev/null; then exec vgs "${1##*/}" > /dev/null; fi
         how='of=/dev/null bs=4096 count=1 iflag=direct status=none'
@@ -55,6 +64,15 @@ public sealed class StorageProbe(StorageDefinition storage, NodeName node, ITool
     /// <inheritdoc />
     public StorageDefinition Storage => storage;
 
+    /// <summary>The probe that suits a storage.</summary>
+    public static IStorageProbe For(StorageDefinition storage, NodeName node, IToolRunner tools, TimeProvider time) =>
+        storage switch
+        {
+            { Ceph: { } pool } => new CephProbe(storage, pool, time),
+            { Iscsi: { } target } => new IscsiProbe(storage, target, tools),
+            _ => new StorageProbe(storage, node, tools, time),
+        };
+
     /// <inheritdoc />
     public async Task<ProbeResult> ProbeAsync(TimeSpan deadline, CancellationToken cancellationToken = default)
     {
@@ -79,7 +97,7 @@ public sealed class StorageProbe(StorageDefinition storage, NodeName node, ITool
         if (result.TimedOut)
             return new ProbeResult(false, result.Elapsed, FormattableString.Invariant($"{storage.Name} ({storage.Path}) did not answer within {deadline.TotalSeconds:0.#} s."));
         if (!result.Succeeded)
-            return new ProbeResult(false, result.Elapsed, $"{storage.Name} ({storage.Path}) failed: {result.LastWords}");
+            return new ProbeResult(false, result.Elapsed, $"{storage.Name} ({storage.Path}) failed: {result.LastWords}{Advice(result)}");
         var probe = new ProbeResult(true, result.Elapsed);
         if (!storage.HasFiles)
             return probe;
@@ -87,6 +105,11 @@ public sealed class StorageProbe(StorageDefinition storage, NodeName node, ITool
             ? WithSpace(probe, result.Output[record.Length..])
             : new ProbeResult(false, result.Elapsed, $"{storage.Name}: what is read back from {File} is not what was written");
     }
+
+    private string Advice(ToolResult failed) =>
+        storage.HasFiles && failed.Error.Contains("Permission denied", StringComparison.Ordinal)
+            ? ". If the export squashes root, create .akkaha in it on the server, and run: chown -R nobody .akkaha"
+            : "";
 
     private string File => $"{storage.Path}/.akkaha/probe-{node}";
 

@@ -49,5 +49,5 @@ internal static class CanaryWitness
         return [.. lab.Plan.Vms.Where(vm => after[vm].State?.Counter != before[vm].State?.Counter)];
     }
 
-    private static Dictionary<ResourceId, CanaryReport> Read(LabCluster lab) => lab.Plan.Vms.ToDictionary(vm => vm, vm => CanaryDisk.Read(lab.Plan.Disk(vm)));
+    private static Dictionary<ResourceId, CanaryReport> Read(LabCluster lab) => lab.Plan.Vms.ToDictionary(vm => vm, vm => lab.Plan.ReadCanary(vm));
 }

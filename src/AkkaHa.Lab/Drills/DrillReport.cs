@@ -14,7 +14,7 @@ internal sealed record Moment(TimeSpan At, string Event, string Subject, string 
 /// <param name="Id">The VM.</param>
 /// <param name="From">Where it ran.</param>
 /// <param name="To">Where it runs; null if it does not.</param>
-/// <param name="Recovery">From the fault to its start; null if it does not run.</param>
+/// <param name="Recovery">From the fault to its recovery; null if it does not run.</param>
 internal sealed record VmRecovery(ResourceId Id, NodeName From, NodeName? To, TimeSpan? Recovery);
 
 /// <summary>A test report.</summary>
@@ -36,7 +36,7 @@ internal sealed record DrillReport
 
     public required ImmutableList<VmRecovery> Vms { get; init; }
 
-    /// <summary>From the fault to the last VM started; null if it was not to be, or did not come to that.</summary>
+    /// <summary>From the fault until the last VM has recovered; null if it was not to be, or did not come to that.</summary>
     public required TimeSpan? Failover { get; init; }
 
     /// <summary>How often a canary found that somebody else had written on its disk.</summary>

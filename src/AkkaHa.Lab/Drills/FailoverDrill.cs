@@ -22,6 +22,7 @@ internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan li
         tell($"{fault.Name}: {victim} hosts {(fault.HitsCrm ? "the CRM and " : "")}{from.Count} VMs; striking");
         var struckAt = lab.Time.GetUtcNow();
         await fault.Strike(lab.Machine(victim), stop).ConfigureAwait(false);
+        var writes = FirstWrites.Watch(lab, before, [victim], struckAt, GiveUpAfter, stop);
         var issues = ImmutableList.CreateBuilder<string>();
         ClusterStatus? after = null;
         try
@@ -35,12 +36,14 @@ internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan li
             issues.Add(e.Message);
         }
 
+        var vms = await writes.ConfigureAwait(false);
         var owners = after?.Resources.Where(r => r.Node is not null).ToDictionary(r => r.Id, r => r.Node!.Value) ?? [];
         var (conflicts, wrong) = await CanaryWitness.Question(lab, owners, stop).ConfigureAwait(false);
         issues.AddRange(wrong);
         var timeline = await Timeline.Collect(
             lab, survivors, struckAt, new Moment(TimeSpan.Zero, fault.Event, victim.Value, fault.Method)).ConfigureAwait(false);
-        var vms = from.Select(vm => Recovery(vm, victim, owners, timeline)).ToImmutableList();
+        timeline = FirstWrites.AddTo(timeline, vms);
+        issues.AddRange(FirstWrites.Missing(vms));
         var failover = vms.IsEmpty || vms.Any(v => v.Recovery is null) ? null : vms.Max(v => v.Recovery);
         Judge(timeline, victim, failover, issues);
         if (await lab.Machine(victim).StatusAsync(stop).ConfigureAwait(false) != PowerState.Off)
@@ -50,7 +53,7 @@ internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan li
             Drill = fault.Name,
             Date = date,
             Method = fault.Method,
-            Expected = FormattableString.Invariant($"every VM of {victim} runs on a survivor within {limit.TotalSeconds:0.#} s; {victim} is proven off first; no canary conflict"),
+            Expected = FormattableString.Invariant($"every VM of {victim} writes on a survivor within {limit.TotalSeconds:0.#} s; {victim} is proven off first; no canary conflict"),
             Hypervisor = lab.Plan.Hypervisor,
             FenceDevice = lab.Plan.FenceDevice,
             Timeline = timeline,
@@ -71,11 +74,5 @@ internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan li
             issues.Add($"{victim} was never proven off");
         else if (placed is not null && placed.At < proof.At)
             issues.Add($"{placed.Subject} was placed before {victim} was proven off");
-    }
-
-    private static VmRecovery Recovery(ResourceId vm, NodeName from, Dictionary<ResourceId, NodeName> owners, ImmutableList<Moment> timeline)
-    {
-        var started = timeline.LastOrDefault(m => m.Event == EventKinds.ResourceStarted && m.Subject == vm.ToString());
-        return new VmRecovery(vm, from, owners.TryGetValue(vm, out var to) ? to : null, started?.At);
     }
 }

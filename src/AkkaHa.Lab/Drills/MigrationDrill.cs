@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Canary;
 
 namespace AkkaHa.Lab.Drills;
 
@@ -13,7 +12,7 @@ internal sealed class MigrationDrill(LabCluster lab)
     {
         var before = await lab.WaitForVms(stop).ConfigureAwait(false);
         var hosts = lab.Plan.Hosts.ToList();
-        var boots = lab.Plan.Vms.ToDictionary(vm => vm, vm => CanaryDisk.Read(lab.Plan.Disk(vm)).State?.Boots);
+        var boots = lab.Plan.Vms.ToDictionary(vm => vm, vm => lab.Plan.ReadCanary(vm).State?.Boots);
         var date = lab.Time.GetUtcNow();
         var issues = ImmutableList.CreateBuilder<string>();
         var vms = ImmutableList.CreateBuilder<VmRecovery>();
@@ -36,7 +35,7 @@ internal sealed class MigrationDrill(LabCluster lab)
         // A guest that migrates live goes on naming the node that it was started on.
         issues.AddRange(wrong.Where(w => !lab.Plan.UsesQemu || !w.Contains("expected", StringComparison.Ordinal)));
         if (lab.Plan.UsesQemu)
-            issues.AddRange(lab.Plan.Vms.Where(vm => CanaryDisk.Read(lab.Plan.Disk(vm)).State?.Boots != boots[vm]).Select(vm => $"{vm} was started anew instead of moving while it ran"));
+            issues.AddRange(lab.Plan.Vms.Where(vm => lab.Plan.ReadCanary(vm).State?.Boots != boots[vm]).Select(vm => $"{vm} was started anew instead of moving while it ran"));
         return new DrillReport
         {
             Drill = "migrate",

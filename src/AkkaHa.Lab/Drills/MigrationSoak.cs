@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Canary;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
@@ -78,7 +77,7 @@ internal sealed class MigrationSoak(LabCluster lab, int rounds)
         var before = await Whole("all nodes to be online and all VMs to run before the round", stop).ConfigureAwait(false);
         var source = before.Resources.Single(r => r.Id == vm).Node!.Value;
         var target = hosts[(hosts.IndexOf(source) + 1) % hosts.Count];
-        var boots = CanaryDisk.Read(lab.Plan.Disk(vm)).State?.Boots;
+        var boots = lab.Plan.ReadCanary(vm).State?.Boots;
         var began = lab.Time.GetTimestamp();
         await lab.SubmitUntilCommitted(before.CrmNode!.Value, new MoveResource(vm, target, MoveKind.Migrate, "a soak"), stop).ConfigureAwait(false);
         if (cut == Cut.None)
@@ -87,7 +86,7 @@ internal sealed class MigrationSoak(LabCluster lab, int rounds)
             var took = lab.Time.GetElapsedTime(began);
             _usual = took;
             var written = await Written(vm, stop).ConfigureAwait(false);
-            var anew = lab.Plan.UsesQemu && CanaryDisk.Read(lab.Plan.Disk(vm)).State?.Boots != boots;
+            var anew = lab.Plan.UsesQemu && lab.Plan.ReadCanary(vm).State?.Boots != boots;
             return (
                 new VmRecovery(vm, source, moved.Resources.Single(r => r.Id == vm).Node, took),
                 FormattableString.Invariant($"{vm} moved from {source} to {target} in {took.TotalSeconds:0.00} s{(attempts > 1 ? $", at attempt {attempts}" : "")}"),

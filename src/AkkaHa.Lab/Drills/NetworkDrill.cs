@@ -26,6 +26,7 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
         var struckAt = lab.Time.GetUtcNow();
         var began = lab.Time.GetTimestamp();
         await network.ApplyAsync(fault.Faults(lab.Plan, victims), stop).ConfigureAwait(false);
+        var writes = FirstWrites.Watch(lab, before, victims, struckAt, Patience, stop);
         if (!victims.IsEmpty)
             await Demand(issues, s => lab.AllRun(s) && s.Resources.All(r => r.Node is { } at && !victims.Contains(at)), others, $"all VMs to run on {string.Join(", ", others)}", stop).ConfigureAwait(false);
         if (fault.Duration - lab.Time.GetElapsedTime(began) is var left && left > TimeSpan.Zero)
@@ -33,12 +34,14 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
         await network.ApplyAsync([], stop).ConfigureAwait(false);
         tell("the networks are whole again");
         var after = await Demand(issues, s => lab.AllRun(s) && s.Nodes.All(n => victims.Contains(n.Name) || n.Condition == "online"), others, "all VMs to run with the networks whole", stop).ConfigureAwait(false);
+        var vms = await writes.ConfigureAwait(false);
         var owners = after?.Resources.Where(r => r.Node is not null).ToDictionary(r => r.Id, r => r.Node!.Value) ?? [];
         await StillWritten(issues, stop).ConfigureAwait(false);
         var (conflicts, wrong) = await CanaryWitness.Question(lab, owners, stop).ConfigureAwait(false);
         issues.AddRange(wrong);
         var timeline = await Timeline.Collect(lab, others, struckAt, new Moment(TimeSpan.Zero, fault.Name, string.Join(",", victims), fault.Description)).ConfigureAwait(false);
-        var vms = before.Resources.Where(r => r.Node is { } at && victims.Contains(at)).Select(r => Recovery(r.Id, r.Node!.Value, owners, timeline)).ToImmutableList();
+        timeline = FirstWrites.AddTo(timeline, vms);
+        issues.AddRange(FirstWrites.Missing(vms));
         var failover = vms.IsEmpty || vms.Any(v => v.Recovery is null) ? null : vms.Max(v => v.Recovery);
         Judge(timeline, victims, failover, issues);
         return new DrillReport
@@ -99,11 +102,5 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
             issues.AddRange(timeline.Where(m => m.Event == EventKinds.ResourcePlaced).Select(m => $"{m.Subject} was placed anew: {m.Text}"));
         else if (timeline.FirstOrDefault(m => m.Event == EventKinds.ResourcePlaced) is { } placed && timeline.All(m => m.Event != EventKinds.FenceConfirmed || m.At > placed.At))
             issues.Add($"{placed.Subject} was placed before any node was proven off");
-    }
-
-    private static VmRecovery Recovery(ResourceId vm, NodeName from, Dictionary<ResourceId, NodeName> owners, ImmutableList<Moment> timeline)
-    {
-        var started = timeline.LastOrDefault(m => m.Event == EventKinds.ResourceStarted && m.Subject == vm.ToString());
-        return new VmRecovery(vm, from, owners.TryGetValue(vm, out var to) ? to : null, started?.At);
     }
 }

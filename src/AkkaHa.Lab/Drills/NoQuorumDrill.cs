@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Lab.Drills;
@@ -38,7 +37,7 @@ internal sealed class NoQuorumDrill(LabCluster lab, TimeSpan watch)
         await Task.Delay(watch, lab.Time, stop).ConfigureAwait(false);
         foreach (var vm in lab.Plan.Vms.Where(vm => !own.Contains(vm)))
         {
-            if (CanaryDisk.Read(lab.Plan.Disk(vm)).State?.Writer == survivor.Value)
+            if (lab.Plan.ReadCanary(vm).State?.Writer == survivor.Value)
                 issues.Add($"{vm} was started on {survivor}, which has no quorum");
         }
 

@@ -112,6 +112,17 @@ public sealed class LabNetwork(string name, string prefix, int machines, IToolRu
         await RunAsync("sh", ["-e"], script.ToString(), cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Gives the host an interface in the storage network too. It disappears with the switches.</summary>
+    internal Task ObserveStorageAsync(CancellationToken cancellationToken)
+    {
+        var script = $"""
+            ip link add {name}s type veth peer name {Port(LabLink.Storage, Observer)} netns {Switches}
+            ip -n {Switches} link set {Port(LabLink.Storage, Observer)} master {Bridge(LabLink.Storage)} up
+            ip addr add {Address(LabLink.Storage, Observer)}/24 dev {name}s; ip link set {name}s up
+            """;
+        return RunAsync("sh", ["-e"], script, cancellationToken);
+    }
+
     /// <summary>Shell commands that plug a machine in: a network namespace as new as its boot.</summary>
     public string PlugScript(int machine)
     {

@@ -16,7 +16,7 @@ internal static class StorageSettingsReader
         foreach (var (name, storage) in storages)
         {
             if (storage.Definition.RecordsIn is { } place && RecordsProblem(storage, storages.GetValueOrDefault(place), nodes) is { } problem)
-                throw sections[name].Wrong("records-in", $"is '{place}', {problem}; expected a shared storage with files (nfs, glusterfs, cifs, dir) that all nodes with '{name}' have");
+                throw sections[name].Wrong("records-in", $"is '{place}', {problem}; expected a shared storage with files (nfs, glusterfs, cifs, dir) or a Ceph pool that all nodes with '{name}' have");
         }
 
         return storages;
@@ -25,7 +25,7 @@ internal static class StorageSettingsReader
     private static string? RecordsProblem(StorageSettings storage, StorageSettings? place, ImmutableSortedSet<NodeName> nodes) =>
         storage.Definition.HasFiles ? "and this storage keeps its records itself"
         : place is null ? "which is no storage here"
-        : place.Definition is not { HasFiles: true, IsShared: true } ? "which has no files that all nodes see"
+        : !place.Definition.KeepsRecords ? "which has no files that all nodes see"
         : nodes.Any(n => storage.IsOn(n) && !place.IsOn(n)) ? "which not all of its nodes have"
         : null;
 
@@ -49,12 +49,16 @@ internal static class StorageSettingsReader
             throw section.Wrong("type", $"belongs to the storage '{name}', whose name has a ':'; expected a name without one");
         var type = Enum.Parse<StorageType>(
             section.Choice("type", [.. Enum.GetNames<StorageType>().Select(t => t.ToLowerInvariant())]), ignoreCase: true);
-        var path = section.Text("path");
-        if (!Path.IsPathFullyQualified(path))
+        var ceph = type == StorageType.Rbd ? StorageLoginReader.Ceph(section) : null;
+        var iscsi = type == StorageType.Iscsi ? StorageLoginReader.Iscsi(section) : null;
+        var path = iscsi?.Url
+            ?? (ceph is null || section.Has("path") ? section.Text("path") : $"/dev/rbd/{ceph.PoolSpec}");
+        if (iscsi is null && !Path.IsPathFullyQualified(path))
             throw section.Wrong("path", $"is '{path}'; expected a path from the root on, the same on every node");
         try
         {
             var definition = StorageDefinition.Create(name, type, path, section.Has("shared") ? section.Flag("shared") : null);
+            definition = definition with { Ceph = ceph, Iscsi = iscsi };
             if (section.Has("mount-point"))
                 definition = definition with { MountPoint = section.Text("mount-point") };
             if (section.Has("records-in"))

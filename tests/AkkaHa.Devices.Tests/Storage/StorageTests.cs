@@ -161,6 +161,16 @@ public sealed class StorageTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_pool_without_mapped_images_fails_with_the_error_of_rbd()
+    {
+        _folder.Script("rbd", "echo 'rbd: listing images failed: (13) Permission denied' >&2; exit 13");
+        var storage = new StorageDefinition("ceph", StorageType.Rbd, _folder["ssd"], true);
+        var probe = new StorageProbe(storage, Real.Pve1, new ToolsOf(_folder.Path), Real.Time);
+
+        Assert.Contains("(13) Permission denied", (await probe.ProbeAsync(Real.Patience)).Error);
+    }
+
+    [Fact]
     public async Task A_storage_that_is_full_keeps_no_guest_from_the_disks_that_it_had()
     {
         var path = await MountTmpfsAsync("full");

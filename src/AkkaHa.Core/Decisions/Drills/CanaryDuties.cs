@@ -22,6 +22,21 @@ public static class CanaryDuties
     /// <param name="problem">Why not; empty where it could.</param>
     public static CanaryCount Count(Drill drill, long? conflicts, string problem) => new(drill.Index, drill.StruckAt is not null, conflicts, problem);
 
+    /// <summary>The canaries that run again, and count as recovered once they are seen to write.</summary>
+    internal static IEnumerable<ResourceRecord> AwaitedWriters(ClusterState state, Drill drill, Observations seen) =>
+        from guest in drill is { StruckAt: not null, Interrupted: null } ? drill.Guests : []
+        where seen.CanaryWrites is not null && guest.RunsAt is null && FirstWrite(drill, guest.Id, seen) is null
+        join canary in Canaries(state) on guest.Id equals canary.Id
+        where DrillSights.HasRecovered(canary, drill)
+        select canary;
+
+    internal static CanaryWrite? FirstWrite(Drill drill, ResourceId canary, Observations seen) =>
+        seen.CanaryWrites?.Find(write => write.Drill == drill.Index && write.Canary == canary);
+
+    /// <summary>Adds a write, and forgets those of earlier drills.</summary>
+    internal static Observations WithWrite(Observations seen, CanaryWrite write) =>
+        seen with { CanaryWrites = seen.CanaryWrites?.RemoveAll(old => old.Drill < write.Drill).Add(write) };
+
     internal static IEnumerable<ResourceRecord> Canaries(ClusterState state) => state.Resources.Values.Where(r => r.IsWanted && r.Definition.IsCanary);
 
     /// <summary>Whether nothing more is to be learnt from them in this phase.</summary>

@@ -51,8 +51,14 @@ internal static class DrillSights
             yield return new DrillMoment(seen.Clock, "node-admitted", node.Name.Value, $"{node.Name} may run guests again");
     }
 
-    private static DrillGuest? Recovered(ClusterState state, Drill drill, DrillGuest guest, Observations seen) =>
-        state.Resources.TryGetValue(guest.Id, out var resource) && HasRecovered(resource, drill)
-            ? guest with { To = resource.Owner!.Value.Node, RunsAt = resource.StartedAt > drill.StruckAt ? resource.StartedAt : seen.Clock }
-            : null;
+    private static DrillGuest? Recovered(ClusterState state, Drill drill, DrillGuest guest, Observations seen)
+    {
+        if (!state.Resources.TryGetValue(guest.Id, out var resource) || !HasRecovered(resource, drill))
+            return null;
+        if (CanaryDuties.AwaitedWriters(state, drill, seen).Any(canary => canary.Id == guest.Id))
+            return null;
+        var started = resource.StartedAt > drill.StruckAt ? resource.StartedAt : seen.Clock;
+        var wrote = CanaryDuties.FirstWrite(drill, guest.Id, seen)?.At;
+        return guest with { To = resource.Owner!.Value.Node, RunsAt = wrote ?? started };
+    }
 }

@@ -94,9 +94,11 @@ public static class DrillSteps
             case DrillPhase.Struck when HasRecovered(state, drill, seen):
                 return Recovering(drill, step, seen);
             case DrillPhase.Struck when drill.Interrupted is null:
-                return step with { Issues = [DrillWords.NotRecovered(state, drill, Patience(drill))] };
+                var silent = CanaryDuties.AwaitedWriters(state, drill, seen)
+                    .Select(canary => $"{canary.Id} runs, but has not written to its disk");
+                return step with { Issues = [DrillWords.NotRecovered(state, drill, Patience(drill)), .. silent] };
             case DrillPhase.Healing:
-                var healed = drill is { RecoveredAt: null, Guests.IsEmpty: false } && AllRun(state, drill) ? Recovering(drill, step, seen)
+                var healed = drill is { RecoveredAt: null, Guests.IsEmpty: false } && AllRun(state, drill, seen) ? Recovering(drill, step, seen)
                     : drill.Interrupted is null || AreUp(state, drill) ? step
                     : step with { Issues = [DrillWords.NotRecovered(state, drill, seen.Clock - drill.StruckAt!.Value)] };
                 return DrillSights.IsBack(state.Nodes[drill.Node], drill, seen) || HasGoneByItself(state, drill) ? healed : healed with
@@ -182,15 +184,16 @@ public static class DrillSteps
 
     private static bool HasRecovered(ClusterState state, Drill drill, Observations seen) => drill.Kind switch
     {
-        DrillKind.Maintenance => Evacuations.Left(state, state.Nodes[drill.Node]).Count == 0 && AllRun(state, drill),
-        DrillKind.Migrate or DrillKind.Storage => AllRun(state, drill),
-        DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop => (state.Nodes[drill.Node].Condition == NodeCondition.Offline || DrillSights.IsBack(state.Nodes[drill.Node], drill, seen)) && AllRun(state, drill),
+        DrillKind.Maintenance => Evacuations.Left(state, state.Nodes[drill.Node]).Count == 0 && AllRun(state, drill, seen),
+        DrillKind.Migrate or DrillKind.Storage => AllRun(state, drill, seen),
+        DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop => (state.Nodes[drill.Node].Condition == NodeCondition.Offline || DrillSights.IsBack(state.Nodes[drill.Node], drill, seen)) && AllRun(state, drill, seen),
         DrillKind.Crm => seen.Epoch != drill.StruckIn,
         _ => throw new InvariantViolation($"the drill of {drill.Node} is of the unknown kind {drill.Kind}"),
     };
 
-    private static bool AllRun(ClusterState state, Drill drill) =>
-        drill.Guests.All(g => !state.Resources.TryGetValue(g.Id, out var resource) || !resource.IsWanted || DrillSights.HasRecovered(resource, drill));
+    private static bool AllRun(ClusterState state, Drill drill, Observations seen) =>
+        drill.Guests.All(g => !state.Resources.TryGetValue(g.Id, out var resource) || !resource.IsWanted || DrillSights.HasRecovered(resource, drill))
+        && !CanaryDuties.AwaitedWriters(state, drill, seen).Any();
 
     /// <summary>Whether nothing that was hit waits to run again, wherever that is.</summary>
     private static bool AreUp(ClusterState state, Drill drill) =>

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Storage;
 using Microsoft.Win32.SafeHandles;
 
 namespace AkkaHa.Devices.Hypervisors.Qemu;
@@ -25,6 +26,7 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
     ];
 
     private readonly QemuConfinement _confinement = new(settings, tools);
+    private readonly QemuLogins _logins = new(settings.Storages, settings.RunDirectory);
 
     public string Kind => "qemu";
 
@@ -156,7 +158,7 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
             return;
         arguments.AddRange(["-drive", $"if=pflash,unit=0,format=raw,readonly=on,file={Escape(firmware.Code)}"]);
         if (firmware.Variables is { } variables)
-            arguments.AddRange(["-drive", $"if=pflash,unit=1,format={Format(definition.VariablesLayout.Format)},cache={(settings.AllowHostCache ? "writethrough" : "none")},file={Escape(variables)}{Locking(variables)}{DeviceOptions.OfImage(definition.VariablesLayout.Options)}"]);
+            arguments.AddRange(["-drive", $"if=pflash,unit=1,format={Format(definition.VariablesLayout.Format)},cache={(settings.AllowHostCache ? "writethrough" : "none")},{_logins.FileOptions(new VmDisk(variables), arguments)}{Locking(variables)}{DeviceOptions.OfImage(definition.VariablesLayout.Options)}"]);
     }
 
     private string Backend(NicDefinition nic, bool isIncoming, List<SafeFileHandle> inherited)
@@ -208,7 +210,7 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
             // QEMU makes the device itself where nothing is to be said of it.
             var interfaceName = (disk.Options.Length, disk.Bus) switch { (0, DiskBus.Ide) => "ide", (0, DiskBus.Virtio) => "virtio", _ => "none" };
             arguments.AddRange(["-drive",
-                $"file={Escape(disk.Path)},format={Format(disk.Format)},if={interfaceName},cache={cache}{Locking(disk.Path)},id=disk{Number(i)}{DeviceOptions.OfImage(disk.Options)}"]);
+                $"{_logins.FileOptions(disk, arguments)},format={Format(disk.Format)},if={interfaceName},cache={cache}{Locking(disk.Path)},id=disk{Number(i)}{DeviceOptions.OfImage(disk.Options)}"]);
             if (interfaceName != "none")
                 continue;
             if (controllers.Add(disk.Bus) && Controller(disk.Bus, definition) is { } controller)

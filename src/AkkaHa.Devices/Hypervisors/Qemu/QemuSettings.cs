@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Hypervisors.Qemu;
 
@@ -28,6 +29,9 @@ public sealed record QemuSettings(NodeName Node, string RunDirectory)
 
     /// <summary>Whether QEMU runs under its seccomp filter.</summary>
     public bool Sandbox { get; init; }
+
+    /// <summary>The storages, for the logins of those that QEMU reaches itself.</summary>
+    public IReadOnlyCollection<StorageDefinition> Storages { get; init; } = [];
 
     /// <summary>Knows which bridges guests may be plugged into.</summary>
     public BridgeAccess Bridges { get; init; } = new();

@@ -79,6 +79,11 @@ internal sealed class Cluster
     /// <summary>What the disks of canaries tell.</summary>
     public CanaryCount? Canaries { get; set; }
 
+    public ImmutableList<CanaryWrite>? CanaryWrites { get; set; }
+
+    /// <summary>Guests whose start waits for an image lock.</summary>
+    public HashSet<ResourceId> Locked { get; } = [];
+
     /// <summary>What the struck node could not do for a drill.</summary>
     public DrillProblem? DrillProblem { get; set; }
 
@@ -252,6 +257,7 @@ internal sealed class Cluster
         Reports = _members.ToImmutableSortedDictionary(n => n, Report),
         Absences = State.Nodes.Keys.Where(n => !_members.Contains(n)).ToImmutableSortedDictionary(n => n, _ => new Absence(TimeSpan.FromHours(1) - AbsentFor, false)),
         Proofs = [.. _proofs],
+        CanaryWrites = CanaryWrites,
         Epoch = Epoch,
         Canaries = Canaries,
         Hosts = Hosts,
@@ -315,6 +321,8 @@ internal sealed class Cluster
             Order.Start { IsConfirmation: true } when guests.GetValueOrDefault(order.Id) is not { IsReleased: false } =>
                 new GuestReport(order.Id, Guid.Empty, GuestState.Stopped, order.Token),
             Order.Attest or Order.Resume => (guests.GetValueOrDefault(order.Id) ?? new GuestReport(order.Id, Guid.Empty, GuestState.Stopped, order.Token)) with { Token = order.Token },
+            Order.Start when Locked.Contains(order.Id) =>
+                new GuestReport(order.Id, Guid.Empty, GuestState.Starting, order.Token) { Cause = FailureCause.Storage },
             _ when Fails(order.Id, order.Session.Node) is { } cause =>
                 new GuestReport(order.Id, Guid.Empty, GuestState.Failed, order.Token, "it would not start") { Cause = cause },
             _ => new GuestReport(order.Id, Guid.Empty, GuestState.Running, order.Token),

@@ -1,0 +1,90 @@
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Storage.Ceph;
+using AkkaHa.Operator;
+using Spectre.Console;
+using static AkkaHa.Node.Hocon.Conversions;
+
+namespace AkkaHa.Cli.Setup;
+
+/// <summary>The storages of a new cluster, by name. Each is a directory or <c>rbd:POOL[:OPTION=VALUE…]</c>.</summary>
+internal static partial class SetupStorages
+{
+    private const string Option = "--storage";
+
+    /// <summary>Takes those of the command line. Without any, it offers those that this host has.</summary>
+    public static async Task<ImmutableSortedDictionary<string, string>> Choose(string[] given)
+    {
+        if (given.Length > 0)
+            return SetupAnswers.Folders(given, Option);
+        var tools = new ToolRunner(SystemClock.Instance);
+        var pools = await StorageDiscovery.CephPoolsAsync("/etc/ceph", tools).ConfigureAwait(false);
+        var found = Offers(StorageDiscovery.SharedMounts(File.ReadLines("/proc/self/mounts")), pools);
+        if (Terminal.CanAsk)
+            return Ask(found);
+        foreach (var (name, place) in found)
+            await Console.Out.WriteLineAsync($"Found but not used: {Option} {name}={place}").ConfigureAwait(false);
+        return found.Clear();
+    }
+
+    /// <summary>Gives each storage that was found a unique name.</summary>
+    public static ImmutableSortedDictionary<string, string> Offers(
+        IEnumerable<string> mounts, IEnumerable<CephAccess> pools)
+    {
+        var offers = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
+        foreach (var mount in mounts)
+            Add(Path.GetFileName(mount), mount);
+        foreach (var pool in pools)
+            Add(pool.Pool, $"{RbdPath.Prefix}{pool.Pool}:id={pool.User}:keyring={pool.Keyring}");
+        return offers.ToImmutable();
+
+        void Add(string wanted, string place)
+        {
+            var stem = string.Concat(wanted.Select(c => char.IsAsciiLetterOrDigit(c) ? c : '-'));
+            var name = stem;
+            for (var number = 2; !offers.TryAdd(name, place); number++)
+                name = FormattableString.Invariant($"{stem}{number}");
+        }
+    }
+
+    /// <summary>The settings of a Ceph pool; null if the place is none.</summary>
+    /// <exception cref="FormatException">It starts as a pool, and is malformed.</exception>
+    public static string? CephSettings(string place)
+    {
+        if (!place.StartsWith(RbdPath.Prefix, StringComparison.Ordinal))
+            return null;
+        if (PoolPattern().Match(place) is not { Success: true } pool || pool.Groups.Values.Any(g => g.Captures.Count > 1))
+        {
+            throw new FormatException(
+                $"{Option}: a Ceph pool is NAME=rbd:POOL[/NAMESPACE][:id=USER][:keyring=/FILE][:conf=/FILE].");
+        }
+
+        var settings =
+            from part in pool.Groups.Values.Skip(1)
+            where part.Success
+            select $"{part.Name.Replace('_', '-')} = {Quoted(part.Value)}";
+        return string.Join(", ", settings.Prepend("type = rbd"));
+    }
+
+    private static ImmutableSortedDictionary<string, string> Ask(ImmutableSortedDictionary<string, string> found)
+    {
+        var chosen = found.RemoveRange(
+            from offer in found
+            where !AnsiConsole.Confirm(Markup.Escape($"Use {offer.Value} as the storage '{offer.Key}'?"))
+            select offer.Key);
+        var question = $"{(chosen.IsEmpty ? "Shared" : "More")} storages (nfs=/mnt/vm, ceph=rbd:POOL), empty for none:";
+        var typed = SetupAnswers.Folders([AnsiConsole.Prompt(new TextPrompt<string>(question).AllowEmpty())], Option);
+        return typed.Keys.FirstOrDefault(chosen.ContainsKey) is { } twice
+            ? throw new FormatException($"{Option}: {twice} is named twice.")
+            : chosen.AddRange(typed);
+    }
+
+    // The groups have the names of the settings.
+    [GeneratedRegex(
+        @"\Arbd:(?<pool>[^/:@\\]+)(/(?<namespace>[^/:@\\]+))?"
+        + @"(:id=(?<user>[^:]+)|:keyring=(?<keyring>/[^:]+)|:conf=(?<config_file>/[^:]+))*\z",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex PoolPattern();
+}

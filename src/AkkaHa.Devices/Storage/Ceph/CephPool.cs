@@ -1,0 +1,115 @@
+using System.Collections.Concurrent;
+
+namespace AkkaHa.Devices.Storage.Ceph;
+
+/// <summary>
+/// The objects of a pool. The whole process shares one connection, so that a failover does not have to log in first.
+/// All calls block, and fail with an <see cref="IOException"/>.
+/// </summary>
+internal sealed class CephPool
+{
+    private static readonly ConcurrentDictionary<CephAccess, CephPool> _pools = new();
+
+    private readonly CephAccess _access;
+    private readonly Lock _connecting = new();
+    private CephConnection? _connection;
+
+    private CephPool(CephAccess access)
+    {
+        _access = access;
+        // The library's threads must stop before exit() destroys its static objects.
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => _connection?.Dispose();
+    }
+
+    public static CephPool Of(CephAccess access) => _pools.GetOrAdd(access, key => new CephPool(key));
+
+    /// <summary>Part of an object; null if it does not exist.</summary>
+    public byte[]? Read(string name, int limitBytes, long offset = 0) => Use(ceph =>
+    {
+        var buffer = new byte[limitBytes];
+        var result = LibCeph.Read(ceph.Pool, name, buffer, (nuint)limitBytes, (ulong)offset);
+        return result == LibCeph.NotFound ? null : buffer[..ceph.Check(result, $"read {Describe(name)}")];
+    });
+
+    /// <summary>Creates an object; false if it exists.</summary>
+    public bool TryCreate(string name, byte[] data) =>
+        TryChange(name, 0, null, operation => LibCeph.AddReplace(operation, data, (nuint)data.Length));
+
+    /// <summary>Atomically replaces an object; false if it does not start as expected.</summary>
+    public bool TryReplace(string name, byte[] expected, byte[] data) =>
+        TryChange(name, 0, expected, operation => LibCeph.AddReplace(operation, data, (nuint)data.Length));
+
+    /// <summary>Atomically writes part of an object; false if that is not as expected. Zeros follow its end.</summary>
+    public bool TryWrite(string name, long offset, byte[] expected, byte[] data) => TryChange(
+        name, offset, expected, operation => LibCeph.AddWrite(operation, data, (nuint)data.Length, (ulong)offset));
+
+    public string Describe(string name) => $"the object {name} in the pool {_access.PoolSpec}";
+
+    /// <summary>Calls the libraries on the shared connection.</summary>
+    public T Use<T>(Func<CephConnection, T> call)
+    {
+        CephConnection? connection = null;
+        var isHeld = false;
+        try
+        {
+            lock (_connecting)
+            {
+                connection = _connection ??= CephConnection.Open(_access);
+                connection.DangerousAddRef(ref isHeld);
+            }
+
+            return call(connection);
+        }
+        catch (IOException) when (connection is not null)
+        {
+            // Only a new session recovers from a blocklist entry, a new key or new caps.
+            lock (_connecting)
+            {
+                if (_connection == connection)
+                    _connection = null;
+            }
+
+            connection.Dispose();
+            throw;
+        }
+        catch (Exception e) when (e is DllNotFoundException or EntryPointNotFoundException)
+        {
+            throw new IOException("The libraries of Ceph 16 or later are missing: apt install librbd1", e);
+        }
+        finally
+        {
+            if (isHeld)
+                connection!.DangerousRelease();
+        }
+    }
+
+    // Null expects that the object does not exist.
+    private unsafe bool TryChange(string name, long offset, byte[]? expected, Action<nint> addChange) => Use(ceph =>
+    {
+        var operation = LibCeph.BeginOperation();
+        try
+        {
+            var compared = 0;
+            if (expected is null)
+            {
+                LibCeph.AddCreate(operation, exclusive: 1, category: 0);
+            }
+            else
+            {
+                LibCeph.AddAssertExists(operation);
+                LibCeph.AddCompare(operation, expected, (nuint)expected.Length, (ulong)offset, &compared);
+            }
+
+            addChange(operation);
+            var result = LibCeph.Operate(operation, ceph.Pool, name, 0, 0);
+            if (result is LibCeph.Exists or <= LibCeph.Mismatch)
+                return false;
+            ceph.Check(result, $"write {Describe(name)}");
+            return true;
+        }
+        finally
+        {
+            LibCeph.ReleaseOperation(operation);
+        }
+    });
+}

@@ -1,0 +1,46 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Storage.Ceph;
+
+/// <summary>Probes a pool with a write, which all replicas must acknowledge.</summary>
+internal sealed class CephProbe(StorageDefinition storage, CephAccess access, TimeProvider time) : IStorageProbe
+{
+    // All nodes write the same object. With one each, a dead OSD would fail the probes of only some nodes, and their
+    // guests would be killed and restarted on nodes that are no better off.
+    private const string ObjectName = "akkaha.probe";
+
+    private readonly DeviceThread _thread = new($"Ceph pool {access.PoolSpec}");
+
+    public StorageDefinition Storage => storage;
+
+    /// <summary>Whether the probe only reads.</summary>
+    public bool IsReadOnly { get; init; }
+
+    public async Task<ProbeResult> ProbeAsync(TimeSpan deadline, CancellationToken cancellationToken = default)
+    {
+        var started = time.GetTimestamp();
+        try
+        {
+            await _thread.RunAsync(Probe, deadline, time, cancellationToken).ConfigureAwait(false);
+            return new ProbeResult(true, time.GetElapsedTime(started));
+        }
+        catch (Exception e) when (e is IOException or TimeoutException)
+        {
+            return new ProbeResult(false, time.GetElapsedTime(started), $"{storage.Name}: {e.Message.TrimEnd('.')}.");
+        }
+    }
+
+    private int Probe()
+    {
+        var pool = CephPool.Of(access);
+        if (IsReadOnly)
+            return pool.Read(ObjectName, 1)?.Length ?? 0;
+        return pool.Use(ceph =>
+        {
+            var result = LibCeph.Write(ceph.Pool, ObjectName, "\n"u8, 1, 0);
+            var isFull = result is LibCeph.NoSpace or LibCeph.OverQuota;
+            return isFull ? 0 : ceph.Check(result, $"write {pool.Describe(ObjectName)}");
+        });
+    }
+}

@@ -1,0 +1,30 @@
+using System.Text;
+
+namespace AkkaHa.Devices.Storage.Ceph;
+
+/// <summary>Keeps each owner record in an object of the pool. It takes no lock that a dead node could leave.</summary>
+internal sealed class CephRecordStore(CephAccess access) : IRecordStore
+{
+    private const int LimitBytes = 65536;
+
+    private readonly CephPool _pool = CephPool.Of(access);
+
+    public IDisposable? Enter() => null;
+
+    public string Describe(string name) => _pool.Describe(ObjectOf(name));
+
+    public string? Read(string name) => Decode(_pool.Read(ObjectOf(name), LimitBytes));
+
+    public bool TryUpdate(string name, Func<string?, string?> update)
+    {
+        var found = _pool.Read(ObjectOf(name), LimitBytes);
+        if (update(Decode(found)) is not { } text)
+            return true;
+        var data = Encoding.UTF8.GetBytes(text);
+        return found is null ? _pool.TryCreate(ObjectOf(name), data) : _pool.TryReplace(ObjectOf(name), found, data);
+    }
+
+    private static string ObjectOf(string name) => $"akkaha.{name}.owner";
+
+    private static string? Decode(byte[]? bytes) => bytes is null ? null : Encoding.UTF8.GetString(bytes);
+}

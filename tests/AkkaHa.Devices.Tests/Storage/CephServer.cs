@@ -1,0 +1,31 @@
+using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Storage.Ceph;
+using AkkaHa.Lab.Machines;
+
+namespace AkkaHa.Devices.Tests.Storage;
+
+/// <summary>One real Ceph cluster for all tests of a class.</summary>
+public sealed class CephServer : IAsyncLifetime, IDisposable
+{
+    private readonly TempFolder _folder = new();
+    private readonly LabCeph _ceph;
+
+    public CephServer() =>
+        _ceph = new LabCeph(_folder.Path, $"127.{Random.Shared.Next(1, 255)}.{Random.Shared.Next(1, 255)}.253");
+
+    public string Directory => _folder.Path;
+
+    public CephAccess Access => _ceph.Access;
+
+    public StorageDefinition Storage => new("ceph", StorageType.Rbd, "/dev/rbd/vms", true) { Ceph = Access };
+
+    public async Task<string> AdminAsync(string program, params string[] arguments) =>
+        (await Real.RunAsync(program, ["--conf", _ceph.AdminConfig, .. arguments])).Output;
+
+    public Task InitializeAsync() =>
+        LabCeph.Obstacle is null ? _ceph.StartAsync([], Real.Tools, CancellationToken.None) : Task.CompletedTask;
+
+    public Task DisposeAsync() => _ceph.StopAsync(Real.Time);
+
+    public void Dispose() => _folder.Dispose();
+}

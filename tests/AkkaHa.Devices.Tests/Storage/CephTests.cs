@@ -1,0 +1,195 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Storage.Ceph;
+
+namespace AkkaHa.Devices.Tests.Storage;
+
+/// <summary>Everything here is done as a user with <c>profile rbd</c>.</summary>
+[Trait("Tier", "System")]
+[Requires("ceph-mon", "ceph-osd", "ceph", "qemu-io")]
+public sealed class CephTests(CephServer ceph) : IClassFixture<CephServer>, IDisposable
+{
+    private readonly ConcurrentQueue<string> _log = new();
+    private readonly List<Process> _writers = [];
+
+    public void Dispose()
+    {
+        foreach (var writer in _writers)
+        {
+            writer.Kill();
+            writer.Dispose();
+        }
+    }
+
+    [Fact]
+    public async Task A_probe_succeeds_or_names_the_step_that_failed()
+    {
+        Assert.Null(await ProbeAsync(ceph.Access));
+        Assert.Contains("cannot open the pool gone: No such", await ProbeAsync(ceph.Access with { Pool = "gone" }));
+        Assert.Contains("client.nobody cannot connect", await ProbeAsync(ceph.Access with { User = "nobody" }));
+        Assert.Contains("cannot read /no.conf", await ProbeAsync(ceph.Access with { ConfigFile = "/no.conf" }));
+    }
+
+    [Fact]
+    public async Task A_probe_recovers_after_its_session_was_blocklisted()
+    {
+        var own = ceph.Access with { Namespace = "blocklisted" };
+        Assert.Null(await ProbeAsync(own));
+        var address = CephPool.Of(own).Use(connection => CephSession.Address(connection.Cluster));
+
+        await ceph.AdminAsync("ceph", "osd", "blocklist", "add", address);
+
+        await Real.EventuallyAsync<string?>(() => ProbeAsync(own), error => error is not null, "a failed probe");
+        Assert.Null(await ProbeAsync(own));
+    }
+
+    [Fact]
+    public async Task The_pool_keeps_the_owner_records()
+    {
+        var guest = Guest(100, Image("owned"));
+
+        Assert.Null(await StartAsync("pve1", guest, token: 5));
+
+        var stale = await StartAsync("pve2", guest, token: 4);
+        Assert.Equal(OwnershipVerdict.Newer, stale!.Verdict);
+        Assert.Contains("the object akkaha.vm-100.owner in the pool vms", stale.Detail);
+        Assert.Equal(OwnershipVerdict.Held, (await StartAsync("pve2", Guest(101, Image("owned")), token: 6))!.Verdict);
+        Assert.Null(await StartAsync("pve2", guest, token: 7));
+        Assert.Empty(_log);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_update_of_a_record_loses_to_one_that_came_in_between(bool exists)
+    {
+        var (store, name) = (new CephRecordStore(ceph.Access), $"race-{exists}");
+        Assert.True(store.TryUpdate(name, _ => exists ? "old\n" : null));
+
+        Assert.False(store.TryUpdate(name, _ => store.TryUpdate(name, _ => "winner\n") ? "loser\n" : null));
+
+        Assert.Equal("winner\n", store.Read(name));
+    }
+
+    [Fact]
+    public async Task A_start_breaks_the_lock_of_a_silent_client_which_cannot_write_afterwards()
+    {
+        var image = Image("silent");
+        var guest = Guest(110, image);
+        Assert.Null(await StartAsync("pve1", guest, token: 5));
+        var old = await WriterAsync(image);
+        await Real.FreezeAsync(old.Id);
+        Assert.NotNull(await StartAsync("pve3", guest, token: 4));
+        Assert.NotNull(RbdLock.Find(image));
+
+        Assert.Null(await StartAsync("pve2", guest, token: 6));
+
+        Assert.Contains("broke the stale lock", Assert.Single(_log));
+        Assert.Null(RbdLock.Find(image));
+        await Real.RunAsync("kill", "-CONT", old.Id.ToString());
+        Assert.False(await WriteAsync(old));
+    }
+
+    [Fact]
+    public async Task A_client_that_answers_keeps_its_lock_even_beside_a_silent_one()
+    {
+        var image = Image("alive");
+        var (former, holder) = (await WriterAsync(image), await WriterAsync(image));
+        await Real.FreezeAsync(former.Id);
+        var held = RbdLock.Find(image);
+
+        Assert.Null(await StartAsync("pve2", Guest(120, image), token: 5));
+
+        Assert.Empty(_log);
+        Assert.Equal(held, RbdLock.Find(image));
+        Assert.True(await WriteAsync(holder));
+    }
+
+    [Fact]
+    public async Task A_lock_that_cannot_be_checked_is_reported_and_prevents_no_start()
+    {
+        Assert.Null(await StartAsync("pve1", Guest(130, new RbdImage(ceph.Access, "missing")), token: 5));
+
+        Assert.Contains("cannot open the image vms/missing", Assert.Single(_log));
+    }
+
+    [Fact]
+    public void A_canary_does_not_overwrite_another_image()
+    {
+        var image = new RbdImage(ceph.Access, "precious");
+        image.TryCreate(4096, [7]);
+
+        Assert.Throws<IOException>(() => CanaryDisk.CreateNew(image));
+        Assert.Equal(7, image.Read(1)[0]);
+    }
+
+    [Fact]
+    public async Task The_pool_is_found_by_the_configuration_and_a_keyring() => Assert.Equal(
+        ceph.Access with { Monitors = null },
+        Assert.Single(await StorageDiscovery.CephPoolsAsync(ceph.Directory, Real.Tools)));
+
+    private static VmDefinition Guest(int number, RbdImage image) =>
+        new(ResourceId.Vm(number), Guid.Empty, [new VmDisk($"rbd:{image}") { Storage = "ceph" }]);
+
+    private static async Task<bool> WriteAsync(Process writer)
+    {
+        await writer.StandardInput.WriteLineAsync("write 4k 4k");
+        while (await writer.StandardOutput.ReadLineAsync().WaitAsync(Real.Patience) is { } line)
+        {
+            if (line.Contains("wrote") || line.Contains("write failed"))
+                return line.Contains("wrote");
+        }
+
+        throw new IOException(await writer.StandardError.ReadToEndAsync());
+    }
+
+    private async Task<Process> WriterAsync(RbdImage image)
+    {
+        var path = RbdPath.WithLogin($"rbd:{image}", "ceph", [ceph.Storage]);
+        var writer = Process.Start(new ProcessStartInfo("qemu-io", ["--format=raw", "--nocache", path])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        })!;
+        _writers.Add(writer);
+        Assert.True(await WriteAsync(writer));
+        return writer;
+    }
+
+    private RbdImage Image(string name)
+    {
+        var image = new RbdImage(ceph.Access, name);
+        CanaryDisk.CreateNew(image);
+        return image;
+    }
+
+    private Task<OwnershipOutcome?> StartAsync(string node, VmDefinition guest, int token) =>
+        new DiskOwnership(new Boot(new NodeName(node), new BootId("boot-1")), [ceph.Storage], Real.Patience, Real.Time)
+        {
+            StaleLocks = new StaleRbdLocks([ceph.Storage], Real.Patience, Real.Time, _log.Enqueue),
+        }.TakeAsync(guest, Real.Token(token), arrives: false);
+
+    private async Task<string?> ProbeAsync(CephAccess access)
+    {
+        var probe = StorageProbe.For(ceph.Storage with { Ceph = access }, Real.Pve1, Real.Tools, Real.Time);
+        return (await probe.ProbeAsync(Real.Patience)).Error;
+    }
+
+    private static class CephSession
+    {
+        public static string Address(nint cluster)
+        {
+            Assert.Equal(0, GetAddresses(cluster, out var address));
+            return Marshal.PtrToStringUTF8(address)!;
+        }
+
+        [DllImport("librados.so.2", EntryPoint = "rados_getaddrs")]
+        private static extern int GetAddresses(nint cluster, out nint addresses);
+    }
+}
