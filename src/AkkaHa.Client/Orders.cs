@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace AkkaHa.Client;
 
 /// <summary>A guest that is to be highly available.</summary>
@@ -17,6 +19,14 @@ public sealed record NewResource
 
     /// <summary>Whether it runs there already, as found by /v1/found: it runs on, and its hypervisor does not start it by itself any more.</summary>
     public bool TakeOver { get; set; }
+
+    /// <summary>The driver that runs it; null for each node's default. A custom driver needs no disks.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Driver { get; set; }
+
+    /// <summary>Text for a custom driver. The cluster stores it and does not interpret it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? DriverConfiguration { get; set; }
 }
 
 /// <summary>What is wanted of a resource from now on.</summary>

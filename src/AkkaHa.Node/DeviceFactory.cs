@@ -5,20 +5,9 @@ using AkkaHa.Core.State;
 using AkkaHa.Devices.Drills;
 using AkkaHa.Devices.Events;
 using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Fencing.Agents;
-using AkkaHa.Devices.Fencing.Exec;
-using AkkaHa.Devices.Fencing.Ipmi;
-using AkkaHa.Devices.Fencing.Manual;
-using AkkaHa.Devices.Fencing.Sbd;
-using AkkaHa.Devices.Fencing.Ssh;
 using AkkaHa.Devices.Health;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Commands;
-using AkkaHa.Devices.Hypervisors.Embedded;
-using AkkaHa.Devices.Hypervisors.Libvirt;
-using AkkaHa.Devices.Hypervisors.Qemu;
-using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Hypervisors.Volumes;
 using AkkaHa.Devices.Network;
 using AkkaHa.Devices.Processes;
@@ -111,73 +100,10 @@ public sealed class DeviceFactory(
          select (node.Name, Place: new ProbeAddress(host, node.Port))).ToLookup(each => each.Name, each => each.Place),
         time);
 
-    /// <summary>Makes the drivers that the node runs in addition to those of its settings.</summary>
-    public IReadOnlyList<Func<NodeSettings, IHypervisor>> AdditionalDrivers { get; init; } = [];
-
     /// <summary>The node's drivers, as one.</summary>
     public IHypervisor Hypervisor(NodeSettings settings) => settings.Self.IsArbiter
         ? new NoHypervisor(settings.Node)
-        : DriverSet.Of(
-        [
-            .. settings.Hypervisor.Types.Select(type => Driver(settings, settings.Hypervisor with { Type = type })),
-            .. AdditionalDrivers.Select(make => make(settings)),
-        ]);
-
-    private IHypervisor Driver(NodeSettings settings, HypervisorSettings hypervisor)
-    {
-        if (hypervisor.Type == "embedded")
-        {
-            return embeddedGuest is { } command
-                ? new EmbeddedHypervisor(new EmbeddedSettings(settings.Node, hypervisor.RunDirectory, command), time)
-                : throw new InvalidOperationException("akkaha.hypervisor.type is embedded, but this program cannot run embedded guests.");
-        }
-
-        if (hypervisor.Type is "exec" or "ocf")
-        {
-            GuestCommands commands = hypervisor.Type == "exec"
-                ? new ExecCommands(hypervisor.Command)
-                : new OcfCommands(hypervisor.Command[0], hypervisor.Parameters) { MonitorInterval = hypervisor.MonitorInterval };
-            var timing = new CommandSettings(hypervisor.RunDirectory) { SecondDirectory = BootFolderOf(settings), StartTimeout = hypervisor.StartTimeout, MonitorInterval = hypervisor.MonitorInterval };
-            return new CommandHypervisor(commands, timing, tools, time);
-        }
-
-        if (hypervisor.Type == "libvirt")
-        {
-            var libvirt = new LibvirtSettings(settings.Node, hypervisor.LibvirtUri, hypervisor.RunDirectory)
-            {
-                Accelerator = hypervisor.Accelerator,
-                Machine = hypervisor.Machine,
-                Cpu = hypervisor.Cpu,
-                MigrationUri = hypervisor.LibvirtMigrationUri,
-                StateDirectory = Path.Combine(settings.DataDirectory, "domains"),
-                SharedDirectories =
-                [
-                    .. from storage in settings.Storages.Values
-                       where storage.Definition is { IsShared: true, HasFiles: true }
-                       select storage.Definition.Path,
-                ],
-                MigratesOverTls = hypervisor.MigrationTlsFolder is not null,
-            };
-            return new LibvirtHypervisor(libvirt, tools, time);
-        }
-
-        return new QemuHypervisor(
-            new QemuSettings(settings.Node, hypervisor.RunDirectory)
-            {
-                Program = hypervisor.Program,
-                Accelerator = hypervisor.Accelerator,
-                Machine = hypervisor.Machine,
-                Cpu = hypervisor.Cpu,
-                User = hypervisor.QemuUser,
-                Sandbox = hypervisor.QemuSandbox,
-                Storages = [.. settings.Storages.Values.Select(storage => storage.Definition)],
-                AllowHostCache = hypervisor.AllowHostCache,
-                MigrationTlsFolder = hypervisor.MigrationTlsFolder,
-                Cgroup = hypervisor.MemoryOverheadBytes is { } overhead ? new GuestCgroup(GuestCgroup.DefaultRoot, "akkaha", overhead) : null,
-            },
-            tools,
-            time);
-    }
+        : DriverSet.Of([.. settings.Hypervisor.Types.Select(name => Driver(name, settings))]);
 
     /// <summary>For each node its fence devices, level by level.</summary>
     public ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> FenceLevels(NodeSettings settings)
@@ -245,18 +171,15 @@ public sealed class DeviceFactory(
     /// <summary>The logical volumes that this node shares with others.</summary>
     public SharedVolumes SharedVolumes(NodeSettings settings) => new(settings.Storages.Values.Where(s => s.IsOn(settings.Node)).Select(s => s.Definition), tools);
 
-    private IFenceDevice Device(FenceDeviceSettings settings, NodeSettings node) => settings switch
-    {
-        FenceDeviceSettings.Ipmi ipmi => new IpmiDevice(ipmi.Settings, tools, time),
-        FenceDeviceSettings.Agent agent => new AgentDevice(agent.Settings, tools, time),
-        FenceDeviceSettings.Sbd sbd => new SbdDevice(sbd.Settings with { Watchdog = node.Watchdog.Device is null ? null : node.Watchdog.Timeout }, time),
-        FenceDeviceSettings.Ssh ssh => new SshDevice(ssh.Settings with { HasKernelBootIds = node.BootIdFile == HostFacts.KernelBootIdFile }, tools, time),
-        FenceDeviceSettings.Exec exec => new ExecDevice(exec.Settings, tools, time),
-        FenceDeviceSettings.Manual manual => new ManualDevice(manual.Name),
-        _ => throw new InvalidOperationException($"the fence device {settings.Name} is of a kind that is not known"),
-    };
+    private IHypervisor Driver(string name, NodeSettings settings) =>
+        settings.Plugins.Drivers.Find(type => type.Name == name)?.Create(settings, new(tools, time, embeddedGuest))
+        ?? throw new InvalidOperationException($"There is no driver '{name}'.");
 
-    private static string BootFolderOf(NodeSettings settings) => BootFolder.Of(settings.DataDirectory, HostFacts.ReadBootId(settings.BootIdFile));
+    private IFenceDevice Device(FenceDeviceSettings device, NodeSettings node) =>
+        node.Plugins.FenceDevices.Select(type => type.Create(device, node, tools, time)).FirstOrDefault(d => d != null)
+        ?? throw new InvalidOperationException($"The fence device {device.Name} has an unknown type.");
+
+    internal static string BootFolderOf(NodeSettings settings) => BootFolder.Of(settings.DataDirectory, HostFacts.ReadBootId(settings.BootIdFile));
 
     private static ProbeAddress PlaceOf(PeerSettings node) => new(node.Host, node.Port);
 

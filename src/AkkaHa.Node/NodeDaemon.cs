@@ -24,6 +24,7 @@ using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Node.Checks;
+using AkkaHa.Node.Drivers;
 using AkkaHa.Node.Guard;
 using AkkaHa.Node.Remoting;
 using AkkaHa.Node.Settings;
@@ -37,6 +38,9 @@ namespace AkkaHa.Node;
 /// </summary>
 public sealed class NodeDaemon
 {
+    private const int LeaveRetries = 6;
+
+    private static readonly TimeSpan LeaveRetryPause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan IncarnationPause = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan HypervisorPause = TimeSpan.FromSeconds(5);
 
@@ -156,7 +160,7 @@ public sealed class NodeDaemon
             var context = Context(boot, vmHost, guard, fences, capabilities.Description) with
             {
                 MigratesLive = capabilities.LiveMigration,
-                HasManualTools = hypervisor is not QmpHypervisor,
+                HasManualTools = hypervisor is not QmpHypervisor && !CustomDriverType.AreAllInProcess(_settings),
                 GuestDefaults = () => (capabilities.Machine, capabilities.Cpu),
                 Events = events,
                 DiskCheck = _devices.DiskCheck(),
@@ -235,11 +239,12 @@ public sealed class NodeDaemon
                 system.Log.Warning("{0}: akkaha.tls is not set: whoever reaches port {1} is believed to be a node or an operator", _settings.Node, _settings.Self.Port);
             NodeActors.Start(system, context);
             Gateway.Open(system);
+            _settings.Plugins.StartActors(system);
             var stuck = StuckServices.Watch(system, _settings.Node, _settings.Timing.FreezeTolerance);
             var stopping = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             await using var registration = stop.Register(() => stopping.TrySetResult());
             await Task.WhenAny(system.WhenTerminated, stopping.Task, stuck).ConfigureAwait(false);
-            var hostGoes = stop.IsCancellationRequested ? await _devices.HostGoesAsync().ConfigureAwait(false) : null;
+            var hostGoes = stop.IsCancellationRequested ? await HostGoesAsync().ConfigureAwait(false) : null;
             if (hostGoes is { } kind && !system.WhenTerminated.IsCompleted && !_settings.Self.IsArbiter)
                 await EmptyHostAsync(context, kind).ConfigureAwait(false);
             Gateway.Close();
@@ -266,6 +271,23 @@ public sealed class NodeDaemon
         }
     }
 
+    // Services in this process end with it, so they are handed over as if the host were shut down.
+    private Task<LeaveKind?> HostGoesAsync() => CustomDriverType.AreAllInProcess(_settings)
+        ? Task.FromResult<LeaveKind?>(LeaveKind.Shutdown)
+        : _devices.HostGoesAsync();
+
+    // The LRM learns of a stopped service a moment after its driver. A node that exits in between would be fenced.
+    private async Task<LeaveReply> TryCleanLeaveAsync(ActorSystem system)
+    {
+        for (var retries = CustomDriverType.AreAllInProcess(_settings) ? LeaveRetries : 0; ; retries--)
+        {
+            var reply = await CleanLeave.TryAsync(system).ConfigureAwait(false);
+            if (retries == 0 || reply is not { IsCommitted: false, Doubt: null })
+                return reply;
+            await Task.Delay(LeaveRetryPause, _time).ConfigureAwait(false);
+        }
+    }
+
     private async Task EmptyHostAsync(NodeContext context, LeaveKind kind)
     {
         try
@@ -282,7 +304,7 @@ public sealed class NodeDaemon
     // Where the host goes down its guests are to start elsewhere at once, and it is back too late for those of others.
     private async Task LeaveAsync(ActorSystem system, IVmHost vmHost, ILeaseGuard lease, bool isHostStopping)
     {
-        var leave = _settings.Self.IsArbiter ? new LeaveReply(false) : await CleanLeave.TryAsync(system).ConfigureAwait(false);
+        var leave = _settings.Self.IsArbiter ? new LeaveReply(false) : await TryCleanLeaveAsync(system).ConfigureAwait(false);
         var isLogged = leave.IsCommitted;
         if (leave.Doubt is { } doubt)
             await Console.Error.WriteLineAsync(StopNotice.OfDoubt(_settings.Node, doubt, _settings.Timing.RejoinGrace)).ConfigureAwait(false);

@@ -17,9 +17,24 @@ public static class NodeServices
     /// <param name="services">The services of the host.</param>
     /// <param name="file">The node's HOCON file.</param>
     /// <exception cref="SettingsException">The file cannot be read, or says something that cannot be.</exception>
-    public static IServiceCollection AddAkkaHa(this IServiceCollection services, string file)
+    public static IServiceCollection AddAkkaHa(this IServiceCollection services, string file) =>
+        AddNode(services.AddSingleton(SettingsReader.ReadFile(file)));
+
+    /// <summary>Adds a node with the host's own drivers, fence devices or actors.</summary>
+    /// <exception cref="SettingsException">The configuration is missing or invalid.</exception>
+    public static IServiceCollection AddAkkaHa(this IServiceCollection services, Action<AkkaHaBuilder> configure)
     {
-        services.AddSingleton(SettingsReader.ReadFile(file));
+        ArgumentNullException.ThrowIfNull(configure);
+        if (services.Any(service => service.ServiceType == typeof(NodeDaemon)))
+            throw new InvalidOperationException("This host already has a node. Configure it in one AddAkkaHa call.");
+        var builder = new AkkaHaBuilder();
+        configure(builder);
+        var settings = builder.ReadSettings();
+        return AddNode(services.AddSingleton(s => settings with { Plugins = settings.Plugins with { Services = s } }));
+    }
+
+    private static IServiceCollection AddNode(IServiceCollection services)
+    {
 #pragma warning disable RS0030 // the composition root of hosts that have none for time
         services.TryAddSingleton(TimeProvider.System);
 #pragma warning restore RS0030

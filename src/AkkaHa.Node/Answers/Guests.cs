@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using AkkaHa.Client;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Node.Embedding;
 using AkkaHa.Node.Settings;
 using AkkaHa.Protocol.Operator;
 using Model = AkkaHa.Core.Model;
@@ -71,10 +72,13 @@ internal static class Guests
 
     /// <summary>What a guest is to be.</summary>
     /// <exception cref="FormatException">It says something that cannot be.</exception>
-    public static ResourceDefinition Taken(ResourceId id, Guest g) => new(
+    public static ResourceDefinition Taken(ResourceId id, Guest g, DriverDefinition? driver = null) => new(
         id, g.Uuid ?? new Guid(RandomNumberGenerator.GetBytes(16)), g.Name, g.MemoryMib, g.Cpus,
-        g.Disks.Count > 0 ? [.. g.Disks.Select(Taken)] : throw new FormatException($"{id} has no disk; expected one at least"))
+        g.Disks.Count > 0 || driver is { IsFollowed: true } || Plugins.IsCustomDriver(driver?.Name)
+            ? [.. g.Disks.Select(Taken)]
+            : throw new FormatException($"{id} has no disk; expected one at least"))
     {
+        Driver = driver,
         Hardware = new GuestHardware
         {
             Nics = [.. g.Nics.Select((nic, number) => Taken(id, nic, number))],

@@ -44,7 +44,7 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         var record = await FindAsync(id, stop).ConfigureAwait(false);
         var guest = edit(Guests.Shown(record.Definition));
         return await SubmitAsync(
-            () => new SetResource(Guests.Taken(record.Id, guest))
+            () => new SetResource(Guests.Taken(record.Id, guest, record.Definition.Driver))
             {
                 Digest = digest ?? record.ChangedIndex,
             },
@@ -140,11 +140,18 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         new NodeEvents(node).FollowAsync(since, time, stop);
 
     private static AddResource Addition(NewResource resource) =>
-        new(Guests.Taken(ResourceId.Parse(resource.Id), resource.Guest),
+        new(Guests.Taken(ResourceId.Parse(resource.Id), resource.Guest, DriverOf(resource)),
             (Core.Model.RequestedState)resource.Requested)
         {
             Node = NameOrNone(resource.Node),
         };
+
+    private static DriverDefinition? DriverOf(NewResource resource)
+    {
+        if (resource.DriverConfiguration is not null && !Plugins.IsCustomDriver(resource.Driver))
+            throw new FormatException("driverConfiguration is only for custom drivers; set driver, or leave it out");
+        return resource.Driver is { } name ? new(name) { Content = resource.DriverConfiguration ?? "" } : null;
+    }
 
     private static MoveResource Moving(string id, Move move, MoveKind kind) =>
         new(ResourceId.Parse(id), new NodeName(move.Target), kind, "an operator asked for it");

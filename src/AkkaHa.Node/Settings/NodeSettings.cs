@@ -11,6 +11,7 @@ using AkkaHa.Devices.Fencing.Ssh;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Watchdog;
+using AkkaHa.Node.Embedding;
 
 namespace AkkaHa.Node.Settings;
 
@@ -70,6 +71,9 @@ public sealed record HypervisorSettings(string Type, string RunDirectory, string
 {
     /// <summary>The drivers that run beside the default one.</summary>
     public ImmutableList<string> AdditionalTypes { get; init; } = [];
+
+    /// <summary>The settings of each custom driver, which reads them itself.</summary>
+    internal ImmutableDictionary<string, Section> DriverSections { get; init; } = [];
 
     /// <summary>All configured drivers, the default one first.</summary>
     public IEnumerable<string> Types => AdditionalTypes.Prepend(Type);
@@ -288,6 +292,9 @@ public sealed record NodeSettings
 
     /// <summary>What the file most likely does not mean as it says it. A node runs with it.</summary>
     public ImmutableList<string> Doubts { get; init; } = [];
+
+    /// <summary>The drivers and fence devices that these settings were read with.</summary>
+    internal Plugins Plugins { get; init; } = Plugins.BuiltIn;
 
     /// <summary>What the file says to Akka.NET.</summary>
     internal Akka.Configuration.Config OwnAkka { get; init; } = Akka.Configuration.ConfigurationFactory.Empty;

@@ -83,6 +83,17 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
 
     public Section Child(string key) => new(Object(key), Full(key), file);
 
+    public Section ChildOrEmpty(string key) => Has(key) ? Child(key) : new(new(fields.Position, []), Full(key), file);
+
+    /// <summary>Leaves the unread keys to a later reader, which calls <see cref="RefuseUnknown"/> on the result.</summary>
+    public Section Defer()
+    {
+        var later = new Section(fields, path, file.Unread());
+        later.Allow(file.Known.Of(fields) ?? []);
+        Allow(fields.Fields.Keys);
+        return later;
+    }
+
     public ImmutableList<(string Key, Section Value)> Children(string key) =>
         [.. Values(key).Select(f => (f.Key, new Section(Child(key).Object(f.Key), $"{Full(key)}.{f.Key}", file)))];
 

@@ -29,6 +29,9 @@ internal sealed class SettingsFile(string name, Config own, HoconObject defaults
     /// <summary>The whole file, over the defaults.</summary>
     public Section Root => new(own.Value.Over(defaults), "", this);
 
+    /// <summary>The same file, with no key marked as read.</summary>
+    public SettingsFile Unread() => new(name, own, defaults);
+
     /// <summary>Whether a value stands in the file; the others are defaults.</summary>
     public static bool Holds(HoconValue value) => value.Position is { IsNone: false, Source: not ReferenceName };
 
@@ -50,7 +53,8 @@ internal sealed class SettingsFile(string name, Config own, HoconObject defaults
     /// <exception cref="SettingsException">There is such a thing; names each with its line.</exception>
     public void RefuseUnknown(HoconObject fields, params ImmutableList<string> path)
     {
-        var below = path.Aggregate(defaults, (value, key) => value.Fields[key].GetObject());
+        var below = path.Aggregate(
+            defaults, (value, key) => value.Fields.GetValueOrDefault(key) as HoconObject ?? new(value.Position, []));
         var unknown = new UnknownKeys(Known, own.Writing, below, path).In(fields);
         if (!unknown.IsEmpty)
             throw new SettingsException(string.Join('\n', unknown));

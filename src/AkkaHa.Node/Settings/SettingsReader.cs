@@ -6,6 +6,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Node.Embedding;
 using AkkaHa.Node.Hocon;
 
 namespace AkkaHa.Node.Settings;
@@ -32,12 +33,14 @@ public static class SettingsReader
     /// <param name="own">The node's own settings.</param>
     /// <param name="source">What errors call it, usually a file.</param>
     /// <exception cref="SettingsException">It says something that cannot be.</exception>
-    public static NodeSettings Read(Config own, string source)
+    public static NodeSettings Read(Config own, string source) => Read(own, source, Plugins.BuiltIn);
+
+    internal static NodeSettings Read(Config own, string source, Plugins plugins)
     {
         ArgumentNullException.ThrowIfNull(own);
         try
         {
-            return ReadChecked(own, source);
+            return ReadChecked(own, source, plugins);
         }
         catch (SettingsException e) when (Doubts.Twins(own).ToList() is { Count: > 0 } twins)
         {
@@ -46,7 +49,7 @@ public static class SettingsReader
         }
     }
 
-    private static NodeSettings ReadChecked(Config own, string source)
+    private static NodeSettings ReadChecked(Config own, string source, Plugins plugins)
     {
         var file = new SettingsFile(source, own);
         file.RefuseMistypedRoot();
@@ -56,7 +59,8 @@ public static class SettingsReader
         var name = Name(root, "node", root.Text("node"));
         if (!nodes.ContainsKey(name))
             throw root.Wrong("node", $"is {name}, which is none of the nodes under akkaha.nodes ({string.Join(", ", nodes.Keys)})");
-        var devices = root.Child("fencing").Children("devices").Select(d => FenceSettingsReader.Device(d.Key, d.Value, name, [.. nodes.Keys]))
+        var devices = root.Child("fencing").Children("devices")
+            .Select(d => FenceSettingsReader.Device(new(d.Key, d.Value, name, [.. nodes.Keys]), plugins.FenceDevices))
             .ToImmutableSortedDictionary(d => d.Name, d => d);
         var tls = TlsSettingsReader.Read(root.Child("tls"));
         var (akka, warnings) = AkkaSettingsReader.Read(own.Value);
@@ -73,7 +77,8 @@ public static class SettingsReader
             GuestCpus = host.Number("guest-cpus", 0, 1_000_000),
             Placement = Placement(root.Child("placement")),
             GuestMemoryMib = (int)Math.Clamp(host.Bytes("guest-memory") / (1024 * 1024), 1, int.MaxValue),
-            Hypervisor = Hypervisor(root.Child("hypervisor")),
+            Hypervisor = Hypervisor(root.Child("hypervisor"), plugins),
+            Plugins = plugins,
             Storages = StorageSettingsReader.Storages(root, [.. nodes.Keys]),
             HealthCommands = HealthCommands(root.Child("health")),
             StorageProbing = StorageSettingsReader.Probing(root.Child("storage-probe")),
@@ -98,6 +103,13 @@ public static class SettingsReader
             Warnings = warnings,
         };
         root.RefuseUnknown();
+        // The feeder would find no guest and keep the host alive, while the others take its timeout as proof of death.
+        if (settings.Watchdog.Device is not null && plugins.CustomDrivers.FirstOrDefault() is { } driver)
+        {
+            throw root.Child("watchdog").Wrong(
+                "device", $"cannot guard the custom driver '{driver.Name}'. Set it to none and use a fence device");
+        }
+
         return TimeBudget.Refuse(settings.Timing, settings.Lease, settings.Watchdog, settings.Quorum, nodes.Count) is var (key, what)
             ? throw root.Wrong(key, what)
             : settings with { Doubts = [.. file.Doubts.Distinct(), .. Doubts.Of(own, settings)] };
@@ -105,7 +117,7 @@ public static class SettingsReader
 
     internal static Config Parse(string path) => Parsed(() => HoconConfigurationFactory.FromFile(path));
 
-    private static Config Parsed(Func<Config> parse)
+    internal static Config Parsed(Func<Config> parse)
     {
         try
         {
@@ -158,19 +170,22 @@ public static class SettingsReader
             ? new NodeName(text)
             : throw section.Wrong(key, $"is '{text}', which is no node name: expected 1 to 63 letters, digits or '-'");
 
-    private static HypervisorSettings Hypervisor(Section section)
+    private static HypervisorSettings Hypervisor(Section section, Plugins plugins)
     {
         var qemu = section.Child("qemu");
         section.Child("ocf").Allow("agent");
-        var type = section.Choice("type", "qemu", "libvirt", "exec", "ocf", "embedded");
-        var additional = AdditionalTypes(section, type);
+        var type = section.Choice("type", [.. plugins.Drivers.Select(driver => driver.Name)]);
+        var custom = plugins.CustomDrivers.Select(driver => driver.Name).ToList();
+        var additional = AdditionalTypes(section, type, plugins);
         var commandType = additional.Add(type).Find(each => each is "exec" or "ocf");
         return new HypervisorSettings(
             type, RunDirectory(section), qemu.Text("program"),
             qemu.Choice("accelerator", "tcg", "kvm"), qemu.Text("machine"), qemu.Flag("allow-host-cache"))
         {
             Cpu = qemu.Text("cpu") is var cpu and not "auto" ? cpu : null,
-            AdditionalTypes = additional,
+            AdditionalTypes = [.. additional.Union(custom).Except([type])],
+            DriverSections = custom.ToImmutableDictionary(
+                name => name, name => section.Child("drivers").ChildOrEmpty(name).Defer()),
             Command = commandType switch { "exec" => Command(section.Child("exec")), "ocf" => [section.Child("ocf").Text("agent")], _ => [] },
             LibvirtUri = LibvirtUri(section.Child("libvirt")),
             LibvirtMigrationUri = LibvirtMigrationUri(section.Child("libvirt")),
@@ -185,12 +200,13 @@ public static class SettingsReader
         };
     }
 
-    private static ImmutableList<string> AdditionalTypes(Section section, string type)
+    private static ImmutableList<string> AdditionalTypes(Section section, string type, Plugins plugins)
     {
         const string Key = "additional-types";
         var types = section.Texts(Key);
-        if (types.Find(each => each is not ("qemu" or "libvirt" or "exec" or "ocf")) is { } unknown)
-            throw section.Wrong(Key, $"names '{unknown}'; expected qemu, libvirt, exec or ocf");
+        var known = plugins.Drivers.Select(driver => driver.Name).Except(["embedded"]).ToList();
+        if (types.Find(each => !known.Contains(each)) is { } unknown)
+            throw section.Wrong(Key, $"names '{unknown}'; expected {string.Join(", ", known[..^1])} or {known[^1]}");
 
         // The drivers of each pair keep the same files in the run directory.
         var clash = types.Prepend(type).GroupBy(each => each switch { "ocf" => "exec", "embedded" => "qemu", _ => each })

@@ -1,0 +1,99 @@
+using System.Text.RegularExpressions;
+using Akka.Actor;
+using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Node.Drivers;
+using AkkaHa.Node.Embedding;
+using AkkaHa.Node.Fencing;
+using AkkaHa.Node.Hocon;
+using AkkaHa.Node.Settings;
+
+namespace AkkaHa.Node;
+
+/// <summary>Configures an embedded node.</summary>
+public sealed partial class AkkaHaBuilder
+{
+    private readonly List<(string Name, Config Config)> _sources = [];
+    private Plugins _plugins = Plugins.BuiltIn;
+
+    internal AkkaHaBuilder()
+    {
+    }
+
+    /// <summary>Adds a HOCON file. Later sources override earlier ones.</summary>
+    /// <exception cref="SettingsException">The file cannot be read or parsed.</exception>
+    public AkkaHaBuilder AddHoconFile(string path)
+    {
+        _sources.Add((path, SettingsReader.Parse(path)));
+        return this;
+    }
+
+    /// <summary>Adds HOCON text. As in a file, everything outside <c>akkaha</c> configures Akka.NET.</summary>
+    /// <param name="hocon">The text. Later sources override earlier ones.</param>
+    /// <param name="name">The name of this source in error messages.</param>
+    /// <exception cref="SettingsException">The text cannot be parsed.</exception>
+    public AkkaHaBuilder AddHocon(string hocon, string name = "AddHocon")
+    {
+        _sources.Add((name, SettingsReader.Parsed(() => HoconConfigurationFactory.ParseString(hocon, name))));
+        return this;
+    }
+
+    /// <summary>Adds a driver for the resources that name it.</summary>
+    /// <typeparam name="T">
+    /// Its constructor can take a <see cref="DriverContext"/>, the <see cref="PluginSettings"/> under
+    /// <c>akkaha.hypervisor.drivers.NAME</c>, and any of the host's services.
+    /// </typeparam>
+    /// <param name="name">The same on all nodes, and stored with each resource.</param>
+    public AkkaHaBuilder AddDriver<T>(string name)
+        where T : class, IHypervisor
+    {
+        CheckName(name, _plugins.Drivers.Select(type => type.Name));
+        _plugins = _plugins with { Drivers = _plugins.Drivers.Add(new CustomDriverType(name, typeof(T))) };
+        return this;
+    }
+
+    /// <summary>Adds a type of fence device. Each configured device of that type gets its own instance.</summary>
+    /// <typeparam name="T">
+    /// Its constructor can take a <see cref="FenceDeviceContext"/>, the device's <see cref="PluginSettings"/>, and any
+    /// of the host's services.
+    /// </typeparam>
+    /// <param name="name">The value of <c>type</c> in the device's settings.</param>
+    public AkkaHaBuilder AddFenceDevice<T>(string name)
+        where T : class, IFenceDevice
+    {
+        CheckName(name, _plugins.FenceDevices.Select(type => type.Name));
+        _plugins = _plugins with { FenceDevices = _plugins.FenceDevices.Add(new CustomDeviceType(name, typeof(T))) };
+        return this;
+    }
+
+    /// <summary>Starts the host's own actors in the node's actor system.</summary>
+    /// <param name="start">
+    /// Must not block. It is called again whenever the node replaces its actor system, such as after a partition.
+    /// </param>
+    public AkkaHaBuilder WithActors(Action<ActorSystem, IServiceProvider> start)
+    {
+        ArgumentNullException.ThrowIfNull(start);
+        _plugins = _plugins with { ActorStarters = _plugins.ActorStarters.Add(start) };
+        return this;
+    }
+
+    internal NodeSettings ReadSettings()
+    {
+        if (_sources.Count == 0)
+            throw new SettingsException("The node has no configuration. Call AddHoconFile or AddHocon.");
+        var merged = _sources.Select(source => source.Config)
+            .Aggregate((earlier, later) => later.WithFallback(earlier));
+        return SettingsReader.Read(merged, string.Join(", ", _sources.Select(source => source.Name)), _plugins);
+    }
+
+    private static void CheckName(string name, IEnumerable<string> taken)
+    {
+        if (!ValidName().IsMatch(name))
+            throw new ArgumentException($"'{name}' is invalid; expected 1 to 63 of a-z, 0-9 and '-'.", nameof(name));
+        if (taken.Contains(name))
+            throw new ArgumentException($"'{name}' is already registered. Choose another name.", nameof(name));
+    }
+
+    [GeneratedRegex(@"\A[a-z0-9-]{1,63}\z")]
+    private static partial Regex ValidName();
+}
