@@ -83,6 +83,9 @@ public sealed record NodeContext
     /// <summary>Enforces this boot's lease; it outlives the actor system, too.</summary>
     public required ILeaseGuard LeaseGuard { get; init; }
 
+    /// <summary>This node's storage heartbeat; null without one.</summary>
+    internal StorageHeartbeat? Heartbeat => LeaseGuard.Freeze?.Heartbeat;
+
     /// <summary>CLOCK_BOOTTIME of this host: what leases are counted by.</summary>
     public required Func<TimeSpan> BootTime { get; init; }
 

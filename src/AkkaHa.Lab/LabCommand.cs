@@ -79,18 +79,25 @@ internal static class LabCommand
 
     private static Command Drill()
     {
-        var limit = new Option<double?>("--limit-seconds") { Description = "How long the failover may take; 15 s, or 30 s without fence devices." };
+        var limit = new Option<double?>("--limit-seconds") { Description = "How long the failover may take; 15 s, or 30 s without fence devices, plus the grace of a node that has power." };
         var drill = new Command("drill", "Start a lab, break it on purpose, report, and take it down.");
         foreach (var (name, description, run) in Drills)
         {
             var command = new Command(name, description) { _folder, _nodes, _vms, _arbiter, _hypervisor, _storage, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces, _json, limit, _reports };
             command.SetAction((parsed, stop) => CommandRunner.Run(() => RunDrill(
-                Options(parsed, ScratchFolder), run, TimeSpan.FromSeconds(parsed.GetValue(limit) ?? (parsed.GetValue(_power) == "none" ? 30 : 15)), parsed.GetValue(_json), parsed.GetValue(_reports), stop)));
+                Options(parsed, ScratchFolder), run, TimeSpan.FromSeconds(parsed.GetValue(limit) ?? DefaultLimit(name, parsed)), parsed.GetValue(_json), parsed.GetValue(_reports), stop)));
             drill.Subcommands.Add(command);
         }
 
         return drill;
     }
+
+    private static int DefaultLimit(string drill, ParseResult parsed) => (parsed.GetValue(_power) == "none" ? 30 : 15) + drill switch
+    {
+        "kill-daemon" or "freeze-daemon" => 60,
+        "cluster-cut" or "one-way" => 15,
+        _ => 0,
+    };
 
     private delegate Task<DrillReport> DrillRun(LabCluster lab, TimeSpan limit, Action<string> tell, CancellationToken stop);
 

@@ -69,6 +69,8 @@ public static class NodeActors
         }
 
         system.ActorOf(Props.Create(() => new StorageActor(node, membership, events)), ActorNames.Storage);
+        if (!node.IsArbiter && node.LeaseGuard.Freeze is { } freeze)
+            system.ActorOf(Props.Create(() => new FreezeActor(node, freeze, events)), "freeze");
         if (node.Concerns is not null)
             system.ActorOf(Props.Create(() => new ConcernActor(node, events)), "concerns");
         if (node.Sentry is not null)

@@ -68,6 +68,10 @@ internal static class NodeContexts
             Manager = new ManagerSettings(timing.RejoinGrace)
             {
                 BootGrace = timing.BootGrace,
+                SilentGrace = timing.SilentGrace,
+                ReturnGrace = settings.ReturnGrace,
+                DetectionTime = timing.HeartbeatInterval + timing.AcceptablePause,
+                FencesIsolatedNodes = settings.FencesIsolatedNodes,
                 QuorumTimeout = timing.QuorumTimeout,
                 SilenceLimit = ServiceSilence.LostAfter(timing.FreezeTolerance),
                 FlapLimit = settings.FlapLimit,

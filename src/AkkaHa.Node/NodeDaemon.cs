@@ -128,10 +128,13 @@ public sealed class NodeDaemon
         }
 
         var terms = new LeaseTerms(_settings.Lease.NodeTtl, armed, feeder is not null && doubt is null);
+        var freeze = FreezeSetup.Keeper(_settings, boot, terms, _time, NewUuid);
         using var guard = new LeaseGuard(
-            boot, terms, vmHost, new LeaseFile(_settings.Hypervisor.RunDirectory, new LeaseCopy(bootFolder, _time)), feeder, HostClock.BootTime, _time, text => Console.Error.WriteLine(text));
+            boot, terms, vmHost, new LeaseFile(_settings.Hypervisor.RunDirectory, new LeaseCopy(bootFolder, _time)), feeder, HostClock.BootTime, _time, text => Console.Error.WriteLine(text), freeze);
         if (feeder is not null)
             await feeder.InheritAsync(guard.Until, stop).ConfigureAwait(false);
+        var frozen = new FrozenGuests(freeze, guard, vmHost, HostClock.BootTime);
+        await using var heartbeat = _time.CreateTimer(_ => _ = frozen.TickAsync(), null, TimeSpan.Zero, FreezeKeeper.Interval);
         var capabilities = await asked.ConfigureAwait(false);
         var learning = LearnAsync();
         var events = new SqliteEventStore(Path.Combine(_settings.DataDirectory, "events.db"), _settings.EventRetention, _time);
@@ -186,6 +189,8 @@ public sealed class NodeDaemon
             await Task.Delay(IncarnationPause, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
+        heartbeat.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        freeze.Heartbeat.Close();
         await Task.WhenAll(unitIsChecked, learning).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         // A libvirt that comes up later than the daemon tells then what new guests get.

@@ -126,7 +126,10 @@ public sealed class DrillTests : IDisposable
     [InlineData("freeze-daemon", "daemon-frozen")]
     public async Task Without_any_fence_device_a_node_with_a_watchdog_is_proven_dead_by_the_self_fence_bound(string drill, string fault)
     {
-        var report = await Drill(drill, "--power", "none", "--watchdog");
+        var settings = Path.Combine(_scratch.Folder, "short.conf");
+        await File.WriteAllTextAsync(settings, "akkaha.timing { silent-grace = 0s, rejoin-grace = 10s }");
+
+        var report = await Drill(drill, "--power", "none", "--watchdog", "--settings", settings);
 
         var timeline = report["timeline"]!.AsArray();
         Assert.Equal(fault, (string)timeline[0]!["event"]!);

@@ -44,6 +44,11 @@ public sealed class NetworkDrillTests : IDisposable
     public async Task The_loss_of_the_switch_of_the_first_cluster_link_fences_nobody() =>
         Assert.Empty(Events(await Drill("switch-off"), "node-unreachable"));
 
+    [NamespacesFact]
+    [Trait("Tier", "Long")]
+    public async Task A_switch_reboot_freezes_every_node_and_touches_no_guest() =>
+        Assert.Equal(5, Events(await Drill("switch-reboot"), "node-frozen").Distinct().Count());
+
     private static List<string> Events(JsonNode report, string kind) =>
         [.. report["timeline"]!.AsArray().Where(m => (string)m!["event"]! == kind).Select(m => (string)m!["subject"]!)];
 

@@ -48,6 +48,7 @@ public sealed partial class RefusedCommandTests : IDisposable
         Assert.Equal(before, (await Give("resource", "show", "vm:100")).Output);
         // The same lab tells whether it could lose a node: its one guest takes little.
         Assert.Contains("Any one node may fail", (await Give("doctor")).Output, StringComparison.Ordinal);
+        Assert.Contains("A crashed daemon has 60 s", (await Give("doctor")).Output, StringComparison.Ordinal);
         Assert.Single((await lab.Status("pve3"))["resources"]!.AsArray());
         // A disk may be made afterwards: the guest is taken, and what is missing is said.
         var added = await Give("add", "vm:101", "--disk", "lab:none.raw", "--state", "stopped");

@@ -20,10 +20,13 @@ public sealed class RejoinTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public async Task A_daemon_that_was_frozen_until_its_lease_was_over_kills_its_guests_and_joins_again_as_a_new_incarnation()
+    public async Task A_daemon_that_was_frozen_until_its_lease_was_over_keeps_its_guests_and_joins_again_as_a_new_incarnation()
     {
         // Nothing can prove the node dead meanwhile, so all depends on what it does itself.
-        await using var lab = await RunningLab.Up(_scratch.Folder, "--hypervisor", "embedded", "--power", "none", "--vms", "3");
+        var settings = Path.Combine(_scratch.Folder, "patient.conf");
+        await File.WriteAllTextAsync(settings, "akkaha.timing.silent-grace = 10m");
+        await using var lab = await RunningLab.Up(
+            _scratch.Folder, "--hypervisor", "embedded", "--power", "none", "--vms", "3", "--settings", settings);
         await OneGuestEach(lab);
         var victim = (string)(await lab.Status("pve1"))["crmNode"]!;
         var witness = _nodes.First(n => n != victim);
@@ -45,7 +48,7 @@ public sealed class RejoinTests : IDisposable
 
         Assert.False(daemon.HasExited);
         var log = lab.DaemonLog(victim);
-        Assert.Contains("The gate is closed (the lease of this node has ended); 1 guest was killed", log, StringComparison.Ordinal);
+        Assert.DoesNotContain("was killed", log, StringComparison.Ordinal);
         Assert.Equal(2, log.Split($"{victim} joins the cluster").Length + log.Split($"{victim} forms a cluster").Length - 2);
         Assert.Contains("has put its actor system in quarantine", log, StringComparison.Ordinal);
         Assert.All(lab.Disks(), disk => Assert.Equal(0u, CanaryDisk.Read(disk).State!.Conflicts));

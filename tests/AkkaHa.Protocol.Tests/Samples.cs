@@ -94,6 +94,7 @@ internal static class Samples
     };
 
     private static readonly LeaseTerms _terms = new(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(5), IsArmed: true) { RestartsAt = TimeSpan.FromSeconds(6) };
+    private static readonly FreezeTerms _freeze = new(3, true, TimeSpan.FromSeconds(7), [Guid.AllBitsSet]);
 
     private static readonly NodeReport _report = new(
         _session, "machine-1", 9, 2048,
@@ -106,6 +107,8 @@ internal static class Samples
     {
         AsOf = 40,
         Terms = _terms,
+        Freeze = _freeze,
+        VotersKnowFreeze = true,
         LeaseFreeSince = 39,
         ArmedAt = 38,
         AuditRound = 37,
@@ -186,6 +189,8 @@ internal static class Samples
             Admitted = _boot,
             AdmittedIndex = 11,
             TermsIndex = 10,
+            Freeze = _freeze,
+            HeartbeatSlot = 2,
             Session = _session,
             EarlierBoots = [new BootId("older")],
             MemoryMib = 1024,
@@ -283,6 +288,7 @@ internal static class Samples
         new NoticePower(_pve1, "bmc", 39),
         new EndPower(_pve1, 38, "pve1 is on"),
         new RearmBoot(_session, 41),
+        new SetFreezeTerms(_session, _freeze),
         new RecordIncident("pve1", "it is a clone"),
         new StartFence(_boot),
         new ProveBoot(_proof) { AsksHosts = true },
@@ -406,6 +412,13 @@ internal static class Samples
         new BoundQuestion(_boot, 12, _configuration.Version, _epoch),
         new BoundAnswer(_voter, new BoundQuestion(_boot, 12, _configuration.Version, _epoch), TimeSpan.FromSeconds(3), null) { LeaseLeft = TimeSpan.Zero },
         new BoundAnswer(_voter, new BoundQuestion(_boot, 12, _configuration.Version, _epoch), null, "it has no vote"),
+        new BoundAnswer(_voter, new(_boot, 12, _configuration.Version, _epoch) { CountsStorage = true }, null, null)
+        {
+            StorageRemaining = TimeSpan.FromSeconds(2),
+            HasEnded = true,
+        },
+        new LeaseAnswer(_voter, _boot, 79, LeaseRefusal.Denied, null, _epoch) { KnowsFreeze = true, DeniedAsOf = new(2, 9) },
+        new FreezePermit(_session, Guid.AllBitsSet, new(2, 8), _freeze, 2, [ResourceId.Vm(100)]) { IsInMaintenance = true },
         new Order.Start(_session, _definition, _token) { Epoch = _epoch, IsConfirmation = true, ClaimsDisks = true },
         new Order.Start(_session, _definition, _token),
         new Order.Stop(_session, _vm, _token) { Epoch = _epoch },

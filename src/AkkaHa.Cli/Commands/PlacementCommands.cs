@@ -80,7 +80,7 @@ internal static class PlacementCommands
         AnsiConsole.Write(table);
         var stuck = reply.Resources.Count(r => r.To is null);
         Console.Out.WriteLine(!reply.KeepsQuorum
-            ? "The other nodes would have no majority of the votes: nothing would be started, and what they run would end with its lease."
+            ? "The other nodes would have no majority of the votes: nothing would be started, moved or recovered."
             : stuck > 0
                 ? FormattableString.Invariant($"{stuck} of {reply.Resources.Count} resources would not fit.")
                 : FormattableString.Invariant($"All {reply.Resources.Count} resources would run."));

@@ -19,6 +19,7 @@ public sealed partial class CrmActor
         Now = Now,
         Clock = Context.System.Scheduler.Now,
         HostUptime = _node.BootTime(),
+        HasJustResumed = _node.BootTime() - _node.LeaseGuard.Freeze?.Notices.FrozenAt < _node.Manager.ReturnGrace,
         PausedMoves = _movePauses.Running(Now),
         Duplicated = _auditor.Duplicated(_leadership?.Projected ?? ClusterState.Empty, _seen.Reports),
         Unexpected = _auditor.Unexpected,

@@ -56,7 +56,8 @@ public sealed partial class CrmActor
         foreach (var name in due)
         {
             var (node, reading) = (_node, new ResolverStep.ReadPower(new Peer(name, 0), now));
-            Context.ActorOf(Props.Create(() => new PowerLossActor(node, reading, AwaitedPower.Times, AwaitedPower.Pause, asksHost: true)), $"power-of-{name}");
+            var (times, pause) = AwaitedPower.Readings(_leadership.Committed.Nodes[name], _seen);
+            Context.ActorOf(Props.Create(() => new PowerLossActor(node, reading, times, pause, asksHost: true)), $"power-of-{name}");
         }
     }
 

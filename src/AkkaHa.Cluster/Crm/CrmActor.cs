@@ -46,6 +46,7 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
     private readonly Auditor _auditor = new();
     private readonly SentChecks _checks = new();
     private readonly FailoverAlerts _failoverAlerts = new();
+    private readonly FreezePermits _permits = new();
     private SlowRounds _slow;
     private WaitingGuests _waiting = new();
     private OpenSplits _splits = new([]);
@@ -76,6 +77,7 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
         _campaigns = new Campaigns(new CampaignSettings(node.Self, node.Voters, node.Times.AuthorityTtl, node.Times.ResignAfter), Now);
         _fencing = Context.ActorOf(Props.Create(() => new FencingSupervisor(node, events)), "fencing");
         _bounds = Context.ActorOf(Props.Create(() => new BoundActor(node)), "bounds");
+        Context.ActorOf(Props.Create(() => new LifeSignActor(node, replica, membership)), "life-signs");
         Receive<Step>(step => step.Run());
         Receive<ReplicaStatus>(OnReplicaStatus);
         Receive<ReplicaReply>(OnReply);
@@ -88,6 +90,7 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
         Receive<NodeReport>(report => See(_seen.WithReport(report, Now, _auditor.IsSuspicious)));
         Receive<FenceProven>(m => See(ProvenOff(m.Proof.Boot.Node).WithProof(m.Proof)));
         Receive<BoundProgress>(m => _boundProgress[m.Node] = m.Text);
+        Receive<LifeSignsSeen>(m => See(_seen with { LifeSigns = m.Signs }));
         Receive<FenceProgress>(m => _fenceProgress[m.Node] = m.Text);
         Receive<Submit>(submit => LookAtDisks(submit with { Command = DiskPlaces.Complete(submit.Command, [.. _node.Storages.Select(probe => probe.Storage)]) }));
         Receive<DisksSeen>(m => LookAtDisks(m.Submit), m => HasAuthority && Submissions.MissesDisks(_leadership!.Projected, m.Submit.Command, m.LookedAt));
@@ -274,6 +277,8 @@ public sealed partial class CrmActor : ReceiveActor, IWithTimers
         var audited = _auditor.Look(leadership.Committed, seen);
         foreach (var node in Orders.ToBeAsked(leadership.Committed, seen).Union(audited))
             TellLrm(node, new ReportRequest(leadership.Committed.AppliedIndex) { AuditRound = audited.Contains(node) ? _auditor.Round : null });
+        foreach (var permit in _permits.Due(leadership.Committed, seen))
+            TellLrm(permit.Session.Node, permit);
         foreach (var order in _sent.Due(Orders.Outstanding(leadership.Committed, seen), now))
             TellLrm(order.Session.Node, order with { Epoch = leadership.Leader.Epoch });
 

@@ -13,7 +13,7 @@ internal static class EventTexts
 {
     /// <summary>The events of an applied entry; none for one that nobody needs to be told of.</summary>
     public static IEnumerable<RecordEvent> Of(LogEntry entry, ClusterState before, ClusterState after) =>
-        new[] { Of(entry, after), SlowRecovery(entry, before, after) }.OfType<RecordEvent>().Concat(EndedMigrations(entry, before, after));
+        new[] { Of(entry, after), SlowRecovery(entry, before, after), Reset(entry, before) }.OfType<RecordEvent>().Concat(EndedMigrations(entry, before, after));
 
     private static RecordEvent? Of(LogEntry entry, ClusterState after)
     {
@@ -100,6 +100,18 @@ internal static class EventTexts
         from resource in after.Resources.Values
         where resource.Migration is { Phase: MigrationPhase.Aborting } && before.Resources[resource.Id].Migration is { Phase: MigrationPhase.Preparing }
         select new RecordEvent(EventKinds.ResourceMoveFailed, resource.Id.ToString(), $"the migration of {resource.Id} is given up: {lost.Boot.Node} was lost", entry.Epoch);
+
+    /// <summary>A host that was reset under its guests, and was back before anybody could declare it lost.</summary>
+    private static RecordEvent? Reset(LogEntry entry, ClusterState before)
+    {
+        if (entry.Command is not AdmitBoot { Report.Session.Boot: var boot }
+            || before.Nodes.GetValueOrDefault(boot.Node) is not { IsOnline: true, Leaving: null } node
+            || node.Admitted == boot)
+            return null;
+        var guests = before.Resources.Values.Where(r => r.Owner?.Boot == node.Admitted).Select(r => r.Id).ToList();
+        var text = $"{node.Name} has rebooted unexpectedly (power, kernel or watchdog) under {string.Join(", ", guests)}";
+        return guests.Count == 0 ? null : new RecordEvent(EventKinds.NodeLost, node.Name.Value, text, entry.Epoch);
+    }
 
     /// <summary>A recovery that took longer than it is promised.</summary>
     private static RecordEvent? SlowRecovery(LogEntry entry, ClusterState before, ClusterState after) =>

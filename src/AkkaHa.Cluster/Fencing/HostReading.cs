@@ -30,6 +30,12 @@ internal static class HostReading
         return Word(host, isOutranked ? HostReply.Silent : reply);
     }
 
+    /// <summary>Checks an operator's claim that a host is off, on the storage and on the network.</summary>
+    public static Task<DeviceWord> CheckHostAsync(this NodeContext node, NodeName host, CancellationToken stop) =>
+        node.Heartbeat?.IsAliveWithoutLease(host) == true
+            ? Task.FromResult(new DeviceWord(false, IsOn: true, $"{host}: it writes its storage heartbeat, so it is on."))
+            : node.AskHostAsync(host, HostAnswers.Patience, stop);
+
     /// <summary>Asks the host while devices are read. The first readings are those of its own devices.</summary>
     public static async Task<(PowerReading[] Read, DeviceWord Host)> WithHostAsync(
         this Task<PowerReading[]> reading,
@@ -40,6 +46,8 @@ internal static class HostReading
     {
         var reply = await node.ProbeHostAsync(host, HostAnswers.ShortPatience, stop).ConfigureAwait(false);
         var read = await reading.ConfigureAwait(false);
+        if (node.Heartbeat is { } heartbeat && await heartbeat.WritesAgainAsync(host).ConfigureAwait(false))
+            return (read, Word(host, HostReply.Accepted));
         var isDisputed = reply == HostReply.Reset
             && own.Zip(read).Any(d => d.Second.State == PowerState.Off && node.PowerOwners.IsOwnBmc(host, d.First));
         return (read, isDisputed ? HostAnswers.DisputedReset(host) : Word(host, reply));

@@ -44,7 +44,7 @@ internal sealed class PowerQuestion : ReceiveActor
     protected override void PreStart()
     {
         Context.SetReceiveTimeout(Confirmation.DevicePatience);
-        _node.AskHostAsync(_word.Node, HostAnswers.Patience, _stopped.Token).PipeTo(Self);
+        _node.CheckHostAsync(_word.Node, _stopped.Token).PipeTo(Self);
         foreach (var device in _devices)
             device.StatusAsync(_word.Node, _stopped.Token).PipeTo(Self, Self, FenceActor.Word);
     }

@@ -3,6 +3,7 @@ using Akka.Actor;
 using AkkaHa.Cluster.Bootstrap;
 using AkkaHa.Cluster.Crm;
 using AkkaHa.Cluster.Events;
+using AkkaHa.Cluster.Leases;
 using AkkaHa.Cluster.Lrm;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Cluster.StateLog;
@@ -173,7 +174,7 @@ public sealed class GatewayActor : ReceiveActor
             _ => new FromMemory(m.Asker, NoCrm, null));
     }
 
-    /// <summary>What runs here is known, whatever the log had last: guests end with this node's lease.</summary>
+    /// <summary>What runs here is known, whatever the log had last.</summary>
     private void AskLrm(FromMemory m)
     {
         if (_node.Arbiters.Contains(_node.Self))
@@ -215,6 +216,7 @@ public sealed class GatewayActor : ReceiveActor
             Problems =
             [
                 VoteProblems.WayOut(_node.Self, isRolledBack: replica.Learns == LearnerReason.RolledBack, bootstrap.Electorate.Voters, bootstrap.Heard, bootstrap.Voteless, _node.Voters),
+                .. FreezeActor.Describe(_node) is { } frozen ? (string[])[frozen] : [],
                 .. status.Problems,
             ],
         } : status;

@@ -21,9 +21,13 @@ public sealed class GrantActor : ReceiveActor
         Receive<LeaseRequest>(request =>
         {
             (_ledger, var answer) = _ledger.Ask(request, _node.BootTime());
-            Sender.Tell(answer);
+            Sender.Tell(answer with { DeniedAsOf = answer.IsGranted ? null : _node.Heartbeat?.FinalDenialOf(request.Boot.Node) });
         });
-        Receive<BoundQuestion>(question => Sender.Tell(_ledger.Ask(question, _node.Lease, _node.BootTime())));
+        Receive<BoundQuestion>(question =>
+        {
+            var answer = _ledger.Ask(question, _node.Lease, _node.BootTime());
+            Sender.Tell(_node.Heartbeat?.Complete(answer, _ledger.EntryOf(question), _node.Lease) ?? answer);
+        });
     }
 
     /// <inheritdoc />

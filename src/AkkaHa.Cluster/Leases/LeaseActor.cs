@@ -70,7 +70,11 @@ public sealed class LeaseActor : ReceiveActor, IWithTimers
     private void OnAnswer(LeaseAnswer answer)
     {
         (_holder, var granted) = _holder.Hear(answer);
-        if (granted is null)
+        var freeze = _node.LeaseGuard.Freeze;
+        freeze?.Hear(answer);
+        if (_holder.Configuration is { } voters)
+            freeze?.CheckVoters(voters);
+        if (granted is null || freeze?.AllowsLease(_holder.Until!.Value, _holder.Configuration!.ClusterId) == false)
             return;
         _node.LeaseGuard.HoldAsync(_holder.Until!.Value, _holder.Configuration!).PipeTo(
             Self, Self, problem => new Held(granted, problem),

@@ -9,6 +9,7 @@ using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Decisions.Storages;
+using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
 using AkkaHa.Devices.Hypervisors;
@@ -145,6 +146,11 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
 
             foreach (var id in _manager.Checked(m.Session))
                 Resource(id).Tell(new SetHealthCheck(m.Checks.GetValueOrDefault(id)));
+        });
+        Receive<FreezePermit>(permit =>
+        {
+            if (_manager.Heeds(permit.Session))
+                _node.LeaseGuard.Freeze?.Accept(permit);
         });
         Receive<LeaseRule>(m =>
         {
@@ -294,6 +300,8 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
             Foreign = _manager.Foreign,
             Storages = _storages,
             Terms = _node.LeaseGuard.Terms,
+            Freeze = _node.LeaseGuard.Freeze?.State.Proposed,
+            VotersKnowFreeze = _node.LeaseGuard.Freeze is { VotersKnowFreeze: true },
             LeaseFreeSince = _node.LeaseGuard.LeaseFreeSince,
             ArmedAt = _node.LeaseGuard.ArmedAt,
             IsLeaving = _manager.IsLeaving,

@@ -45,7 +45,7 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
             ChecksHealth = node.GuestChecker is not null,
         };
         Receive<LocalEffect.CarryOut>(m => Take(_guest.Take(m.Order)));
-        Receive<LocalEffect.Ended>(m => Take(_guest.End(m.Exit)));
+        Receive<LocalEffect.Ended>(m => OnExit(m.Exit));
         Receive<LocalEffect.Found>(m => Take(_guest.Find(m)));
         Receive<LocalEffect.StandsStill>(m => Take(_guest.StandStill(m.Guest)));
         Receive<LocalEffect.LeftOver>(_ => Take(_guest.EndLeftOver()));
@@ -72,6 +72,14 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
         _sending?.Dispose();
         _starting?.Cancel();
         _starting?.Dispose();
+    }
+
+    private void OnExit(GuestExit exit)
+    {
+        var step = _guest.End(exit);
+        // FreezeActor reports kills without a lease, with their reason, and also when no LRM runs.
+        var isReported = _node.LeaseGuard.Freeze is not null && _node.BootTime() >= _node.LeaseGuard.Until;
+        Take(isReported ? new(step.Next, step.Effects.RemoveAll(effect => effect is GuestEffect.Killed)) : step);
     }
 
     private void Take(GuestStep step)

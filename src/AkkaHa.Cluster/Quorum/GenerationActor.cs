@@ -110,7 +110,7 @@ public sealed class GenerationActor : ReceiveActor, IWithTimers
         _left = LeftOutVoters.Of(levels.ToDictionary(l => l.Key, l => l.Value.Count)).AskHosts() with { Unknown = unknown };
         foreach (var dead in levels.Keys)
         {
-            _node.AskHostAsync(dead, HostAnswers.Patience, CancellationToken.None).PipeTo(
+            _node.CheckHostAsync(dead, CancellationToken.None).PipeTo(
                 Self, Self, word => new HostAsked(dead, word.IsOn ? word.Detail : null), _ => new HostAsked(dead, null));
         }
 

@@ -173,6 +173,8 @@ public sealed class ReplicaActor : ReceivePersistentActor
     {
         _state = _state.Follow(_replica.Log, _replica.CommitIndex);
         _node.PowerOwners.Follow(_state.Committed);
+        if (_replica.Log.EpochAt(_state.Committed.AppliedIndex) is { } epoch)
+            _node.Heartbeat?.Follow(_state.Committed, new(epoch.Number, _state.Committed.AppliedIndex));
         _roll = LeaseRoll.Of(_replica, _state, _roll);
         _grants.Tell(new RollChanged(_roll));
     }

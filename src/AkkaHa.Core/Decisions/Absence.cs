@@ -8,6 +8,9 @@ public sealed record Absence(TimeSpan Since, bool Downed)
     /// <summary>When it was missed first, on the same clock; null where it was heard until it went.</summary>
     public TimeSpan? MissedSince { get; init; }
 
+    /// <summary>Whether its fence devices read off when it was downed.</summary>
+    public bool IsWithoutPower { get; init; }
+
     /// <summary>
     /// A member was downed. One whose node answers gave way to its own next incarnation, as after a crash of the daemon; that one has its grace to join.
     /// </summary>
@@ -15,7 +18,11 @@ public sealed record Absence(TimeSpan Since, bool Downed)
     /// <param name="seen">How this node saw it then.</param>
     /// <param name="before">What was known of its absence, as by an observer that has failed since.</param>
     public static Absence OfDowned(TimeSpan now, LastSight seen, Absence? before) =>
-        new(now, seen.IsWithoutPower || seen is { IsSuspected: true, Answers: false } || before is { Downed: true }) { MissedSince = seen.MissedSince };
+        new(now, seen.IsWithoutPower || seen is { IsSuspected: true, Answers: false } || before is { Downed: true })
+        {
+            MissedSince = seen.MissedSince,
+            IsWithoutPower = seen.IsWithoutPower,
+        };
 
     /// <summary>A member was removed.</summary>
     /// <param name="now">The monotonic time.</param>
@@ -26,7 +33,7 @@ public sealed record Absence(TimeSpan Since, bool Downed)
     {
         var absence = before ?? new Absence(now, wasDown && seen.IsSuspected) { MissedSince = seen.MissedSince };
         // The word that it is off may come after the word that it was downed for that.
-        return seen.IsWithoutPower ? absence with { Downed = true } : absence;
+        return seen.IsWithoutPower ? absence with { Downed = true, IsWithoutPower = true } : absence;
     }
 }
 

@@ -16,6 +16,18 @@ public sealed record ManagerSettings(TimeSpan RejoinGrace)
     /// <summary>For how long after its own host's boot a CRM does not fence nodes that it has not seen yet: after a power cut of all, some hosts boot later than others.</summary>
     public TimeSpan BootGrace { get; init; } = TimeSpan.FromMinutes(5);
 
+    /// <summary>How long a node that may have power can be silent before it is declared lost.</summary>
+    public TimeSpan SilentGrace { get; init; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>The same if only its daemon is down, or if the cluster has just regained quorum.</summary>
+    public TimeSpan ReturnGrace { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>How long a node has been silent when the failure detector reports it.</summary>
+    public TimeSpan DetectionTime { get; init; } = TimeSpan.FromSeconds(2.5);
+
+    /// <summary>Whether a node that is known to be alive is fenced when its grace has passed.</summary>
+    public bool FencesIsolatedNodes { get; init; } = true;
+
     /// <summary>How long a cluster may be without a majority before a node leaves it for another one.</summary>
     public TimeSpan QuorumTimeout { get; init; } = TimeSpan.FromSeconds(10);
 

@@ -51,6 +51,13 @@ public sealed partial record Observations
     /// <summary>Nodes whose fence devices have read off since they are no members.</summary>
     public ImmutableSortedSet<NodeName> WithoutPower { get; init; } = [];
 
+    /// <summary>What is known of the nodes that are not reached.</summary>
+    public ImmutableSortedDictionary<NodeName, LifeSigns> LifeSigns { get; init; } =
+        ImmutableSortedDictionary<NodeName, LifeSigns>.Empty;
+
+    /// <summary>Whether this CRM's node was frozen within <see cref="ManagerSettings.ReturnGrace"/>.</summary>
+    public bool HasJustResumed { get; init; }
+
     /// <summary>What probes and earlier reports have shown about the hosts.</summary>
     internal HostEvidence Hosts { get; init; } = HostEvidence.None;
 

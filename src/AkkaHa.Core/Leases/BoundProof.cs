@@ -9,7 +9,11 @@ namespace AkkaHa.Core.Leases;
 /// <param name="Boot">The boot.</param>
 /// <param name="DenialIndex">The committed denial.</param>
 /// <param name="Terms">The terms that it was admitted on.</param>
-public sealed record BoundCase(Boot Boot, long DenialIndex, LeaseTerms Terms);
+public sealed record BoundCase(Boot Boot, long DenialIndex, LeaseTerms Terms)
+{
+    /// <summary>Whether the boot checks heartbeat areas for its denial.</summary>
+    public bool HasAreas { get; init; }
+}
 
 /// <summary>
 /// Collects the self-fence bound as a proof: a majority of the voters under the newest configuration say that they hold the committed denial
@@ -23,26 +27,46 @@ public sealed record BoundProof(BoundCase Case, Configuration Configuration, Epo
     private ImmutableSortedDictionary<NodeName, BoundAnswer> Answers { get; init; } = ImmutableSortedDictionary<NodeName, BoundAnswer>.Empty;
 
     /// <summary>What to ask every voter.</summary>
-    public BoundQuestion Question => new(Case.Boot, Case.DenialIndex, Configuration.Version, Epoch);
+    public BoundQuestion Question =>
+        new(Case.Boot, Case.DenialIndex, Configuration.Version, Epoch) { CountsStorage = Case.HasAreas };
 
     /// <summary>Whether the boot is proven dead.</summary>
-    public bool IsProven => Configuration.IsMajority(Answers.Values.Where(a => a.Remaining == TimeSpan.Zero).Select(a => a.From.Node));
+    public bool IsProven => HasEnded || (HasLeaseExpired && StorageRemaining == TimeSpan.Zero);
+
+    private bool HasLeaseExpired =>
+        Configuration.IsMajority(Answers.Values.Where(a => a.Remaining == TimeSpan.Zero).Select(a => a.From.Node));
+
+    // One voter and one area are enough, because an extension needs all areas.
+    private TimeSpan? StorageRemaining => Case.HasAreas ? Answers.Values.Min(a => a.StorageRemaining) : TimeSpan.Zero;
+
+    private bool HasEnded => Answers.Values.Any(a => a.HasEnded);
 
     /// <summary>A voter answered.</summary>
     public BoundProof Hear(BoundAnswer answer) =>
         answer.Question == Question && answer.From.VotesIn(Configuration) ? this with { Answers = Answers.SetItem(answer.From.Node, answer) } : this;
 
     /// <summary>The proof for the log.</summary>
-    public Proof Proof => new(Case.Boot, ProofKind.Bound, "the self-fence bound", Case.DenialIndex);
+    public Proof Proof =>
+        new(Case.Boot, ProofKind.Bound, HasEnded ? "its storage heartbeat" : "the self-fence bound", Case.DenialIndex);
 
     /// <summary>What is waited for, for people.</summary>
     public string Describe()
     {
+        // Without a watchdog there is no deadline to report.
+        if (!Case.Terms.IsArmed)
+            return "";
+        if (StorageRemaining is not { } storage)
+        {
+            return "its self-fence bound starts when a voter has written the denial to a shared storage. "
+                + $"If none is reachable and the node is off: akkaha fence confirm {Case.Boot.Node} --i-know-it-is-off";
+        }
+
         var remaining = Answers.Values.Where(a => a.Remaining is not null).Select(a => a.Remaining!.Value).Order().ToList();
         if (remaining.Count >= Configuration.Majority)
         {
+            var seconds = Math.Max(remaining[Configuration.Majority - 1].TotalSeconds, storage.TotalSeconds);
             return FormattableString.Invariant(
-                $"its watchdog must have fired in {remaining[Configuration.Majority - 1].TotalSeconds:0} s at the latest (self-fence bound)");
+                $"its watchdog must have fired in {seconds:0} s at the latest (self-fence bound)");
         }
 
         var reasons = Answers.Values.Select(a => a.Reason).OfType<string>().ToList();

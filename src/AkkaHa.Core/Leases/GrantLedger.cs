@@ -52,6 +52,7 @@ public sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
         var answer = new LeaseAnswer(self, request.Boot, request.Number, refusal, Roll?.Configuration, Roll?.Promised ?? Epoch.None)
         {
             Earlier = Roll?.Earlier ?? [],
+            KnowsFreeze = true,
             NodeTtl = refusal == LeaseRefusal.None ? Roll!.Nodes[request.Boot.Node].Ttl : TimeSpan.Zero,
             RestartsAt = refusal == LeaseRefusal.None ? Roll!.Nodes[request.Boot.Node].RestartsAt : null,
         };
@@ -73,6 +74,10 @@ public sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
             : new BoundAnswer(self, question, Remaining(question.Boot, settings.Bound(terms), now), null) { LeaseLeft = lease };
     }
 
+    /// <summary>What the voter's log says of the boot in question; null if it cannot answer for that denial.</summary>
+    internal RollEntry? EntryOf(BoundQuestion question) =>
+        DoesNotKnow(question) is null ? Roll!.Nodes[question.Boot.Node] : null;
+
     private LeaseRefusal Refusal(LeaseRequest request) =>
         Roll is not { } roll ? LeaseRefusal.NoVote
         : !roll.Nodes.TryGetValue(request.Boot.Node, out var entry) || entry.Boot != request.Boot ? LeaseRefusal.NotAdmitted
@@ -93,6 +98,8 @@ public sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
 
     private string? CannotCount(BoundQuestion question, LeaseTerms terms, LeaseSettings settings) =>
         !terms.IsArmed ? $"{question.Boot} was admitted without an armed watchdog"
+        : !question.CountsStorage && Roll!.Nodes[question.Boot.Node].Freeze is { Areas.IsEmpty: false }
+            ? "the CRM runs a version without the storage heartbeat"
         : settings.Bound(terms) >= _rememberedFor ? $"the bound of {question.Boot} is longer than {Node} remembers its grants"
         : null;
 

@@ -60,6 +60,12 @@ public sealed record LeaseAnswer(
     /// <summary>The restart of the daemon that so long a lease is for; null where it is for none.</summary>
     public TimeSpan? RestartsAt { get; init; }
 
+    /// <summary>Whether the voter's version can read freeze terms in the log.</summary>
+    public bool KnowsFreeze { get; init; }
+
+    /// <summary>A committed position at which the node could no longer be admitted with its guests.</summary>
+    public LogPosition? DeniedAsOf { get; init; }
+
     /// <summary>Whether it grants.</summary>
     public bool IsGranted => Refusal == LeaseRefusal.None;
 }
@@ -71,7 +77,11 @@ public sealed record LeaseAnswer(
 /// <param name="Epoch">
 /// The CRM's epoch. Only a voter that has promised it may answer: another one may still take a re-admission from a deposed CRM afterwards, and grant.
 /// </param>
-public sealed record BoundQuestion(Boot Boot, long DenialIndex, ConfigurationVersion Configuration, Epoch Epoch);
+public sealed record BoundQuestion(Boot Boot, long DenialIndex, ConfigurationVersion Configuration, Epoch Epoch)
+{
+    /// <summary>Whether the CRM knows that the boot has heartbeat areas. One of an earlier version does not.</summary>
+    public bool CountsStorage { get; init; }
+}
 
 /// <summary>A voter's answer to a <see cref="BoundQuestion"/>.</summary>
 /// <param name="From">Who answers.</param>
@@ -85,4 +95,10 @@ public sealed record BoundAnswer(VoterIdentity From, BoundQuestion Question, Tim
     /// contradicts an operator who says that the node is off, and proves nothing by itself.
     /// </summary>
     public TimeSpan? LeaseLeft { get; init; }
+
+    /// <summary>What is left of the bound since the voter read its denial back from a storage; null before.</summary>
+    public TimeSpan? StorageRemaining { get; init; }
+
+    /// <summary>Whether the boot has written to a storage that it has stopped its guests after this denial.</summary>
+    public bool HasEnded { get; init; }
 }

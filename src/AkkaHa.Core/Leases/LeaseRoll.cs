@@ -18,6 +18,9 @@ public sealed record RollEntry(Boot Boot, long? DenialIndex, LeaseTerms Terms, l
 
     /// <summary>The restart that such a lease is for; null for a daemon that runs, and as long as the terms of the restart are not known as committed.</summary>
     public TimeSpan? RestartsAt { get; init; } = Terms.RestartsAt;
+
+    /// <inheritdoc cref="NodeRecord.Freeze" />
+    public FreezeTerms? Freeze { get; init; }
 }
 
 /// <summary>
@@ -69,6 +72,7 @@ public sealed record LeaseRoll(
          {
              Ttl = known?.NodeTtl < node.Terms.NodeTtl ? known.NodeTtl : node.Terms.NodeTtl,
              RestartsAt = known == node.Terms ? known.RestartsAt : null,
+             Freeze = node.Freeze,
          }))
         .ToImmutableSortedDictionary();
 

@@ -24,6 +24,9 @@ public sealed record LeaseSettings(TimeSpan Renew, TimeSpan NodeTtl, TimeSpan Ro
     /// </summary>
     public TimeSpan RestartTtl { get; init; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>Whether guests may outlive the lease.</summary>
+    public bool Freezes { get; init; } = true;
+
     /// <summary>
     /// The self-fence bound: when so much has passed since a voter's last grant, an armed boot on these terms is dead. Twice the watchdog's
     /// timeout: the last feeding may come just before the lease ends, and the reset itself takes its time.

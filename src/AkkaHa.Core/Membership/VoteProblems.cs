@@ -22,7 +22,7 @@ public static class VoteProblems
         var here = voters.Intersect(heard);
         var next = configured.Intersect(heard).Except(voters) is { IsEmpty: false } others ? $"{others[0]} has no vote: akkaha voter add {others[0]}" : null;
         if (here.Count == Majorities.Of(voters.Count))
-            yield return FormattableString.Invariant($"{here.Count} of {voters.Count} votes: if {string.Join(" or ", here)} fails, everything stops") + (next is null ? "" : $"; {next}");
+            yield return FormattableString.Invariant($"{here.Count} of {voters.Count} votes: if {string.Join(" or ", here)} fails, the cluster loses quorum") + (next is null ? "" : $"; {next}");
         else if (next is not null)
             yield return next;
     }

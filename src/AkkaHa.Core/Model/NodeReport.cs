@@ -211,6 +211,12 @@ public sealed record NodeReport(
     /// <summary>What the node says of its self-fence.</summary>
     public LeaseTerms Terms { get; init; } = LeaseTerms.None;
 
+    /// <summary>The freeze terms that the node proposes and already obeys; null from an earlier version.</summary>
+    public FreezeTerms? Freeze { get; init; }
+
+    /// <summary>Whether every voter has told this node that it can read freeze terms in the log.</summary>
+    public bool VotersKnowFreeze { get; init; }
+
     /// <summary>The disarming under which guests run there without a lease; null where they go by the lease.</summary>
     public long? LeaseFreeSince { get; init; }
 

@@ -48,7 +48,8 @@ public sealed record Departure(ImmutableSortedSet<NodeName> Dependents, bool May
             MayBeNeeded = others.Exists(node => !GoesByLease(node) && !node.Terms.IsRestarting && members.Contains(node.Name)),
         };
 
-        bool GoesByLease(NodeRecord node) => committed.IsArmed && node.LeaseFreeSince is null;
+        bool GoesByLease(NodeRecord node) =>
+            committed.IsArmed && node is { LeaseFreeSince: null, Freeze: not { KeepsGuests: true } };
 
         static bool HasWatchdog(NodeRecord node) => node.Terms.WatchdogTimeout > TimeSpan.Zero;
     }

@@ -44,6 +44,7 @@ public static class ClusterStateMachine
             CondemnNode c => NodeTransitions.Apply(state, c),
             PardonNode c => NodeTransitions.Apply(state, c),
             RearmBoot c => NodeTransitions.Apply(state, entry, c),
+            SetFreezeTerms c => c.Apply(state, entry),
             AddResource c => OperatorTransitions.Apply(state, entry, c),
             RemoveResource c => OperatorTransitions.Apply(state, c),
             SetRequested c => OperatorTransitions.Apply(state, entry, c),

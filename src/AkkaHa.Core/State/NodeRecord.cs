@@ -146,6 +146,12 @@ public sealed record NodeRecord(NodeName Name, string Identity, NodeCondition Co
     /// <summary>The log index of the entry that set these terms: leases granted before it may be of other terms.</summary>
     public long TermsIndex { get; init; }
 
+    /// <summary>The freeze terms of its admitted boot; null if its guests end with the lease.</summary>
+    public FreezeTerms? Freeze { get; init; }
+
+    /// <summary>Its slot in the heartbeat areas, from 1 on and kept across boots; 0 before its first terms.</summary>
+    public int HeartbeatSlot { get; init; }
+
     /// <summary>
     /// The disarming since which its admitted boot may run guests without a lease; null where it may not. Once the cluster is armed again it
     /// stays so until the boot has answered that it goes by its lease: before that no time proves it dead.

@@ -40,6 +40,8 @@ internal static class NodeTransitions
             IsQuarantined = known?.IsQuarantined ?? false,
             Losses = known?.Losses ?? [],
             Terms = report.Terms,
+            Freeze = sameBoot ? known!.Freeze : null,
+            HeartbeatSlot = known?.HeartbeatSlot ?? 0,
             TermsIndex = sameBoot && known!.Terms == report.Terms ? known.TermsIndex : entry.Index,
             LeaseFreeSince = LeaseFree(state, entry, known, report),
             Proof = earlier,

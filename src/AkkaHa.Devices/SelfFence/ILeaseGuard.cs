@@ -26,6 +26,13 @@ public interface ILeaseGuard
     /// <returns>Null if the gate is open now; else why it is not, as a sentence.</returns>
     Task<string?> HoldAsync(TimeSpan until, Configuration grantedBy);
 
+    /// <summary>Decides whether guests outlive the lease; null if they never do.</summary>
+    FreezeKeeper? Freeze => null;
+
+    /// <summary>Has the watchdog fed beyond the lease. The gate stays closed.</summary>
+    /// <param name="until">The end of the extension on CLOCK_BOOTTIME.</param>
+    Task ExtendAsync(TimeSpan until) => Task.CompletedTask;
+
     /// <summary>The disarming under which guests live here without a lease; null where they go by it.</summary>
     long? LeaseFreeSince { get; }
 

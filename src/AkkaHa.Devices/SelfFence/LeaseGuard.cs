@@ -9,6 +9,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     private const long NanosPerTick = 100;
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FrozenSleep = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock _state = new();
 
@@ -42,10 +43,13 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     /// <param name="bootTime">CLOCK_BOOTTIME.</param>
     /// <param name="time">Timers.</param>
     /// <param name="tell">Told what people should read.</param>
+    /// <param name="freeze">Decides whether guests outlive the lease; null if they never do.</param>
     public LeaseGuard(
-        Boot boot, LeaseTerms terms, IVmHost vmHost, LeaseFile file, IDeadlineFeeder? feeder, Func<TimeSpan> bootTime, TimeProvider time, Action<string> tell)
+        Boot boot, LeaseTerms terms, IVmHost vmHost, LeaseFile file, IDeadlineFeeder? feeder, Func<TimeSpan> bootTime, TimeProvider time, Action<string> tell,
+        FreezeKeeper? freeze = null)
     {
         Boot = boot;
+        Freeze = freeze;
         _terms = terms;
         _ttl = terms.NodeTtl;
         _vmHost = vmHost;
@@ -63,6 +67,9 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
 
     /// <inheritdoc />
     public Boot Boot { get; }
+
+    /// <inheritdoc />
+    public FreezeKeeper? Freeze { get; }
 
     /// <inheritdoc />
     public LeaseTerms Terms
@@ -93,6 +100,22 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         try
         {
             return await PutIntoForceAsync(until).ConfigureAwait(false);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    /// <inheritdoc />
+    public async Task ExtendAsync(TimeSpan until)
+    {
+        // If another deadline is being sent, the next heartbeat follows soon enough.
+        if (_feeder is null || !await _turn.WaitAsync(FrozenSleep).ConfigureAwait(false))
+            return;
+        try
+        {
+            await _feeder.SendDeadlineAsync(Math.Max(until.Ticks, Until.Ticks) * NanosPerTick).ConfigureAwait(false);
         }
         finally
         {
@@ -195,6 +218,8 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     {
         lock (_state)
         {
+            while (Freeze?.Notices.KilledAtStart.TryDequeue(out var copy) == true)
+                _killedBeforeFirstLease.Add(copy);
             List<string> killed = [.. _killedBeforeFirstLease];
             _killedBeforeFirstLease.Clear();
             return killed;
@@ -253,7 +278,10 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
                 return;
             }
 
-            _ = Enforce();
+            if (!_retired && Freeze is { KeepsGuests: true })
+                _timer.Change(FrozenSleep, Timeout.InfiniteTimeSpan);
+            else
+                _ = Enforce();
         }
     }
 
@@ -276,6 +304,8 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     private async Task EndAllAsync(Task<GateClosed> closing)
     {
         var isBeforeFirstLease = Until == _endedBefore;
+        var reason = Freeze?.StopReason;
+        var reported = new HashSet<string>(StringComparer.Ordinal);
         while (true)
         {
             var closed = await closing.ConfigureAwait(false);
@@ -283,6 +313,8 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
                 _tell($"{Boot.Node}: {closed.Detail}{(closed.Killed.Count > 0 ? $" ({string.Join(", ", closed.Killed)})" : "")}");
             lock (_state)
                 _killedBeforeFirstLease.UnionWith(isBeforeFirstLease ? closed.Killed : []);
+            foreach (var guest in isBeforeFirstLease ? [] : closed.Killed.Where(reported.Add))
+                Freeze?.Notices.Killed.Enqueue((guest, reason!));
             if (closed.HaveGuestsEnded)
                 return;
             closing = CloseAsync("the lease of this node has ended");

@@ -5,6 +5,8 @@ using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Watchdog;
 
@@ -26,6 +28,8 @@ public sealed class WatchdogFeeder : IDisposable
     private readonly KnownRecords _records;
     private TimeSpan _leaseLimit;
     private long _deadlineNanos;
+    private long _extensionNanos;
+    private TimeSpan? _daemonHeardAt;
     private FeedDecision _last;
     private LockFile? _lock;
     private CancellationTokenSource? _listening;
@@ -94,6 +98,7 @@ public sealed class WatchdogFeeder : IDisposable
         var thread = new Thread(FeedForEver) { IsBackground = true, Name = "watchdog", Priority = ThreadPriority.Highest };
 #pragma warning restore RS0030
         thread.Start();
+        _ = StandInAsync();
         await ListenAsync(Listen()).ConfigureAwait(false);
         while (!_ending.IsCancellationRequested)
         {
@@ -110,6 +115,31 @@ public sealed class WatchdogFeeder : IDisposable
                 await Console.Error.WriteLineAsync(e.Message).ConfigureAwait(false);
                 _ending.Token.WaitHandle.WaitOne(_settings.FeedInterval);
             }
+        }
+    }
+
+    private async Task StandInAsync()
+    {
+#pragma warning disable RS0030 // The feeder is a process of its own, and is never simulated.
+        var time = TimeProvider.System;
+#pragma warning restore RS0030
+        var standIn = new DaemonStandIn(
+            new FreezeFile(_settings.RunDirectory),
+            path => new FileHeartbeatArea(new StorageDefinition(path, StorageType.Dir, path, IsShared: true), time),
+            HostClock.BootTime,
+            until =>
+            {
+                lock (_feeding)
+                    _extensionNanos = Math.Max(_extensionNanos, until.Ticks * TimeSpan.NanosecondsPerTick);
+            });
+        while (true)
+        {
+            await Task.Delay(FreezeKeeper.Interval, time, _ending.Token).ConfigureAwait(false);
+            TimeSpan? heardAt;
+            lock (_feeding)
+                heardAt = _daemonHeardAt;
+            if (heardAt is not null)
+                standIn.Tick(heardAt.Value);
         }
     }
 
@@ -158,7 +188,7 @@ public sealed class WatchdogFeeder : IDisposable
     private bool HasLease()
     {
         lock (_feeding)
-            return HostClock.BoottimeNanos() < _deadlineNanos;
+            return HostClock.BoottimeNanos() < Math.Max(_deadlineNanos, _extensionNanos);
     }
 
     private void StopListening()
@@ -180,7 +210,7 @@ public sealed class WatchdogFeeder : IDisposable
         {
             if (_ending.IsCancellationRequested)
                 return;
-            var decision = FeedDecision.Of(HostClock.BoottimeNanos(), _deadlineNanos, NoGuests);
+            var decision = FeedDecision.Of(HostClock.BoottimeNanos(), Math.Max(_deadlineNanos, _extensionNanos), NoGuests);
             // First, since a log that hangs must not stand between the decision and what follows from it.
             if (decision.IsFed)
                 _watchdog.Feed();
@@ -249,7 +279,7 @@ public sealed class WatchdogFeeder : IDisposable
                 if (deadline > limit)
                     return "refused: the deadline is further ahead than a lease can be";
                 lock (_feeding)
-                    _deadlineNanos = deadline;
+                    (_deadlineNanos, _daemonHeardAt) = (deadline, HostClock.BootTime());
                 _records.Leased();
                 return "ok";
             case ["limit", var text] when double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds) && seconds <= LongestLimit.TotalSeconds:

@@ -8,7 +8,7 @@ namespace AkkaHa.Lab.Drills;
 /// <summary>Breaks a node and demands that every VM runs again on the survivors, fenced first, in time, and once.</summary>
 internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan limit)
 {
-    private static readonly TimeSpan GiveUpAfter = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan GiveUpAfter = TimeSpan.FromSeconds(150);
 
     public async Task<DrillReport> Run(Action<string> tell, CancellationToken stop)
     {

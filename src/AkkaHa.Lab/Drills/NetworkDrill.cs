@@ -33,7 +33,7 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
             await Task.Delay(left, lab.Time, stop).ConfigureAwait(false);
         await network.ApplyAsync([], stop).ConfigureAwait(false);
         tell("the networks are whole again");
-        var after = await Demand(issues, s => lab.AllRun(s) && s.Nodes.All(n => victims.Contains(n.Name) || n.Condition == "online"), others, "all VMs to run with the networks whole", stop).ConfigureAwait(false);
+        var after = await Demand(issues, s => lab.AllRun(s) && s.Nodes.All(n => victims.Contains(n.Name) || n is { Condition: "online", IsReachable: true }), others, "all VMs to run with the networks whole", stop).ConfigureAwait(false);
         var vms = await writes.ConfigureAwait(false);
         var owners = after?.Resources.Where(r => r.Node is not null).ToDictionary(r => r.Id, r => r.Node!.Value) ?? [];
         await StillWritten(issues, stop).ConfigureAwait(false);

@@ -26,6 +26,8 @@ internal sealed record NetworkFault(
             (plan, _) => [.. ClusterLinks.Select(link => new LinkFault(link, Numbers(plan.Nodes), Numbers(plan.Nodes), LossPercent: 30))]),
         new("switch-off", "Lose the switch of the first cluster link for 20 s.", TimeSpan.FromSeconds(20), 0,
             (plan, _) => [new LinkFault(LabLink.Cluster, Numbers(plan.Nodes), Numbers(plan.Nodes))]),
+        new("switch-reboot", "Lose both cluster links of all nodes for 20 s; the disks stay reachable.", TimeSpan.FromSeconds(20), 0,
+            (plan, _) => [.. ClusterLinks.Select(link => new LinkFault(link, Numbers(plan.Nodes), Numbers(plan.Nodes)))]),
     ];
 
     private static ImmutableList<LabLink> ClusterLinks => [LabLink.Cluster, LabLink.Second];

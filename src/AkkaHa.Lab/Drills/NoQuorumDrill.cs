@@ -5,7 +5,7 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Lab.Drills;
 
 /// <summary>
-/// Cuts the power of all nodes but a minority and demands that the rest starts nothing, says why, and has killed what it ran when its lease has ended.
+/// Cuts the power of all nodes but a minority and demands that the rest starts nothing, says why, and keeps its guests running.
 /// </summary>
 /// <param name="lab">The lab.</param>
 /// <param name="watch">How long to look on after the loss of the majority was told; longer than a lease.</param>
@@ -47,8 +47,8 @@ internal sealed class NoQuorumDrill(LabCluster lab, TimeSpan watch)
             timeline = timeline.Add(told);
         foreach (var moment in timeline.Where(m => m.Event is EventKinds.ResourcePlaced or EventKinds.FenceStarted))
             issues.Add($"{survivor} acted without quorum: {moment.Text}");
-        foreach (var vm in await CanaryWitness.WrittenOn(lab, stop).ConfigureAwait(false))
-            issues.Add($"{vm} still runs on {survivor}, whose lease has ended without a majority to renew it");
+        foreach (var vm in own.Except(await CanaryWitness.WrittenOn(lab, stop).ConfigureAwait(false)))
+            issues.Add($"{vm} has stopped, although {survivor} is healthy");
         var (conflicts, wrong) = await CanaryWitness.Question(lab, ImmutableDictionary<ResourceId, NodeName>.Empty, stop).ConfigureAwait(false);
         issues.AddRange(wrong);
         return new DrillReport
@@ -56,7 +56,7 @@ internal sealed class NoQuorumDrill(LabCluster lab, TimeSpan watch)
             Drill = "no-quorum",
             Date = struckAt,
             Method = "SIGKILL of all machines but one",
-            Expected = $"{survivor} starts and fences nothing, kills what it runs when its lease ends, and its status says that it has no quorum",
+            Expected = $"{survivor} starts and fences nothing, keeps its guests running, and its status says that it has no quorum",
             Hypervisor = lab.Plan.Hypervisor,
             FenceDevice = lab.Plan.FenceDevice,
             Timeline = timeline,

@@ -17,7 +17,11 @@ internal static class LeaseSettingsReader
         if (lease.Refuse() is { } reason)
             throw section.Wrong("node-ttl", $"does not fit: {reason}");
         var restart = Of("restart-ttl", 500);
-        return lease with { RestartTtl = restart > lease.NodeTtl ? restart : lease.NodeTtl };
+        return lease with
+        {
+            RestartTtl = restart > lease.NodeTtl ? restart : lease.NodeTtl,
+            Freezes = section.Choice("on-quorum-loss", "freeze", "stop") == "freeze",
+        };
     }
 
     public static WatchdogSettings Watchdog(Section section, TimingSettings timing)

@@ -187,6 +187,11 @@ public sealed record TimingSettings(
     /// <summary>For how long after its own host's boot a CRM waits for nodes that it has not seen yet.</summary>
     public TimeSpan BootGrace { get; init; } = TimeSpan.FromMinutes(5);
 
+    /// <summary>How long a node that may have power can be silent before it is declared lost.</summary>
+    public TimeSpan SilentGrace { get; init; } = TimeSpan.FromSeconds(15);
+
+    internal bool IsRejoinGraceExplicit { get; init; }
+
     /// <summary>How long a node may stand still without being taken for dead.</summary>
     public TimeSpan FreezeTolerance { get; init; } = TimeSpan.FromSeconds(2);
 }
@@ -280,6 +285,12 @@ public sealed record NodeSettings
 
     /// <summary>How many nodes lost at once are fenced by devices without an operator's word; 0 for any number.</summary>
     public int FenceStormLimit { get; init; } = 4;
+
+    /// <summary>Whether a node that is alive outside the cluster is fenced, instead of only being reported.</summary>
+    public bool FencesIsolatedNodes { get; init; } = true;
+
+    /// <summary>How long a crashed daemon, or a node that is late after a loss of quorum, has to return.</summary>
+    internal TimeSpan ReturnGrace => Timing.IsRejoinGraceExplicit ? Timing.RejoinGrace : Lease.RestartTtl;
 
     /// <summary>The nodes that are switched on again once they were fenced.</summary>
     public ImmutableSortedSet<NodeName> SwitchedOnAgain { get; init; } = [];

@@ -90,6 +90,7 @@ public static class SettingsReader
             FlapLimit = root.Number("flap-limit", 0, Quarantine.MaxLosses),
             SwitchedOnAgain = FenceSettingsReader.SwitchedOnAgain(root),
             FenceStormLimit = root.Child("fencing").Number("storm-limit", 0, 1000),
+            FencesIsolatedNodes = root.Child("fencing").Choice("isolated-node", "fence", "alert") == "fence",
             Lease = LeaseSettingsReader.Lease(root.Child("lease"), timing),
             Watchdog = LeaseSettingsReader.Watchdog(root.Child("watchdog"), timing),
             Network = NetworkSettingsReader.Network(root.Child("network"), timing),
@@ -284,9 +285,19 @@ public static class SettingsReader
     private static TimingSettings Timing(Section section)
     {
         TimeSpan Of(string key, int minMilliseconds) => section.Duration(key, TimeSpan.FromMilliseconds(minMilliseconds), Hour);
+        TimeSpan? Explicit(string key) => section.DurationOrAuto(key, TimeSpan.FromMilliseconds(100), Hour);
+        var (pause, stable, rejoin) = (Explicit("acceptable-pause"), Explicit("stable-after"), Explicit("rejoin-grace"));
         var timing = new TimingSettings(
-            Of("heartbeat-interval", 50), Of("acceptable-pause", 100), Of("stable-after", 100), Of("gossip-interval", 50),
-            Of("rejoin-grace", 100), Of("authority-ttl", 100), Of("stop-timeout", 1000), Of("quorum-timeout", 1000));
-        return timing with { FreezeTolerance = section.Duration("freeze-tolerance", TimeSpan.Zero, Hour), BootGrace = section.Duration("boot-grace", TimeSpan.Zero, Hour) };
+            Of("heartbeat-interval", 50), pause ?? TimeSpan.FromSeconds(2), stable ?? TimeSpan.FromSeconds(2), Of("gossip-interval", 50),
+            rejoin ?? TimeSpan.FromSeconds(10), Of("authority-ttl", 100), Of("stop-timeout", 1000), Of("quorum-timeout", 1000));
+        // A file that sets the detection times has chosen when a silent node is fenced.
+        var grace = pause is null && stable is null ? timing.SilentGrace : TimeSpan.Zero;
+        return timing with
+        {
+            FreezeTolerance = section.Duration("freeze-tolerance", TimeSpan.Zero, Hour),
+            BootGrace = section.Duration("boot-grace", TimeSpan.Zero, Hour),
+            SilentGrace = section.DurationOrAuto("silent-grace", TimeSpan.Zero, Hour) ?? grace,
+            IsRejoinGraceExplicit = rejoin is not null,
+        };
     }
 }

@@ -138,6 +138,15 @@ public static class EventKinds
     /// <summary>A node had to kill a guest: its lease had ended, or the guest did not shut down in time.</summary>
     public const string GuestKilled = "guest-killed";
 
+    /// <summary>A node has no quorum. Of the nodes that see each other on a storage, only one records this.</summary>
+    public const string QuorumLost = "quorum-lost";
+
+    /// <summary>A node has no lease, and keeps its guests running.</summary>
+    public const string NodeFrozen = "node-frozen";
+
+    /// <summary>A node that had no quorum has a lease again.</summary>
+    public const string NodeResumed = "node-resumed";
+
     /// <summary>A guest was away for longer than it is promised.</summary>
     public const string RecoverySlow = "recovery-slow";
 
@@ -240,6 +249,9 @@ public static class EventKinds
             GuestReset,
             GuestHung,
             GuestKilled,
+            QuorumLost,
+            NodeFrozen,
+            NodeResumed,
             RecoverySlow,
             GuestUnchecked,
             StorageDown,

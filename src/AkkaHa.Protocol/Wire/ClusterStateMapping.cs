@@ -84,6 +84,8 @@ internal static class ClusterStateMapping
             ProvenIndex = node.ProvenIndex,
             Terms = node.Terms.ToWire(),
             TermsIndex = node.TermsIndex,
+            Freeze = node.Freeze?.ToWire(),
+            HeartbeatSlot = node.HeartbeatSlot,
             Fence = node.Fence is { } fence
                 ? new FenceAttemptPb { Boot = fence.Boot.ToWire(), StartedIndex = fence.StartedIndex, Open = fence.Open }
                 : null,
@@ -129,6 +131,8 @@ internal static class ClusterStateMapping
             Losses = [.. wire.LossesTicks.Select(TimeMapping.Time)],
             Terms = wire.Terms.FromWire(),
             TermsIndex = wire.TermsIndex,
+            Freeze = wire.Freeze?.FromWire(),
+            HeartbeatSlot = wire.HeartbeatSlot,
             LeaseFreeSince = wire.HasLeaseFreeSince ? wire.LeaseFreeSince : null,
             DenialIndex = wire.HasDenialIndex ? wire.DenialIndex : null,
             Fence = wire.Fence is { } fence ? new FenceAttempt(fence.Boot.FromWire(), fence.StartedIndex, fence.Open) : null,

@@ -14,6 +14,7 @@ internal static class LeaseMapping
         Codec.Of<LeaseAnswer, LeaseAnswerPb>("lease.answer", ToWire, LeaseAnswerPb.Parser, FromWire),
         Codec.Of<BoundQuestion, BoundQuestionPb>("bound.ask", ToWire, BoundQuestionPb.Parser, FromWire),
         Codec.Of<BoundAnswer, BoundAnswerPb>("bound.answer", ToWire, BoundAnswerPb.Parser, FromWire),
+        FreezeMapping.Permit,
     ];
 
     public static LeaseTermsPb ToWire(this LeaseTerms terms)
@@ -42,6 +43,8 @@ internal static class LeaseMapping
             Configuration = m.Configuration?.ToWire(),
             Promised = m.Promised.ToWire(),
             NodeTtlTicks = m.NodeTtl.Ticks,
+            KnowsFreeze = m.KnowsFreeze,
+            DeniedAsOf = m.DeniedAsOf?.ToWire(),
         };
         wire.Earlier.AddRange(m.Earlier.Select(c => c.ToWire()));
         if (m.RestartsAt is { } at)
@@ -54,6 +57,8 @@ internal static class LeaseMapping
     {
         Earlier = [.. w.Earlier.Select(c => c.FromWire())],
         NodeTtl = TimeSpan.FromTicks(w.NodeTtlTicks),
+        KnowsFreeze = w.KnowsFreeze,
+        DeniedAsOf = w.DeniedAsOf?.FromWire(),
         RestartsAt = w.HasRestartsAtTicks ? TimeSpan.FromTicks(w.RestartsAtTicks) : null,
     };
 
@@ -63,15 +68,21 @@ internal static class LeaseMapping
         DenialIndex = m.DenialIndex,
         Configuration = new ConfigurationVersionPb { Generation = m.Configuration.Generation, Index = m.Configuration.Index },
         Epoch = m.Epoch.ToWire(),
+        CountsStorage = m.CountsStorage,
     };
 
     private static BoundQuestion FromWire(BoundQuestionPb? w) => w?.Configuration is null
         ? throw ModelMapping.Missing("question")
-        : new BoundQuestion(w.Boot.FromWire(), w.DenialIndex, new ConfigurationVersion(w.Configuration.Generation, w.Configuration.Index), w.Epoch.FromWire());
+        : new BoundQuestion(w.Boot.FromWire(), w.DenialIndex, new ConfigurationVersion(w.Configuration.Generation, w.Configuration.Index), w.Epoch.FromWire())
+        {
+            CountsStorage = w.CountsStorage,
+        };
 
     private static BoundAnswerPb ToWire(BoundAnswer m)
     {
-        var wire = new BoundAnswerPb { From = m.From.ToWire(), Question = ToWire(m.Question) };
+        var wire = new BoundAnswerPb { From = m.From.ToWire(), Question = ToWire(m.Question), HasEnded = m.HasEnded };
+        if (m.StorageRemaining is { } storage)
+            wire.StorageRemainingTicks = storage.Ticks;
         if (m.Remaining is { } remaining)
             wire.RemainingTicks = remaining.Ticks;
         if (m.LeaseLeft is { } lease)
@@ -85,6 +96,8 @@ internal static class LeaseMapping
         w.From.FromWire(), FromWire(w.Question), TimeMapping.Duration(w.HasRemainingTicks, w.RemainingTicks), w.HasReason ? w.Reason : null)
     {
         LeaseLeft = TimeMapping.Duration(w.HasLeaseLeftTicks, w.LeaseLeftTicks),
+        StorageRemaining = TimeMapping.Duration(w.HasStorageRemainingTicks, w.StorageRemainingTicks),
+        HasEnded = w.HasEnded,
     };
 
     private static VoterIdentityPb ToWire(this VoterIdentity voter) =>

@@ -2,6 +2,7 @@ using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.SelfFence;
+using AkkaHa.Node;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Devices;
@@ -14,6 +15,7 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
 {
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan StrangersPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FrozenPause = TimeSpan.FromMilliseconds(200);
 
     private readonly Machine _machine;
     private readonly SimulatedVmHost _vmHost;
@@ -36,9 +38,19 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
         _endedBefore = machine.LeaseUntil <= machine.BootTime ? machine.LeaseUntil : null;
         machine.Watchdog.SendDeadline(machine.LeaseUntil);
         process.Post(_ => Look(), null);
+
+        var world = machine.World;
+        string[] storages = world.Settings.HasSecondStorage ? [SimulatedHeartbeatArea.First, SimulatedHeartbeatArea.Second]
+            : world.Settings.HasHeartbeatArea ? [SimulatedHeartbeatArea.First] : [];
+        var areas = storages.Select(name => new SimulatedHeartbeatArea(machine, process, name));
+        var settings = FreezeSetup.Of(world.Configuration.SettingsOf(machine.Name), Boot, terms) with { Directories = storages };
+        Freeze = new FreezeKeeper(settings, machine.FreezeStore, new(areas, () => Now, machine.Chance.NextGuid), () => Now);
+        process.Post(_ => Tick(new FrozenGuests(Freeze, this, vmHost, () => Now)), null);
     }
 
     public Boot Boot { get; }
+
+    public FreezeKeeper Freeze { get; }
 
     public LeaseTerms Terms { get; private set; }
 
@@ -59,6 +71,12 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
         _machine.Watchdog.SendDeadline(_machine.LeaseUntil);
         LookLater();
         return Task.FromResult(_vmHost.OpenGate(until) ? null : $"{Boot.Node}: the gate of its VM host stays closed.");
+    }
+
+    public Task ExtendAsync(TimeSpan until)
+    {
+        _machine.Watchdog.SendDeadline(until > Until ? until : Until);
+        return Task.CompletedTask;
     }
 
     public long? LeaseFreeSince => _machine.LeaseFreeSince;
@@ -114,6 +132,8 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
 
     public IReadOnlyList<string> TakeKilledBeforeFirstLease()
     {
+        while (Freeze.Notices.KilledAtStart.TryDequeue(out var copy))
+            _killedBeforeFirstLease.Add(copy);
         List<string> killed = [.. _killedBeforeFirstLease];
         _killedBeforeFirstLease.Clear();
         return killed;
@@ -123,6 +143,12 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
     {
         _machine.Watchdog.Disarm();
         return Task.CompletedTask;
+    }
+
+    private void Tick(FrozenGuests guests)
+    {
+        _ = _process.Run(guests.TickAsync);
+        _process.After(FreezeKeeper.Interval, () => Tick(guests));
     }
 
     private void LookLater()
@@ -173,6 +199,12 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
             return;
         }
 
+        if (!_retired && Freeze.KeepsGuests)
+        {
+            _process.After(FrozenPause, Look);
+            return;
+        }
+
         _enforcing = true;
         _ = _process.Run(async () =>
         {
@@ -181,6 +213,8 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
             {
                 closed = await _vmHost.CloseGateAsync("the lease of this node has ended", KillTimeout);
                 _killedBeforeFirstLease.AddRange(_machine.LeaseUntil == _endedBefore ? closed.Killed : []);
+                foreach (var guest in _machine.LeaseUntil == _endedBefore ? [] : closed.Killed)
+                    Freeze.Notices.Killed.Enqueue((guest, Freeze.StopReason));
             }
             while (!closed.AllDead);
             _enforcing = false;

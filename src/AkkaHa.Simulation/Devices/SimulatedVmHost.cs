@@ -226,6 +226,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             foreach (var guest in machine.Guests.Values.ToList())
             {
                 killed.Add(guest.Definition.GuestName);
+                World.Oracles.Availability.GateKills(machine, guest);
                 await KillAsync(guest.Id, CancellationToken.None);
             }
 

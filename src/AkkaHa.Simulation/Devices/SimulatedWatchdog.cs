@@ -1,3 +1,4 @@
+using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Watchdog;
 using AkkaHa.Simulation.World;
 
@@ -13,6 +14,9 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
     private TimeSpan _interval;
     private TimeSpan _armedAt;
     private TimeSpan _deadline;
+    private TimeSpan _extension;
+    private TimeSpan _daemonHeardAt;
+    private DaemonStandIn? _standIn;
     private bool _starves;
     private int _life;
     private int _looks;
@@ -28,7 +32,11 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
         _timeout = timeout;
         _interval = FeederSettings.FeedIntervalOf(timeout);
         _armedAt = machine.World.Elapsed;
-        _deadline = TimeSpan.Zero;
+        _deadline = _extension = _daemonHeardAt = TimeSpan.Zero;
+        var boot = machine.Boot;
+        StandIn(_standIn = new DaemonStandIn(
+            machine.FreezeStore, name => new SimulatedHeartbeatArea(machine, loop, name), () => machine.BootTime,
+            until => _extension = machine.Boot == boot && until > _extension ? until : _extension));
         _starves = false;
         LookAfter(_interval);
     }
@@ -38,6 +46,7 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
     {
         var isCut = until < _deadline;
         _deadline = until;
+        _daemonHeardAt = machine.BootTime;
         // The next look is where the longer lease would have ended.
         if (isCut && IsArmed)
             LookAfter(TimeSpan.Zero);
@@ -68,12 +77,22 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
         LookAfter(TimeSpan.Zero);
     }
 
+    private void StandIn(DaemonStandIn standIn) => loop.After(FreezeKeeper.Interval, () => loop.Run(() =>
+    {
+        if (!IsArmed || standIn != _standIn)
+            return Task.CompletedTask;
+        if (!machine.IsPaused)
+            standIn.Tick(_daemonHeardAt);
+        StandIn(standIn);
+        return Task.CompletedTask;
+    }));
+
     private void Look()
     {
         var now = machine.BootTime;
         if (machine.IsPaused)
             return;
-        var decision = FeedDecision.Of(now.Ticks * 100, _deadline.Ticks * 100, () => machine.Guests.Count == 0);
+        var decision = FeedDecision.Of(now.Ticks * 100, Math.Max(_deadline.Ticks, _extension.Ticks) * 100, () => machine.Guests.Count == 0);
         if (!decision.IsFed)
         {
             Starve();
@@ -101,8 +120,10 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
         var life = ++_life;
         loop.After(fires - machine.World.Elapsed, () =>
         {
-            if (life == _life)
-                machine.Reset("its watchdog was not fed");
+            if (life != _life)
+                return;
+            machine.World.Oracles.Availability.WatchdogFires(machine);
+            machine.Reset("its watchdog was not fed");
         });
     }
 

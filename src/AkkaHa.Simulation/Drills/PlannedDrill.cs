@@ -59,6 +59,8 @@ public static class PlannedDrill
             && world.Oracles.Violation is null)
             throw new FormatException($"The copy does not come to rest: {client.Status(other)?.WaitsFor}");
 
+        // The new daemons first have to see each other's storage heartbeats.
+        world.RunFor(TimeSpan.FromSeconds(10));
         // What was taken out of HA's care runs on, and nobody starts it elsewhere.
         var hit = world.Machine(node).Guests.Keys.Where(id => content.State.Resources.GetValueOrDefault(id) is { Removed: false }).ToImmutableArray();
         var again = new Dictionary<ResourceId, double>();

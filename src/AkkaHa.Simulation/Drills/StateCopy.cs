@@ -33,6 +33,7 @@ internal static class StateCopy
             Nodes = [.. settings.Nodes.Keys],
             Arbiters = settings.Arbiters,
             Live = live,
+            HasHeartbeatArea = state.Nodes.Values.Any(node => node.Freeze is { Areas.IsEmpty: false }),
             MemoryOf = state.Nodes.ToImmutableSortedDictionary(n => n.Key, n => n.Value.MemoryMib),
             Fenceable = [.. settings.FenceLevels.Where(n => !n.Value.IsEmpty).Select(n => n.Key)],
             GuestStopMax = TimeSpan.FromSeconds(10),

@@ -30,6 +30,7 @@ internal sealed class FaultInjector(SimulatedWorld world)
             return;
         world.Trace.Add("FAULT", fault.ToString());
         Injected[fault.Kind] = Injected.GetValueOrDefault(fault.Kind) + 1;
+        world.Oracles.Availability.Disturbed(fault.Kind);
         var end = Begin(fault);
         world.Loop.After(TimeSpan.FromSeconds(fault.LastsSeconds), () =>
         {
@@ -80,6 +81,7 @@ internal sealed class FaultInjector(SimulatedWorld world)
                 return null;
             case FaultKind.RecordsLost:
                 machine.CrashDaemon(TimeSpan.FromSeconds(fault.LastsSeconds));
+                machine.FreezeStore.Clear();
                 // A copy that came by hand never had a record; the hypervisor shows it for what it is.
                 foreach (var guest in machine.Guests.Values.Where(g => g.Token > Token.None))
                     guest.IsForgotten = true;

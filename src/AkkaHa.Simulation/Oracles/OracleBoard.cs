@@ -36,6 +36,7 @@ internal sealed class OracleBoard
         _log = new LogOracle(this);
         Outages = new OutageRecord(world);
         Blockers = new BlockerOracle(this, world);
+        Availability = new AvailabilityOracle(this, world);
         // What the product itself holds for impossible is a finding, too.
         InvariantViolation.WitnessedBy(text => Violated("invariant", text));
     }
@@ -53,6 +54,8 @@ internal sealed class OracleBoard
     public ClusterState State => _mayRun.State;
 
     public OutageRecord Outages { get; }
+
+    public AvailabilityOracle Availability { get; }
 
     /// <summary>Told of every entry as soon as a majority of the voters has it on disk.</summary>
     public Action<LogEntry>? OnCommitted { get; set; }
@@ -115,6 +118,7 @@ internal sealed class OracleBoard
     {
         _quorum.TopologyChanged();
         _selfFence.TopologyChanged();
+        Availability.Disturbed();
     }
 
     /// <summary>A step of the run is over: some rules are broken by what does not happen.</summary>
@@ -150,6 +154,8 @@ internal sealed class OracleBoard
         if (++_commits > MostCommits + (MostCommitsForEach * _log.Requested.Count))
             Violated("L1", FormattableString.Invariant($"{_commits} entries were committed within {CommitWindow.TotalSeconds} s, the last one: {Short(entry.Command)}"));
         OnCommitted?.Invoke(entry);
+        if (entry.Command is LoseNode loss)
+            Availability.Lost(loss);
         switch (entry.Command)
         {
             case ProveBoot proven:

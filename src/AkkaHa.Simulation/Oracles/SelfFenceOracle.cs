@@ -1,5 +1,6 @@
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Oracles;
@@ -18,6 +19,7 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
     private readonly Dictionary<(NodeName From, NodeName To), TimeSpan> _openUntil = [];
     private readonly Dictionary<NodeName, TimeSpan> _excusedUntil = [];
     private readonly Dictionary<NodeName, TimeSpan> _withEarlierVotersUntil = [];
+    private readonly HashSet<Boot> _freezing = [];
     private HashSet<(NodeName From, NodeName To)> _open = [];
     private List<NodeName> _voters = [];
     private TimeSpan _nextLook;
@@ -47,7 +49,7 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
         foreach (var machine in world.Machines.Values.Where(m => m.Guests.Count > 0))
         {
             board.Checked();
-            if (IsExcused(machine))
+            if (IsExcused(machine) || MayFreeze(machine))
                 _excusedUntil[machine.Name] = world.Elapsed;
             var settings = world.Configuration.SettingsOf(machine.Name);
             // Twice, as many drivers reset only when their timer has run out twice.
@@ -60,6 +62,21 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
                     $"{machine.Name} runs {string.Join(", ", machine.Guests.Keys)}, {alone.TotalSeconds:0.0} s after a majority of the votes could last renew its lease."));
             }
         }
+    }
+
+    /// <summary>
+    /// Guests outlive the lease only on committed terms, and with a watchdog only while the storage is reachable. That
+    /// they end before a proof is checked by <see cref="WriterOracle"/>.
+    /// </summary>
+    private bool MayFreeze(Machine machine)
+    {
+        var node = board.State.Nodes.GetValueOrDefault(machine.Name);
+        // A restore can take committed terms out of the log again.
+        if (node is { Freeze.KeepsGuests: true } && node.Admitted == machine.Boot)
+            _freezing.Add(machine.Boot);
+        var reachesStorage = machine.Storage == StorageState.Sound
+            || (world.Settings.HasSecondStorage && machine.SecondStorage == StorageState.Sound);
+        return _freezing.Contains(machine.Boot) && (!machine.Watchdog.IsArmed || reachesStorage);
     }
 
     /// <summary>Disarmed guests need no lease, one for a restart is longer, and without a watchdog there must be somebody who can kill them.</summary>

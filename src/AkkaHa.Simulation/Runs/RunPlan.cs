@@ -59,6 +59,9 @@ public sealed record RunPlan
     /// <summary>Whether the machines look at the storage that the disks are on.</summary>
     public bool HasStorage { get; init; }
 
+    /// <summary>Settings under which even a short fault gets a node fenced.</summary>
+    internal const string NoGrace = "timing { silent-grace = 0s, rejoin-grace = 10s }";
+
     /// <summary>Whether a guest that migrates ends on its source as soon as all of it has arrived, as with libvirt.</summary>
     public bool SourcesEndEarly { get; init; }
 

@@ -137,6 +137,7 @@ internal sealed class Daemon
             HostProbe = new SimulatedHostProbe(_machine, _devices),
             DiskSight = new SimulatedDiskSight(_machine, _devices),
             Faults = new SimulatedNodeFaults(_machine),
+            Alert = new SimulatedAlert(world, settings.Alerts!.Events),
         };
         if (world.Settings.HasStorage)
             node = node with { Storages = [new SimulatedStorageProbe(_machine, _devices)] };

@@ -109,6 +109,10 @@ internal sealed class Machine
     /// <summary>How it sees the shared storage.</summary>
     public StorageState Storage { get; set; }
 
+    public StorageState SecondStorage { get; set; }
+
+    public SimulatedFreezeStore FreezeStore { get; } = new();
+
     public bool StartsFail { get; set; }
 
     public bool StopsHang { get; set; }
@@ -177,6 +181,7 @@ internal sealed class Machine
         _lastBoottime = 0;
         LeaseUntil = TimeSpan.Zero;
         LeaseFreeSince = null;
+        FreezeStore.Clear();
         Departures = Departures.Clear();
         IsRestarting = false;
         World.Network.PowerOn(Name.Value);

@@ -52,6 +52,9 @@ internal sealed class SimulatedWorld
 
     public OracleBoard Oracles { get; }
 
+    /// <summary>The content of the heartbeat areas by storage.</summary>
+    public Dictionary<string, byte[]> HeartbeatAreas { get; } = [];
+
     public ImmutableSortedDictionary<NodeName, Machine> Machines { get; }
 
     public TimeSpan Elapsed => EventLoop.Elapsed;
@@ -130,6 +133,7 @@ internal sealed class SimulatedWorld
     private bool IsOver()
     {
         Oracles.Stepped();
+        Oracles.Availability.Look();
         return Oracles.Violation is not null || Settings.Stop.IsCancellationRequested;
     }
 }

@@ -38,6 +38,7 @@ internal sealed class WorldConfiguration
                 akkaha {
                   node = {{name}}
                   data-directory = /nowhere
+                  alerts.command = ["/bin/true"]
                   nodes { {{nodes}} }
                   # Hosts boot within some seconds here.
                   timing.boot-grace = 20s

@@ -34,6 +34,12 @@ internal sealed record WorldSettings
     /// <summary>Whether the machines look at the storage that the disks are on.</summary>
     public bool HasStorage { get; init; }
 
+    /// <summary>Whether they also share a second storage, which holds only a heartbeat area.</summary>
+    public bool HasSecondStorage { get; init; }
+
+    /// <summary>Whether they have a heartbeat area even if they probe no storage.</summary>
+    public bool HasHeartbeatArea { get => field || HasStorage; init; }
+
     /// <summary>Whether a guest that migrates ends on its source as soon as all of it has arrived, as with libvirt.</summary>
     public bool SourcesEndEarly { get; init; }
 

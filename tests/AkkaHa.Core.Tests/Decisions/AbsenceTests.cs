@@ -31,6 +31,6 @@ public class AbsenceTests
         var downed = new Absence(TimeSpan.FromSeconds(99), Downed: false);
 
         Assert.Equal(downed, Absence.OfRemoved(_now, _silent, wasDown: true, downed));
-        Assert.Equal(downed with { Downed = true }, Absence.OfRemoved(_now, _silent with { IsWithoutPower = true }, wasDown: true, downed));
+        Assert.Equal(downed with { Downed = true, IsWithoutPower = true }, Absence.OfRemoved(_now, _silent with { IsWithoutPower = true }, wasDown: true, downed));
     }
 }

@@ -9,7 +9,7 @@ namespace AkkaHa.Core.Tests.Leases;
 /// <summary>pve3 is denied by entry 9. All three nodes vote.</summary>
 public sealed class BoundPursuitTests
 {
-    private static readonly BoundCase _pve3 = new(new Boot(Cluster.Node(3), new BootId("b1")), 9, LeaseTerms.None);
+    private static readonly BoundCase _pve3 = new(new Boot(Cluster.Node(3), new BootId("b1")), 9, LeaseTerms.None with { IsArmed = true });
     private static readonly Configuration _voters = new(1, 0, Enumerable.Range(1, 3).Select(Cluster.Node).ToImmutableSortedDictionary(n => n, n => new Voter(n, Guid.Empty, 1)));
 
     private readonly List<BoundQuestion> _asked = [];

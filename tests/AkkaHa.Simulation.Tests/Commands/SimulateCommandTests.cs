@@ -24,7 +24,8 @@ public sealed class SimulateCommandTests
     }
 
     [SimulatedTheory]
-    [InlineData("", 1)]
+    [InlineData("", 0)]
+    [InlineData("akkaha.timing.silent-grace = 0s", 1)]
     [InlineData("akkaha.timing { acceptable-pause = 8s, stable-after = 5s, rejoin-grace = 30s, quorum-timeout = 30s }, akkaha.lease.node-ttl = 30s", 0)]
     public void False_alarms_are_counted_with_the_times_that_the_whole_file_of_a_node_includes(string times, int fenced)
     {

@@ -20,13 +20,16 @@ internal sealed class Mistake : IDisposable
     }
 
     /// <summary>All that are known.</summary>
-    public static IReadOnlyList<string> Names { get; } = [.. typeof(Mistakes).GetNestedTypes().Select(t => t.Name)];
+    public static IReadOnlyList<string> Names { get; } = [.. Types.Select(t => t.Name)];
+
+    private static IEnumerable<Type> Types =>
+        [.. typeof(Mistakes).GetNestedTypes(), .. typeof(FreezeMistakes).GetNestedTypes()];
 
     /// <summary>Makes a mistake from now on.</summary>
     /// <exception cref="HarmonyException">The rule that it breaks has another name now.</exception>
     public static IDisposable Make(string name)
     {
-        _harmony.CreateClassProcessor(typeof(Mistakes).GetNestedType(name)).Patch();
+        _harmony.CreateClassProcessor(Types.Single(t => t.Name == name)).Patch();
         return new Mistake();
     }
 

@@ -19,6 +19,7 @@ internal static class MutationPlans
         var hit = Swarm.Node(chance.Between(1, 3));
         var at = Round(Settled + (chance.NextDouble() * 4));
         var plan = new RunPlan { Seed = seed, Nodes = 3, Vms = 4, SafetySeconds = 60, HasBmcs = false, HasWatchdogs = true, DriftPercent = 1 };
+        plan = plan with { Configuration = RunPlan.NoGrace };
         return mistake switch
         {
             nameof(Mistakes.NoFencing) => plan with { HasBmcs = true, HasWatchdogs = false, Faults = [new(FaultKind.Freeze, at, 30, [hit])] },

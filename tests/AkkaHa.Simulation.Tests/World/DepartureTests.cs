@@ -28,7 +28,7 @@ public sealed class DepartureTests
     [SimulatedFact]
     public void A_source_that_the_end_of_a_lease_kills_is_not_taken_for_the_guest()
     {
-        var cluster = new OneGuestCluster(hasBmcs: false);
+        var cluster = new OneGuestCluster(hasBmcs: false, shape: OneGuestCluster.WithoutFreeze);
         cluster.CutOff(cluster.Home.Name);
         (cluster.Guest.State, cluster.Guest.IsLeftPaused) = (RunState.Paused, true);
         Assert.True(cluster.World.RunUntil(() => !cluster.Runs, TimeSpan.FromSeconds(20)));
@@ -43,7 +43,7 @@ public sealed class DepartureTests
     [SimulatedFact]
     public void A_guest_that_was_cleared_and_runs_there_again_is_started_anew_when_the_end_of_a_lease_has_killed_it()
     {
-        var cluster = new OneGuestCluster(hasBmcs: false);
+        var cluster = new OneGuestCluster(hasBmcs: false, shape: OneGuestCluster.WithoutFreeze);
         cluster.Home.EndGuest(cluster.Guest, GuestExitReason.MigratedAway, "somebody has migrated it");
         AssertParked(cluster);
         cluster.Client.Submit(cluster.Other, new ClearError(OneGuestCluster.Vm));

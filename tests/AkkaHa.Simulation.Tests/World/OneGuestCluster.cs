@@ -44,6 +44,10 @@ internal sealed class OneGuestCluster
 
     public bool Runs => World.Machines.Values.Any(machine => machine.Guests.ContainsKey(Vm));
 
+    /// <summary>Makes nodes kill their guests when the lease ends.</summary>
+    public static WorldSettings WithoutFreeze(WorldSettings settings) =>
+        settings with { NodeConfiguration = $"{settings.NodeConfiguration}\nlease.on-quorum-loss = stop" };
+
     public void CutOff(NodeName node) => LinksOf(node).ForEach(link => World.Links.Cut(link.From, link.To));
 
     public void Reconnect(NodeName node) => LinksOf(node).ForEach(link => World.Links.Mend(link.From, link.To));

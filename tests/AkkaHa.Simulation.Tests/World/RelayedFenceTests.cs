@@ -15,7 +15,7 @@ public sealed class RelayedFenceTests
         var lost = cluster.World.Machines.Values.First(machine => machine != crm && machine != cluster.Home);
         crm.IsFencePathCut = true;
         lost.CrashDaemon(restartAfter: TimeSpan.FromHours(1));
-        Assert.True(cluster.World.RunUntil(() => cluster.World.Oracles.State.Nodes[lost.Name].Fence is { Open: true }, TimeSpan.FromSeconds(60)));
+        Assert.True(cluster.World.RunUntil(() => cluster.World.Oracles.State.Nodes[lost.Name].Fence is { Open: true }, TimeSpan.FromSeconds(90)));
         cluster.World.RunFor(TimeSpan.FromSeconds(12));
 
         if (comesBack)

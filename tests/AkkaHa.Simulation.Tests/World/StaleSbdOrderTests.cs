@@ -11,7 +11,7 @@ public sealed class StaleSbdOrderTests
         var (world, home) = (cluster.World, cluster.Home);
         home.Mailbox.IsReadable = false;
         cluster.CutOff(home.Name);
-        Assert.True(world.RunUntil(() => home.Mailbox.HasOrder && !cluster.Runs, TimeSpan.FromSeconds(60)));
+        Assert.True(world.RunUntil(() => home.Mailbox.HasOrder, TimeSpan.FromSeconds(60)));
         cluster.Reconnect(home.Name);
         Assert.True(world.RunUntil(() => world.Oracles.State.Nodes[home.Name].IsOnline && cluster.Runs, TimeSpan.FromSeconds(120)));
 

@@ -139,8 +139,10 @@ public static class Orders
     /// <summary>The lost boots whose death the passing of time can prove: those that were admitted with an armed watchdog, and go by their leases.</summary>
     public static ImmutableList<BoundCase> OpenBounds(ClusterState committed) =>
         [.. from node in committed.Nodes.Values
-            where node is { Condition: NodeCondition.Lost, DenialIndex: not null, Admitted: not null } && LostNodes.EndsByTime(node)
-            select new BoundCase(node.Admitted!.Value, node.DenialIndex!.Value, node.Terms)];
+            where node is { Condition: NodeCondition.Lost, DenialIndex: not null, Admitted: not null }
+            let hasAreas = node is { Freeze.Areas.IsEmpty: false, LeaseFreeSince: null }
+            where LostNodes.EndsByTime(node) || hasAreas
+            select new BoundCase(node.Admitted!.Value, node.DenialIndex!.Value, node.Terms) { HasAreas = hasAreas }];
 
     /// <summary>
     /// Members that report in a session that was given up: only a new one is believed, so their LRMs are asked to open one.

@@ -54,6 +54,10 @@ public static class Admissions
             {
                 yield return command;
             }
+            else if (FreezePermits.Proposal(state, node, report) is { } terms)
+            {
+                yield return terms;
+            }
         }
     }
 

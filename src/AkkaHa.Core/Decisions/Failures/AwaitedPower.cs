@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
@@ -17,6 +18,12 @@ public sealed record AwaitedPower
     public static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
     private ImmutableDictionary<NodeName, TimeSpan> ReadAt { get; init; } = ImmutableDictionary<NodeName, TimeSpan>.Empty;
+
+    /// <summary>How often and how far apart the devices must read off. A sudden failure is read quickly.</summary>
+    internal static (int Times, TimeSpan Pause) Readings(NodeRecord node, Observations seen) =>
+        node is { IsOnline: true, Terms.IsRestarting: false } && seen.Absences.GetValueOrDefault(node.Name) is { Downed: true }
+            ? (PowerWatch.Times, PowerWatch.Pause)
+            : (Times, Pause);
 
     /// <summary>
     /// The devices of a node read off. For one that went offline while its host may have been on, that is the proof it lacked; any other one is shown to be lost.

@@ -18,7 +18,7 @@ public static class LostNodes
             if (node.Admitted is not { } boot)
                 continue;
             if (node.Condition == NodeCondition.Online && Reason(state, node, seen, settings) is { } reason)
-                yield return Loss(node, reason, seen, settings);
+                yield return NodeGrace.LeftAlone(node, seen, settings) ?? (LogCommand)Loss(node, reason, seen, settings);
             else if (node is { Condition: NodeCondition.Lost, Fence: null } && settings.Fenceable?.Contains(node.Name) != false && !IsBack(node, seen, settings) && !MayBeOnItsWay(node, seen, settings)
                 && !MayBeBooting(state, node, seen, settings))
                 yield return FenceStorm.HoldsBack(state, node, seen.Clock, settings.FenceStormLimit) ? FenceStorm.Incident(node, settings.FenceStormLimit) : new StartFence(boot);
@@ -36,10 +36,12 @@ public static class LostNodes
                   && ((IsUnfenced(node, seen) && !seen.WithoutPower.Contains(node.Name)) || HoldsUp(state, node) || IsOffAgain(node))
               select node.Name;
 
-    /// <summary>An operator's word ends the grace of a node that this CRM has never seen.</summary>
+    /// <summary>An operator's word ends the grace of a node that was downed or never seen by this CRM.</summary>
     internal static LoseNode? ByWord(ClusterState state, Boot boot, Observations seen, ManagerSettings settings) =>
-        state.IsArmed && seen.HasNeverSeen(boot.Node)
+        state.IsArmed
             && state.Nodes.GetValueOrDefault(boot.Node) is { IsOnline: true } node && node.Admitted == boot
+            && (seen.HasNeverSeen(boot.Node)
+                || (node.Freeze is not null && seen.Absences.GetValueOrDefault(boot.Node) is { Downed: true }))
             ? Loss(node, $"{node.Name} has not joined, and an operator says that it is off", seen, settings)
             : null;
 
@@ -85,6 +87,8 @@ public static class LostNodes
         // An operator keeps it off, so no grace would bring it back. That it is off is still to be proven. One that has been a member under this CRM is like any other.
         if (state.LeftOut.Contains(node.Name) && !(seen.Absences.GetValueOrDefault(node.Name)?.Since > seen.LeadingSince))
             return $"{node.Name} was named as dead by 'akkaha quorum expected'";
+        if (NodeGrace.Protects(state, node, seen, settings))
+            return null;
         // A daemon that is being restarted said so before it went: its silence tells nothing, and its lease is as long as it may take.
         var grace = node.Terms.IsRestarting && node.Terms.NodeTtl > settings.RejoinGrace ? node.Terms.NodeTtl : settings.RejoinGrace;
         var absence = seen.Absences.GetValueOrDefault(node.Name);

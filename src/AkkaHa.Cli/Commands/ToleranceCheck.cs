@@ -1,0 +1,75 @@
+using AkkaHa.Core.Leases;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Network;
+using AkkaHa.Devices.SelfFence;
+using AkkaHa.Node.Settings;
+
+namespace AkkaHa.Cli.Commands;
+
+/// <summary>States in seconds what a node rides out, and how long each kind of failover takes.</summary>
+internal static class ToleranceCheck
+{
+    /// <summary>The findings for the running node.</summary>
+    public static IEnumerable<Finding> Look(NodeSettings settings) =>
+        settings.Self.IsArbiter ? [] : Of(settings, new FreezeFile(settings.Hypervisor.RunDirectory).Load()?.State);
+
+    /// <param name="settings">The node's settings.</param>
+    /// <param name="state">What its daemon has saved; null if it has no permit.</param>
+    public static IEnumerable<Finding> Of(NodeSettings settings, FreezeState? state)
+    {
+        var (timing, ttl, watchdog) = (settings.Timing, settings.Lease.NodeTtl, settings.Watchdog);
+        var hasWatchdog = watchdog.Device is not null;
+        var freezes = state is { IsPermitted: true };
+        var detected = timing.HeartbeatInterval + timing.AcceptablePause + timing.StableAfter;
+        var silent = freezes ? Longer(timing.SilentGrace, detected) : detected;
+        var daemon = freezes ? Longer(settings.ReturnGrace, silent) : detected;
+
+        yield return QuorumLoss(settings, state);
+        yield return new(false, $"A crashed daemon has {Text(daemon)} to return.");
+        if (freezes)
+            yield return new(false, $"After a loss of quorum, a late node has {Text(settings.ReturnGrace)} to return.");
+        yield return new(false, hasWatchdog && watchdog.Timeout < silent
+            ? $"This host may stall for {Text(watchdog.Timeout - watchdog.FeedInterval)}; then its watchdog resets it "
+                + "(akkaha.watchdog.timeout)."
+            : $"This host may stall for {Text(silent)} (akkaha.timing.silent-grace).");
+
+        if (!settings.FenceLevels.GetValueOrDefault(settings.Node, []).IsEmpty)
+        {
+            yield return new(false, $"Failover by fence device starts within {Text(detected)} of a power cut that the "
+                + $"device reads, and {Text(silent)} after a hang.");
+        }
+
+        if (hasWatchdog && state is not { IsUnconditional: true })
+        {
+            var bound = settings.Lease.Bound(new LeaseTerms(ttl, watchdog.Timeout, IsArmed: true));
+            var took = freezes ? Longer(ttl, detected) + (2 * FreezeKeeper.Interval) + bound : bound;
+            yield return new(false, $"Failover by watchdog starts about {Text(took)} after a power cut or a hang.");
+        }
+
+        yield return new(false, settings.FencesIsolatedNodes
+            ? $"A node is declared lost after {Text(silent)} if it is cut off, and {Text(daemon)} if its daemon is down."
+            : "A node that is alive but cut off is reported, and not fenced (akkaha.fencing.isolated-node).");
+    }
+
+    private static Finding QuorumLoss(NodeSettings settings, FreezeState? state)
+    {
+        var ttl = Text(settings.Lease.NodeTtl);
+        var kills = $"Without quorum, this node kills its guests after {ttl}";
+        return state switch
+        {
+            _ when !settings.Lease.Freezes => new(false, $"{kills} (akkaha.lease.on-quorum-loss)."),
+            { IsUnconditional: true } => new(false, "Without quorum, the guests of this node keep running."),
+            { IsPermitted: true } => new(false, "Without quorum, the guests of this node keep running while it reaches "
+                + $"its shared storages. Without both, it kills them after {ttl} (akkaha.lease.node-ttl)."),
+            { DeniedAsOf: null } => Open($"{kills}: it has no storage heartbeat. Each shared storage needs files with "
+                + "direct I/O, or records-in, and a second node that uses it."),
+            _ => Open($"{kills}, until it has joined a cluster whose voters all run this version."),
+        };
+    }
+
+    private static Finding Open(string text) => new(false, text) { IsOpen = true };
+
+    private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
+
+    private static string Text(TimeSpan time) => FormattableString.Invariant($"{time.TotalSeconds:0.#} s");
+}

@@ -1,0 +1,83 @@
+using Akka.Actor;
+using Akka.Event;
+using AkkaHa.Cluster.Events;
+using AkkaHa.Core.Leases;
+using AkkaHa.Devices.SelfFence;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Cluster.Leases;
+
+/// <summary>Records as events that this node is frozen, that it has resumed, and which guests it had to kill.</summary>
+public sealed class FreezeActor : ReceiveActor, IWithTimers
+{
+    private readonly NodeContext _node;
+    private readonly FreezeKeeper _keeper;
+    private readonly IActorRef _events;
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+
+    /// <summary>Continues where the previous actor system stopped.</summary>
+    public FreezeActor(NodeContext node, FreezeKeeper keeper, IActorRef events)
+    {
+        (_node, _keeper, _events) = (node, keeper, events);
+        Receive<Step>(step => step.Run());
+    }
+
+    /// <inheritdoc />
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    /// <summary>What the lack of quorum means for this node's guests; null if it has none to keep.</summary>
+    internal static string? Describe(NodeContext node) => node.LeaseGuard switch
+    {
+        { LeaseFreeSince: not null } or { Freeze: null } or { Until.Ticks: 0 } => null,
+        { Freeze.KeepsGuests: true } =>
+            $"{node.Self} is frozen: its guests keep running, but nothing is started, moved or recovered without quorum",
+        { Freeze: var keeper } => $"{node.Self} stops its guests without quorum: {keeper.StopReason}",
+    };
+
+    /// <inheritdoc />
+    protected override void PreStart() => Timers.StartPeriodicTimer("poll", new Step(Poll), FreezeKeeper.Interval);
+
+    private void Poll()
+    {
+        // An actor system that is ending may drop the events. The next one reports them.
+        if (CoordinatedShutdown.Get(Context.System).ShutdownReason is not null)
+            return;
+
+        var notices = _keeper.Notices;
+        var hasLease = _node.BootTime() < _node.LeaseGuard.Until;
+        if (hasLease && notices.IsLossReported)
+        {
+            notices.IsLossReported = false;
+            Record(EventKinds.NodeResumed, _node.Self.Value, $"{_node.Self} has quorum again");
+        }
+        else if (!hasLease && !notices.IsLossReported && !_keeper.IsWakingUp && _keeper.State.DeniedAsOf is null)
+        {
+            ReportLoss();
+        }
+
+        while (notices.Killed.TryDequeue(out var killed))
+        {
+            var id = killed.Guest.Replace('-', ':');
+            Record(EventKinds.GuestKilled, id, $"{_node.Self} killed {id}: the node has no lease, and {killed.Reason}");
+        }
+    }
+
+    private void ReportLoss()
+    {
+        if (Describe(_node) is not { } text)
+            return;
+        _keeper.Notices.IsLossReported = true;
+        if (_keeper.KeepsGuests)
+            Record(EventKinds.NodeFrozen, _node.Self.Value, text);
+
+        var cutOff = _node.Nodes.Keys.Where(n => n == _node.Self || _keeper.Heartbeat.Shows(n, Pulse.Isolated)).ToList();
+        if (cutOff[0] == _node.Self)
+            Record(EventKinds.QuorumLost, _node.Self.Value, $"no quorum on {string.Join(", ", cutOff)}. {text}");
+    }
+
+    private void Record(string kind, string subject, string text)
+    {
+        _log.Warning("{0}", text);
+        _events.Tell(new RecordEvent(kind, subject, text));
+    }
+}

@@ -1,0 +1,66 @@
+using AkkaHa.Core.Leases;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Core.Decisions.Failures;
+
+/// <summary>Decides which freeze terms are committed, and which permits the CRM sends.</summary>
+internal sealed class FreezePermits
+{
+    // Permits are not acknowledged, so they are repeated.
+    private static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(2);
+
+    private readonly Dictionary<NodeName, FreezePermit> _sent = [];
+    private ClusterState? _state;
+    private TimeSpan _repeatAt;
+
+    /// <summary>The command for terms that a node proposes; null if there is nothing to commit now.</summary>
+    public static SetFreezeTerms? Proposal(ClusterState state, NodeRecord node, NodeReport report)
+    {
+        if (report.Freeze is not { } terms || node.Freeze?.Revision >= terms.Revision || node.Terms.IsRestarting)
+            return null;
+        // A voter of an earlier version would stall on the command.
+        var isUnderstood = report.VotersKnowFreeze || state.Nodes.Values.Any(other => other.HeartbeatSlot > 0);
+        return isUnderstood ? new SetFreezeTerms(report.Session, terms) : null;
+    }
+
+    /// <summary>The permits to send. They go out before the orders, so that a new guest is covered.</summary>
+    public List<FreezePermit> Due(ClusterState committed, Observations seen)
+    {
+        var repeats = seen.Now >= _repeatAt;
+        if (!repeats && ReferenceEquals(_state, committed))
+            return [];
+        if (repeats || !ReferenceEquals(_state?.Nodes, committed.Nodes))
+        {
+            _sent.Clear();
+            _repeatAt = seen.Now + RepeatInterval;
+        }
+
+        _state = committed;
+        var due = Of(committed, seen).Where(p => _sent.GetValueOrDefault(p.Session.Node)?.SaysTheSameAs(p) != true).ToList();
+        due.ForEach(permit => _sent[permit.Session.Node] = permit);
+        return due;
+    }
+
+    private static IEnumerable<FreezePermit> Of(ClusterState committed, Observations seen)
+    {
+        var position = new LogPosition(seen.Epoch.Number, committed.AppliedIndex);
+        var owned = committed.Resources.Values.ToLookup(r => r.Owner?.Boot, r => r.Id);
+        return
+            from node in committed.Nodes.Values
+            where node is { IsOnline: true, Freeze: not null }
+            let report = seen.ReportOf(node)
+            where report is not null
+            let others = report.Guests.Values.Where(g => !g.IsReleased && MayStay(committed, node, g.Id)).Select(g => g.Id)
+            select new FreezePermit(
+                report.Session, committed.ClusterId, position, node.Freeze!, node.HeartbeatSlot,
+                [.. owned[node.Admitted], .. others])
+            { IsInMaintenance = node.Maintenance };
+    }
+
+    // HA starts an unmanaged guest nowhere else, and the source of a migration may still have to resume.
+    private static bool MayStay(ClusterState committed, NodeRecord node, ResourceId id) =>
+        committed.Resources.GetValueOrDefault(id) is not { } resource
+        || resource is { Owner: null, Requested: RequestedState.Ignored or RequestedState.Disabled }
+        || resource.Migration?.Source.Boot == node.Admitted;
+}

@@ -1,0 +1,46 @@
+using AkkaHa.Core.Leases;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Core.Decisions.Failures;
+
+/// <summary>
+/// How long the CRM waits for an absent node whose power does not read off. Its guests probably still run, so fencing
+/// it is an outage that waiting may avoid.
+/// </summary>
+internal static class NodeGrace
+{
+    /// <summary>Whether the node is not to be declared lost yet.</summary>
+    public static bool Protects(ClusterState state, NodeRecord node, Observations seen, ManagerSettings settings)
+    {
+        var absence = seen.Absences.GetValueOrDefault(node.Name);
+        var signs = seen.LifeSigns.GetValueOrDefault(node.Name);
+        var hasStoppedGuests = node.Freeze is { NeedsStorage: true } && signs.Pulse == Pulse.Stopped;
+        if (node.Freeze is not { KeepsGuests: true } || hasStoppedGuests)
+            return false;
+        if (node.Leaving is not null || absence is { IsWithoutPower: true })
+            return false;
+
+        // The ports of a rebooted switch come up one by one: the first majority waits for the others.
+        if (absence is null)
+            return seen.Now - seen.LeadingSince < settings.ReturnGrace;
+
+        var silentSince = (absence.MissedSince - settings.DetectionTime) ?? absence.Since;
+        var silence = seen.Now - silentSince;
+        // A drill measures the failover of a node that is known not to return.
+        var isDrilled = state.OpenDrill is { TakesNodeDown: true, StruckAt: not null } drill && drill.Node == node.Name;
+        var mayReturn = (signs.IsDaemonExpected && silence < settings.ReturnGrace) || seen.HasJustResumed;
+        return silence < settings.SilentGrace || (mayReturn && !isDrilled);
+    }
+
+    /// <summary>The alert for a node that is alive and is therefore not fenced; null if it is fenced.</summary>
+    public static RecordIncident? LeftAlone(NodeRecord node, Observations seen, ManagerSettings settings)
+    {
+        var isAlive = seen.LifeSigns.GetValueOrDefault(node.Name).IsAlive && !seen.WithoutPower.Contains(node.Name);
+        var isIsolated = isAlive && !seen.Members.Contains(node.Name) && node.Freeze is { KeepsGuests: true };
+        return settings.FencesIsolatedNodes || !isIsolated ? null : new RecordIncident(
+            node.Name.Value,
+            $"{node.Name} is alive but has left the cluster (session {node.Session}). It is not fenced, because "
+            + "akkaha.fencing.isolated-node is alert. Repair its network or start its daemon. "
+            + "To move its guests, power it off.");
+    }
+}

@@ -1,0 +1,77 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Core.Leases;
+
+/// <summary>What a node has learned from successive reads of one heartbeat area. Times are CLOCK_BOOTTIME.</summary>
+/// <param name="Image">The result of the newest read.</param>
+/// <param name="ReadAt">When that read started.</param>
+/// <param name="WatchedSince">When the first read ended.</param>
+internal sealed record AreaHistory(HeartbeatImage Image, TimeSpan ReadAt, TimeSpan WatchedSince)
+{
+    /// <summary>How often a node reads and writes each area.</summary>
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    // Allows for one write that is a second late.
+    private static readonly TimeSpan Recent = 3.5 * Interval;
+
+    /// <summary>A write that happened between two moments.</summary>
+    private sealed record Beat(Pulse Pulse, TimeSpan After, TimeSpan Before);
+
+    private ImmutableDictionary<NodeName, Beat> Beats { get; init; } = ImmutableDictionary<NodeName, Beat>.Empty;
+
+    private ImmutableDictionary<(NodeName, LogPosition), TimeSpan> Durable { get; init; } =
+        ImmutableDictionary<(NodeName, LogPosition), TimeSpan>.Empty;
+
+    public static AreaHistory After(AreaHistory? before, HeartbeatImage image, TimeSpan started, TimeSpan ended)
+    {
+        if (before?.Image.Id != image.Id)
+            return new AreaHistory(image, started, ended);
+
+        var beats = before.Beats;
+        foreach (var (block, record) in image.Records)
+        {
+            if (before.Image.Records.GetValueOrDefault(block)?.Counter != record.Counter)
+                beats = beats.SetItem(record.Boot.Node, new Beat(record.Pulse, before.ReadAt, ended));
+        }
+
+        return before with { Image = image, ReadAt = started, Beats = beats };
+    }
+
+    /// <summary>Starts a timer for each denial that was read back from this node's slot, and stops all others.</summary>
+    public AreaHistory Count(CommittedDenials denials, int slot, TimeSpan now) => this with
+    {
+        Durable = denials.Nodes
+            .Where(denial => IsWritten(slot, denial.Key, denial.Value.KnownSince))
+            .Select(denial => (denial.Key, denial.Value.KnownSince))
+            .ToImmutableDictionary(key => key, key => Durable.GetValueOrDefault(key, now)),
+    };
+
+    public TimeSpan? DurableSince(NodeName node, Denial denial) =>
+        Durable.TryGetValue((node, denial.KnownSince), out var since) ? since : null;
+
+    public bool HasEnded(Boot boot, Denial denial) => Image.Records.Values.Any(
+        record => record.Boot == boot && record.EndedAsOf is { } ended && !denial.KnownSince.IsAfter(ended));
+
+    /// <summary>Whether another node was seen writing, which shows that the storage is really shared.</summary>
+    public bool IsSharedBy(NodeName self) => Beats.Keys.Any(node => node != self);
+
+    public bool HasWrittenSince(NodeName node, TimeSpan time) => Beats.GetValueOrDefault(node)?.After >= time;
+
+    public Pulse PulseOf(NodeName node, TimeSpan ttl, TimeSpan now)
+    {
+        var beat = Beats.GetValueOrDefault(node);
+        if (now - beat?.After < Recent)
+            return beat!.Pulse;
+        return ReadAt - (beat?.Before ?? WatchedSince) >= ttl - Interval ? Pulse.Stopped : Pulse.Unknown;
+    }
+
+    /// <summary>Fills in the denials. A replica that is behind keeps those that its slot already holds.</summary>
+    public HeartbeatRecord WithDenials(HeartbeatRecord record, CommittedDenials denials, int slot) =>
+        Image.Copies(slot).Aggregate(
+            record with { AsOf = denials.AsOf, Denied = [.. denials.Nodes.Keys] },
+            (next, old) => old?.AsOf.IsAfter(next.AsOf) == true ? next with { AsOf = old.AsOf, Denied = old.Denied } : next);
+
+    private bool IsWritten(int slot, NodeName node, LogPosition since) =>
+        Image.Copies(slot).All(copy => copy is not null && copy.Denied.Contains(node) && !since.IsAfter(copy.AsOf));
+}

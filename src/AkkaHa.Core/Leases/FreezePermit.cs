@@ -1,0 +1,22 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Core.Leases;
+
+/// <summary>The CRM's statement that a boot may keep guests running without a lease. It never permits a start.</summary>
+/// <param name="Session">The session that it is for.</param>
+/// <param name="Cluster">The cluster.</param>
+/// <param name="AsOf">The boot was online at this position. Only a later denial revokes the permit.</param>
+/// <param name="Terms">The committed terms.</param>
+/// <param name="Slot">The node's slot in the heartbeat areas.</param>
+/// <param name="Guests">The guests that may outlive the lease.</param>
+public sealed record FreezePermit(
+    Session Session, Guid Cluster, LogPosition AsOf, FreezeTerms Terms, int Slot, ImmutableSortedSet<ResourceId> Guests)
+{
+    /// <summary>Whether the node is in maintenance, so that an operator may want to unmount its storages.</summary>
+    public bool IsInMaintenance { get; init; }
+
+    /// <summary>Whether the other permit differs at most in its position.</summary>
+    public bool SaysTheSameAs(FreezePermit other) =>
+        this with { AsOf = other.AsOf, Guests = other.Guests } == other && Guests.SequenceEqual(other.Guests);
+}

@@ -1,0 +1,61 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Core.Leases;
+
+/// <summary>What the storage heartbeat shows of a node.</summary>
+public enum Pulse
+{
+    /// <summary>Nothing: this node does not read an area that it writes, or not for long enough.</summary>
+    Unknown,
+
+    /// <summary>It writes, and renews its lease.</summary>
+    Leased,
+
+    /// <summary>It writes, and cannot renew its lease.</summary>
+    Isolated,
+
+    /// <summary>Its watchdog feeder writes in place of its daemon.</summary>
+    DaemonDown,
+
+    /// <summary>It has not written for longer than an extension lasts.</summary>
+    Stopped,
+}
+
+/// <summary>One block of a node's slot.</summary>
+/// <param name="Boot">The writer.</param>
+/// <param name="Counter">Changes with every write.</param>
+/// <param name="Pulse">The writer's condition.</param>
+public sealed record HeartbeatRecord(Boot Boot, long Counter, Pulse Pulse)
+{
+    /// <summary>The position at which <see cref="Denied"/> was true.</summary>
+    public LogPosition AsOf { get; init; }
+
+    /// <summary>The nodes that the committed state denies.</summary>
+    public ImmutableSortedSet<NodeName> Denied { get; init; } = [];
+
+    /// <summary>The writer runs nothing, and takes no lease unless it is admitted after this position.</summary>
+    public LogPosition? EndedAsOf { get; init; }
+}
+
+/// <summary>
+/// The content of a heartbeat area. Block 0 is the header, and each slot has three blocks. The daemon writes the first
+/// two in turn, so that one torn or late write cannot erase a denial. The third is the watchdog feeder's.
+/// </summary>
+/// <param name="Id">Random, so that an area that was created again is another area.</param>
+/// <param name="Records">The intact records by block number.</param>
+public sealed record HeartbeatImage(Guid Id, ImmutableSortedDictionary<int, HeartbeatRecord> Records)
+{
+    /// <summary>The number of blocks in a slot.</summary>
+    public const int BlocksPerSlot = 3;
+
+    /// <summary>The copy that the watchdog feeder writes.</summary>
+    public const int FeederCopy = 2;
+
+    /// <summary>The block number of one copy in a slot.</summary>
+    public static int Block(int slot, int copy) => 1 + ((slot - 1) * BlocksPerSlot) + copy;
+
+    /// <summary>The daemon's two copies in a slot; null for one that is empty or torn.</summary>
+    public HeartbeatRecord?[] Copies(int slot) =>
+        [Records.GetValueOrDefault(Block(slot, 0)), Records.GetValueOrDefault(Block(slot, 1))];
+}

@@ -1,0 +1,22 @@
+using System.Collections.Immutable;
+
+namespace AkkaHa.Core.Model;
+
+/// <summary>The conditions on which a boot keeps its guests running after its lease has ended.</summary>
+/// <param name="Revision">Increases with each change within the boot.</param>
+/// <param name="NeedsStorage">Whether the guests run only while the node can read all of its areas.</param>
+/// <param name="Ttl">How long the guests may run after the start of such a read.</param>
+/// <param name="Areas">The ids of the heartbeat areas in which the node checks for its denial.</param>
+public sealed record FreezeTerms(long Revision, bool NeedsStorage, TimeSpan Ttl, ImmutableSortedSet<Guid> Areas)
+{
+    /// <summary>Whether guests can outlive the lease at all.</summary>
+    public bool KeepsGuests => !NeedsStorage || !Areas.IsEmpty;
+
+    /// <inheritdoc />
+    public bool Equals(FreezeTerms? other) => other is not null
+        && (Revision, NeedsStorage, Ttl) == (other.Revision, other.NeedsStorage, other.Ttl)
+        && Areas.SequenceEqual(other.Areas);
+
+    /// <inheritdoc />
+    public override int GetHashCode() => Revision.GetHashCode();
+}

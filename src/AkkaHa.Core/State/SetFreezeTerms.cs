@@ -1,0 +1,25 @@
+using AkkaHa.Core.Log;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Core.State;
+
+/// <summary>
+/// Commits the freeze terms of a boot. They are not part of the admission, because an earlier version would silently
+/// drop them there and then prove the boot dead too early.
+/// </summary>
+/// <param name="Session">The session that proposes them.</param>
+/// <param name="Terms">The terms.</param>
+public sealed record SetFreezeTerms(Session Session, FreezeTerms Terms) : LogCommand
+{
+    internal Applied Apply(ClusterState state, LogEntry entry)
+    {
+        if (state.Nodes.GetValueOrDefault(Session.Node) is not { IsOnline: true } node || node.Session != Session)
+            return new Applied(state, $"{Session.Node}: it is not online in that session.");
+        if (node.Freeze?.Revision >= Terms.Revision)
+            return new Applied(state, $"{Session.Node}: these or newer freeze terms are already committed.");
+
+        var slot = node.HeartbeatSlot > 0 ? node.HeartbeatSlot : state.Nodes.Values.Max(n => n.HeartbeatSlot) + 1;
+        // Voters count the bound again from here, which covers the last extension under the previous terms.
+        return state.With(node with { Freeze = Terms, HeartbeatSlot = slot, TermsIndex = entry.Index });
+    }
+}

@@ -1,0 +1,104 @@
+using AkkaHa.Core.Leases;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Devices.SelfFence;
+
+/// <summary>What a daemon leaves for its successor and for the watchdog feeder.</summary>
+/// <param name="State">The boot's state.</param>
+/// <param name="DaemonGrace">How long the feeder stands in for a daemon that is down.</param>
+/// <param name="Directories">The storages whose heartbeat area is a file.</param>
+public sealed record SavedFreeze(FreezeState State, TimeSpan DaemonGrace, IReadOnlyList<string> Directories);
+
+/// <summary>Keeps a <see cref="SavedFreeze"/> for the rest of the boot.</summary>
+public interface IFreezeStore
+{
+    /// <summary>What was saved; null if there is no permit, or it cannot be read.</summary>
+    SavedFreeze? Load();
+
+    /// <summary>Replaces what was saved, or at least removes it.</summary>
+    /// <returns>False if the previous content may still be read.</returns>
+    bool Save(SavedFreeze saved);
+}
+
+/// <summary>The file <c>freeze</c> in the run directory.</summary>
+/// <param name="directory">The run directory.</param>
+public sealed class FreezeFile(string directory) : IFreezeStore
+{
+    private const int Version = 1;
+
+    private readonly string _path = Path.Combine(directory, "freeze");
+
+    /// <inheritdoc />
+    public SavedFreeze? Load()
+    {
+        try
+        {
+            using var reader = new BinaryReader(new MemoryStream(File.ReadAllBytes(_path)));
+            return reader.ReadInt32() == Version ? Read(reader) : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    /// <inheritdoc />
+    public bool Save(SavedFreeze saved)
+    {
+        var isReplaced = saved.State.Permit is { } permit && Try(() =>
+        {
+            File.WriteAllBytes($"{_path}.new", BinaryFields.Bytes(writer => Write(writer, saved, permit)));
+            File.Move($"{_path}.new", _path, overwrite: true);
+        });
+        return isReplaced || !Directory.Exists(directory) || Try(() => File.Delete(_path));
+    }
+
+    private static bool Try(Action action)
+    {
+        try
+        {
+            action();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    private static void Write(BinaryWriter writer, SavedFreeze saved, FreezePermit permit)
+    {
+        writer.Write(Version);
+        writer.Put(permit.Session.Boot);
+        writer.Write(permit.Session.StartedAtNanos);
+        writer.Put(permit.Cluster);
+        writer.Put(permit.AsOf);
+        Write(writer, permit.Terms);
+        writer.Write(permit.Slot);
+        writer.PutAll(permit.Guests, id => writer.Write(id.ToString()));
+        Write(writer, saved.State.Proposed);
+        writer.PutOptional(saved.State.DeniedAsOf);
+        writer.Write(saved.DaemonGrace.Ticks);
+        writer.PutAll(saved.Directories, writer.Write);
+    }
+
+    private static SavedFreeze Read(BinaryReader reader)
+    {
+        var permit = new FreezePermit(
+            new Session(reader.GetBoot(), reader.ReadInt64()), reader.GetGuid(), reader.GetPosition(),
+            ReadTerms(reader), reader.ReadInt32(), [.. reader.GetAll(() => ResourceId.Parse(reader.ReadString()))]);
+        var state = new FreezeState(ReadTerms(reader)) { Permit = permit, DeniedAsOf = reader.GetOptionalPosition() };
+        return new SavedFreeze(state, new TimeSpan(reader.ReadInt64()), [.. reader.GetAll(reader.ReadString)]);
+    }
+
+    private static void Write(BinaryWriter writer, FreezeTerms terms)
+    {
+        writer.Write(terms.Revision);
+        writer.Write(terms.NeedsStorage);
+        writer.Write(terms.Ttl.Ticks);
+        writer.PutAll(terms.Areas, writer.Put);
+    }
+
+    private static FreezeTerms ReadTerms(BinaryReader reader) =>
+        new(reader.ReadInt64(), reader.ReadBoolean(), new(reader.ReadInt64()), [.. reader.GetAll(reader.GetGuid)]);
+}

@@ -1,0 +1,238 @@
+using AkkaHa.Core.Leases;
+using AkkaHa.Core.Membership;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Devices.SelfFence;
+
+/// <summary>How a node freezes.</summary>
+/// <param name="Boot">Its boot.</param>
+/// <param name="Lease">Its lease settings.</param>
+/// <param name="NeedsStorage">Whether the others can recover its guests without powering it off.</param>
+/// <param name="CoversAllStorages">Whether every shared storage of the node has a heartbeat area.</param>
+/// <param name="DaemonGrace">How long the watchdog feeder stands in for a daemon that is down.</param>
+/// <param name="Directories">The storages whose heartbeat area is a file.</param>
+public sealed record FreezeSettings(
+    Boot Boot, LeaseSettings Lease, bool NeedsStorage, bool CoversAllStorages, TimeSpan DaemonGrace,
+    IReadOnlyList<string> Directories);
+
+/// <summary>
+/// Holds a boot's <see cref="FreezeState"/>, and tells the lease guard whether guests outlive the lease. It belongs to
+/// the process, because actor systems end when quorum is lost.
+/// </summary>
+public sealed class FreezeKeeper
+{
+    // After a start or a stall of this process, the first read gets this long. The watchdog enforces the deadline.
+    private static readonly TimeSpan FirstReadTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly Lock _lock = new();
+    private readonly FreezeSettings _settings;
+    private readonly IFreezeStore _store;
+    private readonly Func<TimeSpan> _bootTime;
+    private readonly Dictionary<Guid, TimeSpan> _readAt = [];
+    private readonly HashSet<NodeName> _capableVoters = [];
+    private volatile FreezeState _state;
+    private TimeSpan _leaseUntil;
+    private TimeSpan _extendedUntil;
+    private TimeSpan _tickedAt;
+    private TimeSpan _awakeSince;
+    private LogPosition? _endedAsOf;
+
+    /// <summary>Takes over the state of an earlier daemon of this boot, unless its terms were looser.</summary>
+    public FreezeKeeper(FreezeSettings settings, IFreezeStore store, StorageHeartbeat heartbeat, Func<TimeSpan> bootTime)
+    {
+        (_settings, _store, Heartbeat, _bootTime) = (settings, store, heartbeat, bootTime);
+        _tickedAt = _awakeSince = bootTime();
+        _state = Initial();
+        var saved = store.Load()?.State;
+        var isUsable = saved?.Permit?.Session.Boot == settings.Boot
+            && (saved.Proposed.NeedsStorage || !_state.Proposed.NeedsStorage)
+            && saved.Proposed.Ttl <= settings.Lease.NodeTtl;
+        _state = isUsable ? saved! : _state;
+        if (!Save(_state) && saved is not null && !isUsable)
+            throw new InvalidOperationException($"{settings.Boot.Node} cannot start: its run directory is not writable.");
+    }
+
+    /// <summary>How often <see cref="Tick"/> is to be called.</summary>
+    public static TimeSpan Interval => AreaHistory.Interval;
+
+    /// <summary>The node's heartbeat areas.</summary>
+    public StorageHeartbeat Heartbeat { get; }
+
+    /// <summary>What is to be reported to people.</summary>
+    public FreezeNotices Notices { get; } = new();
+
+    /// <summary>The present state.</summary>
+    public FreezeState State => _state;
+
+    /// <inheritdoc cref="NodeReport.VotersKnowFreeze" />
+    public bool VotersKnowFreeze { get; private set; }
+
+    /// <summary>Whether the guests in the permit may run now, with or without a lease.</summary>
+    public bool KeepsGuests
+    {
+        get
+        {
+            lock (_lock)
+                return _state.IsUnconditional || (_state.IsPermitted && (_bootTime() < _extendedUntil || IsWakingUp));
+        }
+    }
+
+    /// <summary>Why guests do not outlive the lease, as a phrase.</summary>
+    public string StopReason => _state switch
+    {
+        { DeniedAsOf: not null } => "the other nodes have declared it lost, and take over its guests",
+        _ when !_settings.Lease.Freezes => "akkaha.lease.on-quorum-loss is stop",
+        { Permit: null } => "it has no permit to freeze, which needs this version on all voters",
+        _ => string.Join("; ", Heartbeat.Problems().Prepend("it has no working storage heartbeat")),
+    };
+
+    internal bool IsWakingUp => HasStalled || _bootTime() - _awakeSince < FirstReadTimeout;
+
+    private bool HasStalled => _bootTime() - _tickedAt > FirstReadTimeout;
+
+    private bool IsLeaseLate =>
+        _leaseUntil - _bootTime() < _settings.Lease.NodeTtl - _settings.Lease.Renew - _settings.Lease.RoundTimeout;
+
+    /// <summary>The CRM has sent a permit.</summary>
+    public void Accept(FreezePermit permit)
+    {
+        lock (_lock)
+        {
+            // If this is not saved, the next daemon finds an older permit, which allows no more than it did before.
+            Set(_state.Accept(permit));
+            _endedAsOf = _state.DeniedAsOf is null ? null : _endedAsOf;
+        }
+    }
+
+    /// <summary>A voter has answered a lease request.</summary>
+    public void Hear(LeaseAnswer answer)
+    {
+        lock (_lock)
+        {
+            _ = answer.KnowsFreeze ? _capableVoters.Add(answer.From.Node) : _capableVoters.Remove(answer.From.Node);
+            if (answer.DeniedAsOf is { } asOf && answer.Configuration?.ClusterId == _state.Permit?.Cluster)
+                Set(_state.Deny(asOf));
+        }
+    }
+
+    /// <summary>Checks the voters in force against those that have said that they can read freeze terms.</summary>
+    public void CheckVoters(Configuration voters)
+    {
+        lock (_lock)
+            VotersKnowFreeze = _state.Permit is not null || _capableVoters.IsSupersetOf(voters.Voters.Keys);
+    }
+
+    /// <summary>Asked before a lease is used. A late grant must not start guests on a node that knows its denial.</summary>
+    public bool AllowsLease(TimeSpan until, Guid cluster)
+    {
+        lock (_lock)
+        {
+            if (_state.Permit is { } permit && cluster != Guid.Empty && permit.Cluster != cluster)
+            {
+                Set(Initial());
+                _endedAsOf = null;
+            }
+
+            if (_state.DeniedAsOf is not null)
+                return false;
+            _leaseUntil = until > _leaseUntil ? until : _leaseUntil;
+            return true;
+        }
+    }
+
+    /// <summary>Runs one heartbeat, and passes extensions on to the watchdog.</summary>
+    public void Tick(ILeaseGuard guard)
+    {
+        bool hasQuorum;
+        lock (_lock)
+        {
+            _awakeSince = HasStalled ? _bootTime() : _awakeSince;
+            _tickedAt = _bootTime();
+            hasQuorum = !IsLeaseLate;
+        }
+
+        if (_state.Permit is not { } permit)
+            return;
+        if (_state.IsUnconditional)
+            Extend(guard);
+        ProposeTerms();
+        Heartbeat.Beat(permit, mayCreate: hasQuorum, (image, started) => OnRead(guard, permit, image, started));
+    }
+
+    /// <summary>The denial that is still to be acknowledged, once no lease can open the gate again.</summary>
+    internal LogPosition? OpenDenial()
+    {
+        lock (_lock)
+            return _bootTime() >= _leaseUntil && _endedAsOf is null ? _state.DeniedAsOf : null;
+    }
+
+    /// <summary>No guest ran, and no write was pending, after that denial was known.</summary>
+    internal void Acknowledge(LogPosition denial)
+    {
+        lock (_lock)
+            _endedAsOf = _state is { DeniedAsOf: not null, Permit: { } permit } && denial.IsAfter(permit.AsOf) ? denial : null;
+    }
+
+    private HeartbeatRecord OnRead(ILeaseGuard guard, FreezePermit permit, HeartbeatImage image, TimeSpan started)
+    {
+        HeartbeatRecord record;
+        var isDisarmed = guard.LeaseFreeSince is not null;
+        lock (_lock)
+        {
+            if (_state.Permit?.Cluster == permit.Cluster)
+                Set(_state.Read(image));
+            _readAt[image.Id] = started;
+            record = new(_settings.Boot, started.Ticks, IsLeaseLate ? Pulse.Isolated : Pulse.Leased)
+            {
+                // The node has taken no lease since, so the acknowledgement holds for later positions too.
+                EndedAsOf = _endedAsOf is null || isDisarmed ? null : _state.DeniedAsOf,
+            };
+        }
+
+        if (!_state.IsUnconditional)
+            Extend(guard);
+        ProposeTerms();
+        return record;
+    }
+
+    private void Extend(ILeaseGuard guard)
+    {
+        TimeSpan? until;
+        lock (_lock)
+        {
+            until = _state.Extension(id => _readAt.TryGetValue(id, out var at) ? at : null, _bootTime());
+            if (!(until > _extendedUntil))
+                return;
+            _extendedUntil = until.Value;
+        }
+
+        _ = guard.ExtendAsync(until.Value);
+    }
+
+    private void ProposeTerms()
+    {
+        lock (_lock)
+        {
+            if (IsLeaseLate || HasStalled)
+                return;
+            var usesAreas = _settings.Lease.Freezes && (_settings.CoversAllStorages || !_settings.NeedsStorage);
+            var areas = usesAreas ? Heartbeat.UsableAreas(_settings.Boot.Node, _state.Proposed.Areas) : [];
+            var next = _state.Propose(Initial().Proposed with { Areas = areas });
+            // The feeder and the next daemon must obey the terms before the CRM can commit them.
+            if (!ReferenceEquals(next, _state) && Save(next))
+                _state = next;
+        }
+    }
+
+    // The clock puts the revision above those of earlier daemons whose state was lost.
+    private FreezeState Initial() => new(
+        new FreezeTerms(_bootTime().Ticks, _settings.NeedsStorage || !_settings.Lease.Freezes, _settings.Lease.NodeTtl, []));
+
+    private void Set(FreezeState next)
+    {
+        if (!ReferenceEquals(next, _state))
+            Save(_state = next);
+    }
+
+    private bool Save(FreezeState state) => _store.Save(new(state, _settings.DaemonGrace, _settings.Directories));
+}

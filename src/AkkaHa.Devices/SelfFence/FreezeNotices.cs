@@ -1,0 +1,19 @@
+using System.Collections.Concurrent;
+
+namespace AkkaHa.Devices.SelfFence;
+
+/// <summary>What is still to be reported of a freeze. It outlives the actor systems that report it.</summary>
+public sealed class FreezeNotices
+{
+    /// <summary>The names of guests that were killed for lack of a lease, each with the reason as a phrase.</summary>
+    public ConcurrentQueue<(string Guest, string Reason)> Killed { get; } = new();
+
+    /// <summary>The names of copies that this daemon found at its start and that its permit did not cover.</summary>
+    public ConcurrentQueue<string> KilledAtStart { get; } = new();
+
+    /// <summary>Whether the loss of quorum was reported, and its return was not.</summary>
+    public bool IsLossReported { get; set; }
+
+    /// <summary>When the node was last seen without a lease while it had a permit, on CLOCK_BOOTTIME.</summary>
+    public TimeSpan? FrozenAt { get; set; }
+}

@@ -1,0 +1,77 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
+
+namespace AkkaHa.Devices.SelfFence;
+
+/// <summary>
+/// Checks the guests of a node without a lease: kills the copies that its permit does not cover, and acknowledges a
+/// denial once nothing runs. Awaits keep their context, because the simulation runs this code on its own loop.
+/// </summary>
+/// <param name="keeper">The node's freeze state.</param>
+/// <param name="guard">Its lease guard, which kills all guests when they may no longer run.</param>
+/// <param name="host">The owner of its guests.</param>
+/// <param name="bootTime">CLOCK_BOOTTIME.</param>
+public sealed class FrozenGuests(FreezeKeeper keeper, ILeaseGuard guard, IVmHost host, Func<TimeSpan> bootTime)
+{
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly TimeSpan _startedAt = bootTime();
+    private int _busy;
+
+    private bool HasLease => bootTime() < guard.Until || guard.LeaseFreeSince is not null;
+
+    /// <summary>Runs one heartbeat and one check. Called every <see cref="FreezeKeeper.Interval"/>.</summary>
+    public async Task TickAsync()
+    {
+        keeper.Tick(guard);
+        if (HasLease || keeper.State.Permit is null)
+            return;
+        if (guard.Until > TimeSpan.Zero && keeper.State.DeniedAsOf is null)
+            keeper.Notices.FrozenAt = bootTime();
+        if (Interlocked.Exchange(ref _busy, 1) == 1)
+            return;
+        try
+        {
+            if (keeper.KeepsGuests)
+                await KillUnownedAsync().ConfigureAwait(true);
+            else if (keeper.OpenDenial() is { } denial && await IsEmptyAsync().ConfigureAwait(true))
+                keeper.Acknowledge(denial);
+        }
+        catch (Exception e) when (e is IOException or InvalidOperationException or TimeoutException)
+        {
+            // The hypervisor does not answer. The next tick asks again.
+        }
+        finally
+        {
+            Volatile.Write(ref _busy, 0);
+        }
+    }
+
+    private async Task KillUnownedAsync()
+    {
+        foreach (var guest in await host.ListAsync().ConfigureAwait(true))
+        {
+            if (guest.Id is not { } id || HasLease || IsOwned(id))
+                continue;
+            var isBeforeFirstLease = guard.Until <= _startedAt;
+            if (!(await host.KillAsync(id).ConfigureAwait(true)).IsGone || guest.SeemsGone)
+                continue;
+            if (isBeforeFirstLease && !guest.IsWaiting)
+                keeper.Notices.KilledAtStart.Enqueue(guest.Name);
+            else
+                keeper.Notices.Killed.Enqueue((guest.Name, "this copy does not belong to the node"));
+        }
+
+        // Some hypervisors list a guest that was started by hand only after this.
+        await host.FindStrangersAsync().ConfigureAwait(true);
+    }
+
+    private bool IsOwned(ResourceId id) => keeper.State.Permit?.Guests.Contains(id) == true;
+
+    private async Task<bool> IsEmptyAsync() =>
+        (await host.FindStrangersAsync().ConfigureAwait(true)).Count == 0
+        && (await host.ListAsync().ConfigureAwait(true)).Count == 0
+        && keeper.OpenDenial() is not null
+        && !HasLease
+        && (await host.CloseGateAsync("this node is denied", DrainTimeout).ConfigureAwait(true)).AllDead;
+}

@@ -1,0 +1,119 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Leases;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Devices.SelfFence;
+
+/// <summary>Reads and writes a node's heartbeat areas, and answers what they show of the other nodes.</summary>
+/// <param name="areas">One area for each shared storage.</param>
+/// <param name="bootTime">CLOCK_BOOTTIME.</param>
+/// <param name="newId">Makes the id of a new area.</param>
+public sealed class StorageHeartbeat(IEnumerable<IHeartbeatArea> areas, Func<TimeSpan> bootTime, Func<Guid> newId)
+{
+    // A storage that stays down leaves the terms, or it would stop the guests of all others at the next loss of quorum.
+    private static readonly TimeSpan DropAfter = TimeSpan.FromSeconds(30);
+
+    private readonly ImmutableArray<AreaChannel> _channels = [.. areas.Select(area => new AreaChannel(area, bootTime))];
+    private readonly TimeSpan _startedAt = bootTime();
+    private ImmutableDictionary<string, AreaHistory> _histories = ImmutableDictionary<string, AreaHistory>.Empty;
+    private volatile CommittedDenials _denials = CommittedDenials.None;
+    private TaskCompletionSource _nextBeat = new();
+
+    private IEnumerable<AreaHistory> Histories => Volatile.Read(ref _histories).Values;
+
+    /// <summary>This node's replica has a new committed state.</summary>
+    public void Follow(ClusterState committed, LogPosition position) => _denials = _denials.Follow(committed, position);
+
+    /// <summary>The position at which a node is denied for good; null if it may still return with its guests.</summary>
+    public LogPosition? FinalDenialOf(NodeName node) =>
+        _denials is var known && known.Nodes.GetValueOrDefault(node) is { IsFinal: true } ? known.AsOf : null;
+
+    /// <summary>What the areas in a node's terms show of it.</summary>
+    public Pulse PulseOf(NodeName node, FreezeTerms terms) =>
+        In(terms).Select(area => area.PulseOf(node, terms.Ttl, bootTime())).Where(p => p != Pulse.Unknown).Order().FirstOrDefault();
+
+    /// <summary>Whether a node has written in the last seconds that it is cut off or that its daemon is down.</summary>
+    public bool IsAliveWithoutLease(NodeName node) => Shows(node, Pulse.Isolated) || Shows(node, Pulse.DaemonDown);
+
+    /// <summary>Whether such a node writes again. For any other node the answer comes at once.</summary>
+    public async Task<bool> WritesAgainAsync(NodeName node)
+    {
+        var askedAt = bootTime();
+        while (IsAliveWithoutLease(node))
+        {
+            if (Histories.Any(area => area.HasWrittenSince(node, askedAt)))
+                return true;
+            await Volatile.Read(ref _nextBeat).Task.ConfigureAwait(false);
+        }
+
+        return false;
+    }
+
+    /// <summary>Adds the storage's part to a voter's answer about a self-fence bound.</summary>
+    public BoundAnswer Complete(BoundAnswer answer, RollEntry? entry, LeaseSettings settings)
+    {
+        var boot = answer.Question.Boot;
+        var denial = _denials.Nodes.GetValueOrDefault(boot.Node);
+        if (entry?.Freeze is not { } terms || denial?.Index != answer.Question.DenialIndex)
+            return answer;
+
+        var bound = settings.Bound(entry.Terms with { NodeTtl = terms.Ttl });
+        var remaining = In(terms).Min(area => area.DurableSince(boot.Node, denial)) + bound - bootTime();
+        return answer with
+        {
+            StorageRemaining = remaining < TimeSpan.Zero ? TimeSpan.Zero : remaining,
+            HasEnded = In(terms).Any(area => area.HasEnded(boot, denial)),
+        };
+    }
+
+    /// <summary>Releases the storages.</summary>
+    public void Close()
+    {
+        foreach (var channel in _channels)
+            channel.Area.Close();
+    }
+
+    internal bool Shows(NodeName node, Pulse pulse) =>
+        Histories.Any(area => area.PulseOf(node, TimeSpan.MaxValue, bootTime()) == pulse);
+
+    /// <summary>Reads each area, reports its content, and then writes this node's slot.</summary>
+    internal void Beat(FreezePermit permit, bool mayCreate, Func<HeartbeatImage, TimeSpan, HeartbeatRecord> onRead)
+    {
+        Interlocked.Exchange(ref _nextBeat, new()).SetResult();
+        foreach (var channel in _channels)
+        {
+            _ = channel.ReadAsync(permit.Cluster, mayCreate ? newId : null, (image, started) =>
+            {
+                var (name, now) = (channel.Area.Storage, bootTime());
+                var denials = _denials is var known && known.Cluster == permit.Cluster ? known : CommittedDenials.None;
+                var history = AreaHistory.After(_histories.GetValueOrDefault(name), image, started, now)
+                    .Count(denials, permit.Slot, now);
+                ImmutableInterlocked.Update(ref _histories, all => all.SetItem(name, history));
+                _ = channel.WriteAsync(permit, history.WithDenials(onRead(image, started), denials, permit.Slot));
+            });
+        }
+    }
+
+    /// <summary>The areas for the next terms: those that work and are known to be shared.</summary>
+    internal ImmutableSortedSet<Guid> UsableAreas(NodeName self, ImmutableSortedSet<Guid> current)
+    {
+        var now = bootTime();
+        var usable = Histories
+            .Where(area => now - area.ReadAt < DropAfter && (current.Contains(area.Image.Id) || area.IsSharedBy(self)))
+            .Select(area => area.Image.Id)
+            .ToImmutableSortedSet();
+        var isStarting = _histories.Count < _channels.Length && now - _startedAt < DropAfter;
+        return isStarting ? usable.Union(current) : usable;
+    }
+
+    /// <summary>Why areas do not work, one phrase for each.</summary>
+    internal IEnumerable<string> Problems() =>
+        from channel in _channels
+        let readAt = _histories.GetValueOrDefault(channel.Area.Storage)?.ReadAt
+        let problem = channel.Problem ?? (bootTime() - readAt > 5 * AreaHistory.Interval ? "it does not answer" : null)
+        where problem is not null
+        select $"storage {channel.Area.Storage}: {problem}";
+
+    private IEnumerable<AreaHistory> In(FreezeTerms terms) => Histories.Where(a => terms.Areas.Contains(a.Image.Id));
+}

@@ -1,0 +1,38 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Storage;
+using AkkaHa.Node.Settings;
+
+namespace AkkaHa.Node;
+
+/// <summary>Derives from a node's settings how it freezes.</summary>
+internal static class FreezeSetup
+{
+    public static FreezeKeeper Keeper(NodeSettings settings, Boot boot, LeaseTerms terms, TimeProvider time, Func<Guid> newId)
+    {
+        var areas = SharedStorages(settings).Where(HasArea).Select(storage => new FileHeartbeatArea(storage, time));
+        return new FreezeKeeper(
+            Of(settings, boot, terms), new FreezeFile(settings.Hypervisor.RunDirectory),
+            new StorageHeartbeat(areas, HostClock.BootTime, newId), HostClock.BootTime);
+    }
+
+    public static FreezeSettings Of(NodeSettings settings, Boot boot, LeaseTerms terms) => new(
+        boot,
+        settings.Lease,
+        NeedsStorage: terms.IsArmed || IsFencedWithoutPowerOff(settings),
+        // Guests do not start without the storage that keeps their records, so its area adds no dependency.
+        CoversAllStorages: SharedStorages(settings).All(storage => HasArea(storage) || storage.RecordsIn is not null),
+        DaemonGrace: settings.FencesIsolatedNodes ? settings.ReturnGrace : TimeSpan.MaxValue,
+        Directories: [.. SharedStorages(settings).Where(storage => storage.HasFiles).Select(storage => storage.Path)]);
+
+    private static bool HasArea(StorageDefinition storage) => storage.HasFiles;
+
+    private static IEnumerable<StorageDefinition> SharedStorages(NodeSettings settings) =>
+        settings.Storages.Values.Where(s => s.IsOn(settings.Node) && s.Definition.IsShared).Select(s => s.Definition);
+
+    // Only agents that cut a fabric need proves-off. Guests behind such a fence must be gone before it is lifted.
+    private static bool IsFencedWithoutPowerOff(NodeSettings settings) =>
+        settings.FenceLevels.GetValueOrDefault(settings.Node, []).SelectMany(level => level)
+            .Any(name => settings.FenceDevices[name] is FenceDeviceSettings.Agent { Settings.ProvesOff: true });
+}

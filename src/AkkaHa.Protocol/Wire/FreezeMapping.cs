@@ -1,0 +1,53 @@
+using AkkaHa.Core.Leases;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Protocol.Wire;
+
+/// <summary>Freeze terms and permits between the core and the wire.</summary>
+internal static class FreezeMapping
+{
+    public static Codec Permit { get; } =
+        Codec.Of<FreezePermit, FreezePermitPb>("freeze.permit", ToWire, FreezePermitPb.Parser, FromWire);
+
+    public static FreezeTermsPb ToWire(this FreezeTerms terms) => new()
+    {
+        Revision = terms.Revision,
+        NeedsStorage = terms.NeedsStorage,
+        TtlTicks = terms.Ttl.Ticks,
+        Areas = { terms.Areas.Select(area => area.ToWire()) },
+    };
+
+    public static FreezeTerms FromWire(this FreezeTermsPb? wire) => wire is null
+        ? throw ModelMapping.Missing("freeze terms")
+        : new(wire.Revision, wire.NeedsStorage, new TimeSpan(wire.TtlTicks), [.. wire.Areas.Select(ModelMapping.Uuid)]);
+
+    public static LogPositionPb ToWire(this LogPosition at) => new() { Epoch = at.Epoch, Index = at.Index };
+
+    public static LogPosition FromWire(this LogPositionPb? wire) =>
+        wire is null ? throw ModelMapping.Missing("log position") : new(wire.Epoch, wire.Index);
+
+    public static LogCommandPb Command(SetFreezeTerms command) =>
+        new() { SetFreezeTerms = new() { Session = command.Session.ToWire(), Terms = command.Terms.ToWire() } };
+
+    public static SetFreezeTerms FromWire(this SetFreezeTermsPb wire) =>
+        new(wire.Session.FromWire(), wire.Terms.FromWire());
+
+    private static FreezePermitPb ToWire(FreezePermit permit) => new()
+    {
+        Session = permit.Session.ToWire(),
+        Cluster = permit.Cluster.ToWire(),
+        AsOf = permit.AsOf.ToWire(),
+        Terms = permit.Terms.ToWire(),
+        Slot = permit.Slot,
+        Guests = { permit.Guests.Select(id => id.ToString()) },
+        InMaintenance = permit.IsInMaintenance,
+    };
+
+    private static FreezePermit FromWire(FreezePermitPb wire) => new(
+        wire.Session.FromWire(), ModelMapping.Uuid(wire.Cluster), wire.AsOf.FromWire(), wire.Terms.FromWire(),
+        wire.Slot, [.. wire.Guests.Select(ResourceId.Parse)])
+    {
+        IsInMaintenance = wire.InMaintenance,
+    };
+}

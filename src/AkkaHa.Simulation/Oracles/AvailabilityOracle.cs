@@ -1,0 +1,126 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Devices.Events;
+using AkkaHa.Protocol.Operator;
+using AkkaHa.Simulation.Devices;
+using AkkaHa.Simulation.Faults;
+using AkkaHa.Simulation.World;
+
+namespace AkkaHa.Simulation.Oracles;
+
+/// <summary>
+/// A1: a node stops a healthy guest by itself only if it is denied, or cannot find out whether it is. It raises an
+/// alert for each. A node with power is not declared lost before its grace has passed.
+/// </summary>
+internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan AlertTimeout = TimeSpan.FromSeconds(30);
+    // A kill or a reset follows its cause by up to an extension and two watchdog timeouts.
+    private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(16);
+
+    private sealed record Kill(Machine Machine, Daemon? Daemon, string Guest);
+
+    private readonly Dictionary<NodeName, TimeSpan> _excusedAt = [];
+    private readonly Dictionary<NodeName, TimeSpan> _daemonRanAt = [];
+    private readonly Dictionary<Kill, TimeSpan> _unreported = [];
+    private readonly HashSet<Boot> _denied = [];
+    private TimeSpan _nextLook;
+    private TimeSpan? _firstFault;
+    private bool _mayReadOff;
+
+    public List<StoredEvent> Alerts { get; } = [];
+
+    public void Alerted(NodeName node, StoredEvent alert)
+    {
+        Alerts.Add(alert);
+        if (alert.Kind == EventKinds.GuestKilled)
+            _unreported.Remove(new Kill(world.Machine(node), world.Machine(node).Daemon, alert.Subject));
+    }
+
+    /// <summary>A fault begins; without a kind, a link or a daemon has changed.</summary>
+    public void Disturbed(FaultKind? kind = null)
+    {
+        if (kind is not null || world.Machines.Values.Any(machine => machine.Guests.Count > 0))
+            _firstFault ??= world.Elapsed;
+        _mayReadOff |= kind is FaultKind.BmcReset or FaultKind.BmcsCrossed or FaultKind.BmcOfStranger;
+    }
+
+    /// <summary>The lease guard kills a guest.</summary>
+    public void GateKills(Machine machine, Guest guest)
+    {
+        Check(machine, guest, "kills");
+        if (guest.State == RunState.Running && !machine.KillsHang)
+            _unreported.TryAdd(new Kill(machine, machine.Daemon, guest.Id.ToString()), world.Elapsed);
+    }
+
+    public void WatchdogFires(Machine machine)
+    {
+        foreach (var guest in machine.Guests.Values)
+            Check(machine, guest, "is reset by its watchdog under");
+    }
+
+    public void Lost(LoseNode loss)
+    {
+        var machine = world.Machine(loss.Boot.Node);
+        var grace = world.Configuration.SettingsOf(machine.Name).Timing.SilentGrace - TimeSpan.FromSeconds(1);
+        var isOrdered = loss.Fences || board.State.Nodes.GetValueOrDefault(machine.Name)?.Leaving is not null;
+        var mayReadOff = _mayReadOff || machine is not { BmcWiredTo: null, Stranger: null };
+        if (world.Elapsed - _firstFault < grace && !isOrdered && !mayReadOff)
+        {
+            foreach (var guest in machine.Guests.Values)
+                Check(machine, guest, "is declared lost before its grace has passed, with");
+        }
+
+        _denied.Add(loss.Boot);
+    }
+
+    public void Look()
+    {
+        if (world.Elapsed < _nextLook)
+            return;
+        _nextLook = world.Elapsed + Interval;
+        foreach (var machine in world.Machines.Values)
+        {
+            if (machine.Daemon is { IsFrozen: false })
+                _daemonRanAt[machine.Name] = world.Elapsed;
+            if (MustStop(machine))
+                _excusedAt[machine.Name] = world.Elapsed;
+        }
+
+        foreach (var (kill, at) in _unreported.ToList())
+        {
+            // An alert is lost with the process that was to raise it.
+            if (kill.Daemon is not { IsDead: false, IsFrozen: false } || kill.Machine.KillsHang)
+                _unreported.Remove(kill);
+            else if (world.Elapsed - at > AlertTimeout)
+                board.Violated("A1", $"{kill.Machine.Name} has killed {kill.Guest} without an alert.");
+        }
+    }
+
+    private void Check(Machine machine, Guest guest, string act)
+    {
+        board.Checked();
+        var isOwned = board.State.Resources.GetValueOrDefault(guest.Id)?.Owner?.Boot == machine.Boot;
+        var isExcused = MustStop(machine) || world.Elapsed - _excusedAt.GetValueOrDefault(machine.Name) < Aftermath;
+        if (guest is { State: RunState.Running, IsKilled: false } && isOwned && !isExcused)
+            board.Violated("A1", $"{machine.Name} {act} the healthy guest {guest.Id}, which no other node may run.");
+    }
+
+    private bool MustStop(Machine machine)
+    {
+        var saved = machine.FreezeStore.Load()?.State;
+        var isOnline = board.State.Nodes.GetValueOrDefault(machine.Name) is { IsOnline: true }
+            && !board.State.LeftOut.Contains(machine.Name);
+        // It may have been admitted again without hearing of it.
+        var knowsDenial = saved?.DeniedAsOf is not null && _denied.Contains(machine.Boot);
+        if (!isOnline || knowsDenial || saved is not { Permit.Terms.KeepsGuests: true, Proposed.KeepsGuests: true })
+            return true;
+
+        var daemonGrace = world.Configuration.SettingsOf(machine.Name).ReturnGrace;
+        var isSound = machine is { Storage: StorageState.Sound, SecondStorage: StorageState.Sound, IsPaused: false }
+            && world.HeartbeatAreas.Count > 0
+            && world.Elapsed - _daemonRanAt.GetValueOrDefault(machine.Name) < daemonGrace;
+        return machine.Watchdog.IsArmed && !isSound;
+    }
+}

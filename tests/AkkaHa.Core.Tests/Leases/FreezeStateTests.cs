@@ -1,0 +1,84 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Decisions.Failures;
+using AkkaHa.Core.Leases;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Core.Tests.Leases;
+
+public sealed class FreezeStateTests
+{
+    private static readonly Guid _x = new(1, 0, 0, new byte[8]);
+    private static readonly Guid _y = new(2, 0, 0, new byte[8]);
+    private static readonly Session _session = new(new Boot(new NodeName("pve1"), new BootId("b1")), 1);
+    private static readonly FreezeTerms _terms = new(1, NeedsStorage: true, TimeSpan.FromSeconds(7), [_x]);
+    private static readonly FreezePermit _permit = new(_session, Guid.AllBitsSet, new(2, 10), _terms, 1, []);
+    private static readonly FreezeState _state = new FreezeState(_terms).Accept(_permit);
+
+    [Fact]
+    public void An_extension_counts_from_the_start_of_a_read_of_the_named_area()
+    {
+        Assert.Equal(TimeSpan.FromSeconds(107), Extension(_state, _x));
+        Assert.Null(Extension(_state, _y));
+    }
+
+    [Fact]
+    public void Old_and_new_terms_both_apply_until_the_new_ones_are_committed()
+    {
+        var open = _state.Propose(_terms with { Areas = [_y] });
+
+        Assert.Null(Extension(open, _x));
+        Assert.Null(Extension(open, _y));
+        Assert.NotNull(Extension(open, _x, _y));
+        Assert.Same(open, open.Propose(_terms));
+        Assert.NotNull(Extension(open.Accept(_permit with { Terms = open.Proposed, AsOf = new(2, 11) }), _y));
+    }
+
+    [Fact]
+    public void A_proposal_without_areas_ends_extensions_at_once() =>
+        Assert.Null(Extension(_state.Propose(_terms with { Areas = [] }), _x));
+
+    [Fact]
+    public void The_later_of_permit_and_denial_counts_even_if_a_restore_has_lowered_the_index()
+    {
+        var denied = _state.Deny(new(3, 5));
+
+        Assert.True(_state.Deny(new(1, 99)).IsPermitted);
+        Assert.False(denied.Accept(_permit with { AsOf = new(2, 11) }).IsPermitted);
+        Assert.True(denied.Accept(_permit with { AsOf = new(3, 6) }).IsPermitted);
+    }
+
+    [Theory]
+    [InlineData(10, 11, true)]
+    [InlineData(10, 9, false)]
+    public void A_timer_starts_when_both_copies_hold_this_very_denial(int first, int second, bool starts)
+    {
+        var denials = CommittedDenials.None.Follow(
+            ClusterState.Empty with { ClusterId = _permit.Cluster, LeftOut = [_session.Node] }, new(2, 10));
+        var record = new HeartbeatRecord(_session.Boot, 1, Pulse.Leased) { Denied = [_session.Node] };
+        var image = new HeartbeatImage(_x, ImmutableSortedDictionary<int, HeartbeatRecord>.Empty
+            .Add(1, record with { AsOf = new(2, first) }).Add(2, record with { AsOf = new(2, second) }));
+
+        var history = AreaHistory.After(null, image, default, default).Count(denials, slot: 1, default);
+
+        Assert.Equal(starts, history.DurableSince(_session.Node, denials.Nodes[_session.Node]) is not null);
+        Assert.NotEmpty(history.WithDenials(record, CommittedDenials.None, slot: 1).Denied);
+    }
+
+    [Fact]
+    public void No_terms_enter_the_log_before_all_voters_can_read_them()
+    {
+        var node = new NodeRecord(_session.Node, "id", NodeCondition.Online) { Session = _session };
+        var state = ClusterState.Empty.With(node);
+        var report = new NodeReport(_session, "id", 1, 0, ImmutableSortedDictionary<ResourceId, GuestReport>.Empty)
+        {
+            Freeze = _terms,
+        };
+
+        Assert.Null(FreezePermits.Proposal(state, node, report));
+        Assert.NotNull(FreezePermits.Proposal(state, node, report with { VotersKnowFreeze = true }));
+    }
+
+    private static TimeSpan? Extension(FreezeState state, params Guid[] read) =>
+        state.Extension(id => read.Contains(id) ? TimeSpan.FromSeconds(100) : null, TimeSpan.FromSeconds(105));
+}
