@@ -2,6 +2,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node;
@@ -11,7 +12,7 @@ internal static class FreezeSetup
 {
     public static FreezeKeeper Keeper(NodeSettings settings, Boot boot, LeaseTerms terms, TimeProvider time, Func<Guid> newId)
     {
-        var areas = SharedStorages(settings).Where(HasArea).Select(storage => new FileHeartbeatArea(storage, time));
+        var areas = SharedStorages(settings).Where(HasArea).Select(storage => AreaOn(storage, time));
         return new FreezeKeeper(
             Of(settings, boot, terms), new FreezeFile(settings.Hypervisor.RunDirectory),
             new StorageHeartbeat(areas, HostClock.BootTime, newId), HostClock.BootTime);
@@ -24,9 +25,13 @@ internal static class FreezeSetup
         // Guests do not start without the storage that keeps their records, so its area adds no dependency.
         CoversAllStorages: SharedStorages(settings).All(storage => HasArea(storage) || storage.RecordsIn is not null),
         DaemonGrace: settings.FencesIsolatedNodes ? settings.ReturnGrace : TimeSpan.MaxValue,
-        Directories: [.. SharedStorages(settings).Where(storage => storage.HasFiles).Select(storage => storage.Path)]);
+        Directories: [.. SharedStorages(settings).Where(HasArea).Select(HeartbeatLocation.Of)]);
 
-    private static bool HasArea(StorageDefinition storage) => storage.HasFiles;
+    private static bool HasArea(StorageDefinition storage) => storage.HasFiles || storage.Ceph is not null;
+
+    private static IHeartbeatArea AreaOn(StorageDefinition storage, TimeProvider time) => storage.Ceph is { } pool
+        ? new CephHeartbeatArea(storage.Name, pool, time)
+        : new FileHeartbeatArea(storage, time);
 
     private static IEnumerable<StorageDefinition> SharedStorages(NodeSettings settings) =>
         settings.Storages.Values.Where(s => s.IsOn(settings.Node) && s.Definition.IsShared).Select(s => s.Definition);

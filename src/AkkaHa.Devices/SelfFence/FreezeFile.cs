@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.SelfFence;
 /// <summary>What a daemon leaves for its successor and for the watchdog feeder.</summary>
 /// <param name="State">The boot's state.</param>
 /// <param name="DaemonGrace">How long the feeder stands in for a daemon that is down.</param>
-/// <param name="Directories">The storages whose heartbeat area is a file.</param>
+/// <param name="Directories">Where the heartbeat areas are: directories and Ceph pools.</param>
 public sealed record SavedFreeze(FreezeState State, TimeSpan DaemonGrace, IReadOnlyList<string> Directories);
 
 /// <summary>Keeps a <see cref="SavedFreeze"/> for the rest of the boot.</summary>

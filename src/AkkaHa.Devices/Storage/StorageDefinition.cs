@@ -47,7 +47,7 @@ public sealed record StorageDefinition(string Name, StorageType Type, string Pat
     /// </summary>
     public string? MountPoint { get; init; } = Type is StorageType.Nfs or StorageType.Glusterfs or StorageType.Cifs ? Path : null;
 
-    /// <summary>The shared storage with files that keeps the ownership records of this one, which has none itself; null without.</summary>
+    /// <summary>The share or Ceph pool that keeps the owner records of this one; null without.</summary>
     public string? RecordsIn { get; init; }
 
     /// <summary>How its Ceph pool is reached; null if it is configured by a path alone, or is no pool.</summary>

@@ -125,7 +125,7 @@ public sealed class WatchdogFeeder : IDisposable
 #pragma warning restore RS0030
         var standIn = new DaemonStandIn(
             new FreezeFile(_settings.RunDirectory),
-            path => new FileHeartbeatArea(new StorageDefinition(path, StorageType.Dir, path, IsShared: true), time),
+            location => HeartbeatLocation.Open(location, time),
             HostClock.BootTime,
             until =>
             {

@@ -119,6 +119,27 @@ public sealed class CephTests(CephServer ceph) : IClassFixture<CephServer>, IDis
     }
 
     [Fact]
+    public async Task A_heartbeat_area_is_created_once_and_written_in_place()
+    {
+        var (area, cluster) = (new CephHeartbeatArea("ceph", ceph.Access, Real.Time), Guid.NewGuid());
+        static byte[] Block(byte fill) => [.. Enumerable.Repeat(fill, 4096)];
+        await Assert.ThrowsAsync<IOException>(() => area.WriteAsync(cluster, 4096, Block(9)));
+        Assert.Null(await area.ReadAsync(cluster));
+
+        await area.CreateAsync(cluster, Block(1));
+        await area.WriteAsync(cluster, 20 * 4096, Block(2));
+        await area.WriteAsync(cluster, 4096, Block(3));
+        await area.WriteAsync(cluster, 4096, Block(4));
+        await area.CreateAsync(cluster, Block(9));
+
+        Assert.False(CephPool.Of(ceph.Access).TryWrite($"akkaha.heartbeat-{cluster}", 4096, Block(0), Block(3)));
+        byte[] expected = [.. Block(1), .. Block(4), .. new byte[18 * 4096], .. Block(2)];
+        Assert.Equal(expected, await area.ReadAsync(cluster));
+        var ofFeeder = HeartbeatLocation.Open(HeartbeatLocation.Of(ceph.Storage), Real.Time);
+        Assert.Equal(expected, await ofFeeder.ReadAsync(cluster));
+    }
+
+    [Fact]
     public void A_canary_does_not_overwrite_another_image()
     {
         var image = new RbdImage(ceph.Access, "precious");

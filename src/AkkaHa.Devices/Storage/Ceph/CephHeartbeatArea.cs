@@ -1,0 +1,58 @@
+using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.SelfFence;
+
+namespace AkkaHa.Devices.Storage.Ceph;
+
+/// <summary>A heartbeat area in one object of a Ceph pool.</summary>
+/// <param name="storage">The name of the storage.</param>
+/// <param name="access">How its pool is reached.</param>
+/// <param name="time">The clock.</param>
+public sealed class CephHeartbeatArea(string storage, CephAccess access, TimeProvider time) : IHeartbeatArea
+{
+    private const int FirstReadBytes = 64 * 1024;
+    private const int LimitBytes = 4 * 1024 * 1024;
+
+    private readonly DeviceThread _thread = new($"heartbeat {storage}");
+    private readonly CephPool _pool = CephPool.Of(access);
+
+    /// <inheritdoc />
+    public string Storage { get; } = storage;
+
+    /// <inheritdoc />
+    public Task<byte[]?> ReadAsync(Guid cluster) => RunAsync<byte[]?>(() =>
+    {
+        for (var size = FirstReadBytes; size <= LimitBytes; size *= 4)
+        {
+            var bytes = _pool.Read(ObjectOf(cluster), size);
+            if (bytes is null || bytes.Length < size)
+                return bytes;
+        }
+
+        throw new IOException($"{_pool.Describe(ObjectOf(cluster))} is too large for a heartbeat area");
+    });
+
+    /// <inheritdoc />
+    public Task CreateAsync(Guid cluster, byte[] header) => RunAsync(() => _pool.TryCreate(ObjectOf(cluster), header));
+
+    /// <inheritdoc />
+    public Task WriteAsync(Guid cluster, long offset, byte[] block) => RunAsync(() =>
+    {
+        // A write that timed out may still arrive after a later one, which took a new session. The comparison keeps
+        // it from erasing a newer denial.
+        var expected = new byte[block.Length];
+        _pool.Read(ObjectOf(cluster), block.Length, offset)?.CopyTo(expected, 0);
+        if (!_pool.TryWrite(ObjectOf(cluster), offset, expected, block))
+            throw new IOException($"another write changed this node's slot in {_pool.Describe(ObjectOf(cluster))}");
+        return true;
+    });
+
+    /// <inheritdoc />
+    public void Close()
+    {
+        // The connection is shared, and holds nothing on the storage.
+    }
+
+    private static string ObjectOf(Guid cluster) => $"akkaha.heartbeat-{cluster}";
+
+    private Task<T> RunAsync<T>(Func<T> call) => _thread.RunAsync(call, Timeout.InfiniteTimeSpan, time);
+}

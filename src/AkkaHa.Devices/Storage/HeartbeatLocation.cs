@@ -1,0 +1,17 @@
+using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Storage.Ceph;
+
+namespace AkkaHa.Devices.Storage;
+
+/// <summary>Tells the watchdog feeder, which reads no settings, where a storage keeps its heartbeat area.</summary>
+public static class HeartbeatLocation
+{
+    /// <summary>The storage's directory or, for Ceph, an RBD path that carries the pool and the login.</summary>
+    public static string Of(StorageDefinition storage) =>
+        storage.Ceph is null ? storage.Path : RbdPath.WithLogin(storage.PathOf("heartbeat"), storage.Name, [storage]);
+
+    internal static IHeartbeatArea Open(string location, TimeProvider time) =>
+        RbdPath.Resolve(location, "", []) is { Access: var pool }
+            ? new CephHeartbeatArea(pool.PoolSpec, pool, time)
+            : new FileHeartbeatArea(new StorageDefinition(location, StorageType.Dir, location, IsShared: true), time);
+}
