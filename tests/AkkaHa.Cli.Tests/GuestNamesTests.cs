@@ -6,7 +6,8 @@ namespace AkkaHa.Cli.Tests;
 
 public sealed class GuestNamesTests
 {
-    private static readonly ResourceStatus[] _guests = [Guest(1, "web"), Guest(2, "Web"), Guest(3, "db"), Guest(4, "db")];
+    private static readonly ResourceStatus[] _guests =
+        [Guest(1, "web"), Guest(2, "Web"), Guest(3, "db"), Guest(4, "db")];
 
     [Fact]
     public void A_name_must_match_exactly()

@@ -21,7 +21,11 @@ internal static class ConsoleCommand
             config,
         };
         command.SetAction((parsed, stop) => CommandRunner.Run(() =>
-            Open(Words.Resource(parsed.GetValue(guest)!), parsed.GetValue(config)!, stop)));
+        {
+            var file = parsed.GetValue(config)!;
+            GuestNames.Use(() => NodeEndpoint.Of(SettingsReader.ReadFile(file.FullName)));
+            return Open(Words.Resource(parsed.GetValue(guest)!), file, stop);
+        }));
         return command;
     }
 

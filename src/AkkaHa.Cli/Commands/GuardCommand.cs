@@ -36,7 +36,7 @@ internal static class GuardCommand
     public static async Task<Finding> Check(NodeSettings settings)
     {
         if (!NodeGuard.Hook(settings, SystemClock.Instance).IsInstalled)
-            return new(true, "No start guard is installed, so virsh can start a guest twice. Run: akkaha guard install");
+            return new(true, "No start guard is installed: virsh can start a guest twice. Run: akkaha guard install");
         var socket = NodeGuard.Files(settings).Socket;
         return await GuardSocket.AskAsync(socket, GuardSocket.Status).ConfigureAwait(false) is { } reason
             ? new(false, $"The start guard is installed, but not verified. {reason}") { IsOpen = true }

@@ -29,7 +29,8 @@ internal static class GuestNames
     {
         if (ResourceId.TryParse(text, out _) || _status.Value?.Value.GetAwaiter().GetResult() is not { } status)
             return text;
-        return status.Nodes.Any(node => node.Name.Value == text) ? text : Find(status.Resources, text)?.ToString() ?? text;
+        var isNode = status.Nodes.Any(node => node.Name.Value == text);
+        return isNode ? text : Find(status.Resources, text)?.ToString() ?? text;
     }
 
     /// <summary>Names are case-sensitive, as in libvirt.</summary>

@@ -73,7 +73,7 @@ internal static class LibvirtSetup
                 ?? await Virsh(here, migrate, MigrationTimeout, "", stop).ConfigureAwait(false);
             return problem is null
                 ? new(false, $"A test domain migrated live to {peer.Name}.")
-                : new(true, $"A test migration to {peer.Name} failed: {problem}. It needs TCP ports 49152-49215 there.");
+                : new(true, $"A test migration to {peer.Name} failed: {problem}. It needs TCP ports 49152-49215.");
         }
         finally
         {

@@ -3,7 +3,7 @@ using System.Xml.Linq;
 
 namespace AkkaHa.Devices.Guard;
 
-/// <summary>Handles libvirt's <c>prepare</c> hook, which precedes every start, restore and incoming migration.</summary>
+/// <summary>Libvirt's <c>prepare</c> hook, which precedes every start, restore and incoming migration.</summary>
 /// <param name="files">The node's files.</param>
 /// <param name="time">The clock.</param>
 /// <param name="configuration">Libvirt's configuration directory.</param>

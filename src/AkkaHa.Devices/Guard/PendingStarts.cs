@@ -21,14 +21,16 @@ public sealed class PendingStarts(string runDirectory)
     internal string Folder { get; } = Path.Combine(runDirectory, "guard");
 
     /// <summary>The pending starts, as copies that have not run yet.</summary>
-    public IReadOnlyList<RunningGuest> List() =>
-        Directory.Exists(Folder) ? [.. Directory.GetFiles(Folder, "*" + Suffix).Select(Read).OfType<RunningGuest>()] : [];
+    public IReadOnlyList<RunningGuest> List() => Directory.Exists(Folder)
+        ? [.. Directory.GetFiles(Folder, "*" + Suffix).Select(Read).OfType<RunningGuest>()]
+        : [];
 
     internal void Add(string name, GuardEntry guest, int starter)
     {
         var process = ProcessStat.Read(starter) ?? throw new IOException($"The process that starts {name} has ended.");
         Directory.CreateDirectory(Folder);
-        WholeFile.Write(FileOf(name), FormattableString.Invariant($"{guest.Id} {guest.Uuid} {starter} {process.StartTicks}"));
+        var record = FormattableString.Invariant($"{guest.Id} {guest.Uuid} {starter} {process.StartTicks}");
+        WholeFile.Write(FileOf(name), record);
     }
 
     internal void Remove(string name) => File.Delete(FileOf(name));

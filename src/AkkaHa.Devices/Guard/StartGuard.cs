@@ -12,7 +12,7 @@ namespace AkkaHa.Devices.Guard;
 /// <param name="IsMigration">Whether the guest arrives by live migration.</param>
 internal sealed record StartAttempt(string Name, Guid Uuid, IReadOnlyList<string> Disks, int Starter, bool IsMigration);
 
-/// <summary>The platform-independent part of a hook. It runs in the hook's process, and never calls the hypervisor.</summary>
+/// <summary>The platform-independent part of a hook. It never calls the hypervisor.</summary>
 internal static class StartGuard
 {
     /// <summary>Returns why the start must not go ahead, or null if it may.</summary>

@@ -6,7 +6,7 @@ using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Node.Guard;
 
-/// <summary>The daemon's side of the start guard: serves its socket, tests its hook and keeps its list current.</summary>
+/// <summary>The daemon's side of the start guard: serves its socket, tests its hook and updates its list.</summary>
 internal sealed class GuardService : IAsyncDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);

@@ -44,7 +44,8 @@ internal static class GuardMapping
     public static LogCommandPb Write(AcknowledgeGuard command) => new()
     {
         NoOp = new NoOpPb(),
-        AcknowledgeGuard = new() { Node = command.Node.Value, Added = { command.Added }, Removed = { command.Removed } },
+        AcknowledgeGuard =
+            new() { Node = command.Node.Value, Added = { command.Added }, Removed = { command.Removed } },
     };
 
     public static AcknowledgeGuard Read(AcknowledgeGuardPb wire) =>

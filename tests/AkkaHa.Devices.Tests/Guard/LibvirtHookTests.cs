@@ -62,7 +62,7 @@ public sealed class LibvirtHookTests : IDisposable
     public async Task A_start_counts_as_a_live_guest_from_before_its_permit_until(string operation)
     {
         await using var host = new VmHost(new RecordingHypervisor(), Real.Time) { PendingStarts = _pending };
-        using var daemon = new GuardSocket(_files.Socket, _ => Task.FromResult(_pending.List() is [_] ? null : "early"));
+        using var daemon = new GuardSocket(_files.Socket, _ => Task.FromResult(_pending.List() is [_] ? null : "no"));
 
         Assert.Null(await Prepare(_managed));
         Assert.Equal(_entry.Id, Assert.Single(await host.ListAsync()).Id);
@@ -137,7 +137,7 @@ public sealed class LibvirtHookTests : IDisposable
     }
 
     private static string Xml(Guid uuid, string disk = "") =>
-        $"<domain>\n  <name>{Name}</name>\n  <uuid>{uuid}</uuid>\n  <devices><disk>{disk}</disk></devices>\n</domain>\n";
+        $"<domain>\n  <name>{Name}</name>\n  <uuid>{uuid}</uuid>\n  <devices><disk>{disk}</disk></devices>\n</domain>";
 
     private Task<string?> Prepare(Guid uuid, string disk = "") =>
         new LibvirtPrepare(_files, Real.Time, _folder.Path).CheckAsync(Xml(uuid, disk), Environment.ProcessId);
