@@ -40,7 +40,7 @@ internal sealed class HostShutdown(NodeName node, Func<object, TimeSpan, Task<ob
         var began = time.GetTimestamp();
         if (isArmed && await IsAnnouncedAsync(kind).ConfigureAwait(false))
         {
-            while (time.GetElapsedTime(began) < Limit - patience && await IsBeingEmptiedAsync().ConfigureAwait(false))
+            while (time.GetElapsedTime(began) < Limit - patience && await IsBeingEmptiedAsync(guests).ConfigureAwait(false))
             {
                 if (time.GetElapsedTime(began) >= Limit - patience - RelocationTime)
                     migrations.Expire();
@@ -66,12 +66,18 @@ internal sealed class HostShutdown(NodeName node, Func<object, TimeSpan, Task<ob
     }
 
     /// <summary>Whether the cluster still has a guest here to stop or to move. It leaves those alone that it was told to.</summary>
-    private async Task<bool> IsBeingEmptiedAsync()
+    private async Task<bool> IsBeingEmptiedAsync(IReadOnlyList<RunningGuest> before)
     {
         var living = (await vmHost.ListAsync().ConfigureAwait(false)).Select(guest => guest.Id).ToHashSet();
-        return living.Count > 0
-            && await AskAsync(StatusRequest.Instance).ConfigureAwait(false) is ClusterStatus { IsStale: false } status
-            && status.Resources.Any(r => living.Contains(r.Id) && r is { Requested: "started", Actual: not "error" });
+        return await AskAsync(StatusRequest.Instance).ConfigureAwait(false) is ClusterStatus { IsStale: false } status
+            && status.Resources.Any(r => IsToBeMoved(r) || IsUnfinished(r));
+
+        bool IsToBeMoved(ResourceStatus r) =>
+            living.Contains(r.Id) && r is { Requested: "started", Actual: not "error" };
+
+        // The process ends before the order does. A node with an open order cannot leave cleanly, and would be fenced.
+        bool IsUnfinished(ResourceStatus r) => before.Any(guest => guest.Id == r.Id)
+            && (r.Actual == "migrating" || (r.Node == node && r.Actual is "stopping" or "relocating"));
     }
 
     private async Task<object?> AskAsync(object question)

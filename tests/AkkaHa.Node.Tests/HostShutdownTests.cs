@@ -85,6 +85,26 @@ public sealed class HostShutdownTests
         Assert.Empty(_told);
     }
 
+    [Theory]
+    [InlineData("migrating", "pve1")]
+    [InlineData("migrating", "pve2")]
+    [InlineData("relocating", "pve1")]
+    [InlineData("stopping", "pve1")]
+    public async Task The_host_waits_for_an_order_whose_process_has_ended_already(string actual, string owner)
+    {
+        var status = Status() with { Resources = [new(_web, "web", "started", actual, new NodeName(owner), "")] };
+        var shutdown = Begin(LeaveKind.Reboot, isArmed: true, question =>
+        {
+            _guests.Living.Clear();
+            return question is Submit ? new CommandAccepted(7) : status;
+        });
+        Assert.False(shutdown.IsCompleted);
+
+        status = Status();
+        _time.Advance(TimeSpan.FromSeconds(1));
+        await shutdown;
+    }
+
     private Task Begin(LeaveKind kind, bool isArmed, Func<object, object> answer) => new HostShutdown(
         _node,
         (question, _) =>
