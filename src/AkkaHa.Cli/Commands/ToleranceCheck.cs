@@ -47,7 +47,7 @@ internal static class ToleranceCheck
         }
 
         yield return new(false, settings.FencesIsolatedNodes
-            ? $"A node is declared lost after {Text(silent)} if it is cut off, and {Text(daemon)} if its daemon is down."
+            ? $"A node is declared lost after {Text(silent)} if cut off, and {Text(daemon)} if its daemon is down."
             : "A node that is alive but cut off is reported, and not fenced (akkaha.fencing.isolated-node).");
     }
 

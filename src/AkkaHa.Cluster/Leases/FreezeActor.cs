@@ -30,7 +30,7 @@ public sealed class FreezeActor : ReceiveActor, IWithTimers
     {
         { LeaseFreeSince: not null } or { Freeze: null } or { Until.Ticks: 0 } => null,
         { Freeze.KeepsGuests: true } =>
-            $"{node.Self} is frozen: its guests keep running, but nothing is started, moved or recovered without quorum",
+            $"{node.Self} is frozen: its guests keep running; nothing is started, moved or recovered without quorum",
         { Freeze: var keeper } => $"{node.Self} stops its guests without quorum: {keeper.StopReason}",
     };
 
@@ -70,7 +70,8 @@ public sealed class FreezeActor : ReceiveActor, IWithTimers
         if (_keeper.KeepsGuests)
             Record(EventKinds.NodeFrozen, _node.Self.Value, text);
 
-        var cutOff = _node.Nodes.Keys.Where(n => n == _node.Self || _keeper.Heartbeat.Shows(n, Pulse.Isolated)).ToList();
+        var cutOff = _node.Nodes.Keys
+            .Where(n => n == _node.Self || _keeper.Heartbeat.Shows(n, Pulse.Isolated)).ToList();
         if (cutOff[0] == _node.Self)
             Record(EventKinds.QuorumLost, _node.Self.Value, $"no quorum on {string.Join(", ", cutOff)}. {text}");
     }

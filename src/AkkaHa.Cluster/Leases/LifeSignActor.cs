@@ -21,7 +21,8 @@ internal sealed class LifeSignActor : ReceiveActor, IWithTimers
 
     private readonly NodeContext _node;
     private readonly IActorRef _replica;
-    private ImmutableSortedDictionary<NodeName, LifeSigns> _signs = ImmutableSortedDictionary<NodeName, LifeSigns>.Empty;
+    private ImmutableSortedDictionary<NodeName, LifeSigns> _signs =
+        ImmutableSortedDictionary<NodeName, LifeSigns>.Empty;
     private ImmutableSortedSet<NodeName> _reached = [];
 
     public LifeSignActor(NodeContext node, IActorRef replica, IActorRef membership)

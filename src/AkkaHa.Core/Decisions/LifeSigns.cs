@@ -13,7 +13,8 @@ public readonly record struct LifeSigns(Pulse Pulse, bool IsAlive, bool IsDaemon
     /// <param name="answers">Whether its daemon answers datagrams, or its kernel refuses the daemon's port.</param>
     public LifeSigns With(Pulse pulse, bool answers) => new(
         pulse,
-        answers || pulse is Pulse.Leased or Pulse.Isolated or Pulse.DaemonDown || (IsAlive && IsDaemonExpected && !Missed),
+        answers || pulse is Pulse.Leased or Pulse.Isolated or Pulse.DaemonDown
+            || (IsAlive && IsDaemonExpected && !Missed),
         // A daemon that is starting has opened its port, and does not answer yet.
         IsDaemonExpected || answers || pulse == Pulse.DaemonDown)
     { Missed = !answers };

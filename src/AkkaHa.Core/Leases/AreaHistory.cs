@@ -38,7 +38,7 @@ internal sealed record AreaHistory(HeartbeatImage Image, TimeSpan ReadAt, TimeSp
         return before with { Image = image, ReadAt = started, Beats = beats };
     }
 
-    /// <summary>Starts a timer for each denial that was read back from this node's slot, and stops all others.</summary>
+    /// <summary>Starts a timer for each denial read back from this node's slot, and stops all others.</summary>
     public AreaHistory Count(CommittedDenials denials, int slot, TimeSpan now) => this with
     {
         Durable = denials.Nodes
@@ -70,7 +70,8 @@ internal sealed record AreaHistory(HeartbeatImage Image, TimeSpan ReadAt, TimeSp
     public HeartbeatRecord WithDenials(HeartbeatRecord record, CommittedDenials denials, int slot) =>
         Image.Copies(slot).Aggregate(
             record with { AsOf = denials.AsOf, Denied = [.. denials.Nodes.Keys] },
-            (next, old) => old?.AsOf.IsAfter(next.AsOf) == true ? next with { AsOf = old.AsOf, Denied = old.Denied } : next);
+            (next, old) =>
+                old?.AsOf.IsAfter(next.AsOf) == true ? next with { AsOf = old.AsOf, Denied = old.Denied } : next);
 
     private bool IsWritten(int slot, NodeName node, LogPosition since) =>
         Image.Copies(slot).All(copy => copy is not null && copy.Denied.Contains(node) && !since.IsAfter(copy.AsOf));

@@ -11,7 +11,8 @@ namespace AkkaHa.Core.Leases;
 internal sealed record Denial(long? Index, LogPosition KnownSince, bool IsFinal);
 
 /// <summary>The nodes that a voter's committed state denies.</summary>
-internal sealed record CommittedDenials(Guid Cluster, LogPosition AsOf, ImmutableSortedDictionary<NodeName, Denial> Nodes)
+internal sealed record CommittedDenials(
+    Guid Cluster, LogPosition AsOf, ImmutableSortedDictionary<NodeName, Denial> Nodes)
 {
     public static CommittedDenials None { get; } =
         new(Guid.Empty, default, ImmutableSortedDictionary<NodeName, Denial>.Empty);
@@ -30,7 +31,8 @@ internal sealed record CommittedDenials(Guid Cluster, LogPosition AsOf, Immutabl
             var node = committed.Nodes.GetValueOrDefault(name);
             var before = committed.ClusterId == Cluster ? Nodes.GetValueOrDefault(name) : null;
             var since = before is not null && before.Index == node?.DenialIndex ? before.KnownSince : position;
-            return new Denial(node?.DenialIndex, since, node is null || committed.LeftOut.Contains(name) || IsFinal(node));
+            return new Denial(
+                node?.DenialIndex, since, node is null || committed.LeftOut.Contains(name) || IsFinal(node));
         }
     }
 
@@ -39,5 +41,6 @@ internal sealed record CommittedDenials(Guid Cluster, LogPosition AsOf, Immutabl
         node.Condition != NodeCondition.Online && (IsFinal(node) || !node.MayHaveReturned);
 
     private static bool IsFinal(NodeRecord node) =>
-        node is { Condition: NodeCondition.Offline } or { Fence: not null } or { Condemned: not null } || node.OutlivesProof;
+        node is { Condition: NodeCondition.Offline } or { Fence: not null } or { Condemned: not null }
+            || node.OutlivesProof;
 }

@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Leases;
 
-/// <summary>The CRM's statement that a boot may keep guests running without a lease. It never permits a start.</summary>
+/// <summary>The CRM's statement that a boot may keep its guests without a lease. It never permits a start.</summary>
 /// <param name="Session">The session that it is for.</param>
 /// <param name="Cluster">The cluster.</param>
 /// <param name="AsOf">The boot was online at this position. Only a later denial revokes the permit.</param>

@@ -74,5 +74,6 @@ internal sealed class AreaChannel(IHeartbeatArea area, Func<TimeSpan> bootTime)
         }
     }
 
-    private static bool IsStorageError(Exception e) => e is IOException or UnauthorizedAccessException or TimeoutException;
+    private static bool IsStorageError(Exception e) =>
+        e is IOException or UnauthorizedAccessException or TimeoutException;
 }

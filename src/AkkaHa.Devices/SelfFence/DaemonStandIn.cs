@@ -26,7 +26,8 @@ public sealed class DaemonStandIn(
     {
         var now = bootTime();
         var silence = now - daemonHeardAt;
-        if (silence < DaemonSilence || store.Load() is not { State.IsPermitted: true } saved || silence > saved.DaemonGrace)
+        if (silence < DaemonSilence || store.Load() is not { State.IsPermitted: true } saved
+            || silence > saved.DaemonGrace)
             return;
 
         var permit = saved.State.Permit!;

@@ -36,7 +36,8 @@ public sealed class FreezeFile(string directory) : IFreezeStore
             using var reader = new BinaryReader(new MemoryStream(File.ReadAllBytes(_path)));
             return reader.ReadInt32() == Version ? Read(reader) : null;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException or ArgumentException)
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or FormatException or ArgumentException)
         {
             return null;
         }

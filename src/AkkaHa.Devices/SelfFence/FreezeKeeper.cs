@@ -38,7 +38,8 @@ public sealed class FreezeKeeper
     private LogPosition? _endedAsOf;
 
     /// <summary>Takes over the state of an earlier daemon of this boot, unless its terms were looser.</summary>
-    public FreezeKeeper(FreezeSettings settings, IFreezeStore store, StorageHeartbeat heartbeat, Func<TimeSpan> bootTime)
+    public FreezeKeeper(
+        FreezeSettings settings, IFreezeStore store, StorageHeartbeat heartbeat, Func<TimeSpan> bootTime)
     {
         (_settings, _store, Heartbeat, _bootTime) = (settings, store, heartbeat, bootTime);
         _tickedAt = _awakeSince = bootTime();
@@ -49,7 +50,8 @@ public sealed class FreezeKeeper
             && saved.Proposed.Ttl <= settings.Lease.NodeTtl;
         _state = isUsable ? saved! : _state;
         if (!Save(_state) && saved is not null && !isUsable)
-            throw new InvalidOperationException($"{settings.Boot.Node} cannot start: its run directory is not writable.");
+            throw new InvalidOperationException(
+                $"{settings.Boot.Node} cannot start: its run directory is not writable.");
     }
 
     /// <summary>How often <see cref="Tick"/> is to be called.</summary>
@@ -122,7 +124,7 @@ public sealed class FreezeKeeper
             VotersKnowFreeze = _state.Permit is not null || _capableVoters.IsSupersetOf(voters.Voters.Keys);
     }
 
-    /// <summary>Asked before a lease is used. A late grant must not start guests on a node that knows its denial.</summary>
+    /// <summary>Asked before a lease is used. A late grant must not start guests after a known denial.</summary>
     public bool AllowsLease(TimeSpan until, Guid cluster)
     {
         lock (_lock)
@@ -170,7 +172,8 @@ public sealed class FreezeKeeper
     internal void Acknowledge(LogPosition denial)
     {
         lock (_lock)
-            _endedAsOf = _state is { DeniedAsOf: not null, Permit: { } permit } && denial.IsAfter(permit.AsOf) ? denial : null;
+            _endedAsOf =
+                _state is { DeniedAsOf: not null, Permit: { } permit } && denial.IsAfter(permit.AsOf) ? denial : null;
     }
 
     private HeartbeatRecord OnRead(ILeaseGuard guard, FreezePermit permit, HeartbeatImage image, TimeSpan started)
@@ -226,7 +229,8 @@ public sealed class FreezeKeeper
 
     // The clock puts the revision above those of earlier daemons whose state was lost.
     private FreezeState Initial() => new(
-        new FreezeTerms(_bootTime().Ticks, _settings.NeedsStorage || !_settings.Lease.Freezes, _settings.Lease.NodeTtl, []));
+        new FreezeTerms(
+            _bootTime().Ticks, _settings.NeedsStorage || !_settings.Lease.Freezes, _settings.Lease.NodeTtl, []));
 
     private void Set(FreezeState next)
     {

@@ -31,7 +31,8 @@ public sealed class StorageHeartbeat(IEnumerable<IHeartbeatArea> areas, Func<Tim
 
     /// <summary>What the areas in a node's terms show of it.</summary>
     public Pulse PulseOf(NodeName node, FreezeTerms terms) =>
-        In(terms).Select(area => area.PulseOf(node, terms.Ttl, bootTime())).Where(p => p != Pulse.Unknown).Order().FirstOrDefault();
+        In(terms).Select(area => area.PulseOf(node, terms.Ttl, bootTime()))
+            .Where(p => p != Pulse.Unknown).Order().FirstOrDefault();
 
     /// <summary>Whether a node has written in the last seconds that it is cut off or that its daemon is down.</summary>
     public bool IsAliveWithoutLease(NodeName node) => Shows(node, Pulse.Isolated) || Shows(node, Pulse.DaemonDown);

@@ -37,7 +37,8 @@ internal sealed class FreezePermits
         }
 
         _state = committed;
-        var due = Of(committed, seen).Where(p => _sent.GetValueOrDefault(p.Session.Node)?.SaysTheSameAs(p) != true).ToList();
+        var due = Of(committed, seen)
+            .Where(p => _sent.GetValueOrDefault(p.Session.Node)?.SaysTheSameAs(p) != true).ToList();
         due.ForEach(permit => _sent[permit.Session.Node] = permit);
         return due;
     }
@@ -51,7 +52,8 @@ internal sealed class FreezePermits
             where node is { IsOnline: true, Freeze: not null }
             let report = seen.ReportOf(node)
             where report is not null
-            let others = report.Guests.Values.Where(g => !g.IsReleased && MayStay(committed, node, g.Id)).Select(g => g.Id)
+            let others = report.Guests.Values
+                .Where(g => !g.IsReleased && MayStay(committed, node, g.Id)).Select(g => g.Id)
             select new FreezePermit(
                 report.Session, committed.ClusterId, position, node.Freeze!, node.HeartbeatSlot,
                 [.. owned[node.Admitted], .. others])
