@@ -168,6 +168,13 @@ public sealed partial class FenceTestActor : ReceiveActor, IWithTimers
 
     private void Tell(FenceTestReport report)
     {
+        // A node that is cut off reaches no device either. Its loss of quorum has an alert of its own.
+        if (_node.LeaseGuard.Freeze is { Notices.IsLossReported: true } && report.Results.Any(r => !r.Works))
+        {
+            Timers.StartSingleTimer("again", TestAll.Instance, _node.Times.FenceTestRepeat);
+            return;
+        }
+
         var results = report.Results.DistinctBy(r => new DeviceUse(r.Node, r.Device)).ToDictionary(r => new DeviceUse(r.Node, r.Device));
         (_tested, var broken, var mended) = _tested.Hear(results.ToDictionary(r => r.Key, r => r.Value.Works));
         foreach (var use in broken)

@@ -19,9 +19,11 @@ public sealed class FreezeTests
         var cluster = new FreezeCluster(fencing);
 
         cluster.CutOff(cluster.Home, cluster.Second, cluster.Third);
+        cluster.Home.IsFencePathCut = true;
         cluster.Run(seconds);
         cluster.Reconnect(cluster.Second, cluster.Third);
         cluster.Run(lastPort);
+        cluster.Home.IsFencePathCut = false;
         cluster.Reconnect(cluster.Home);
         cluster.Run(40);
 
