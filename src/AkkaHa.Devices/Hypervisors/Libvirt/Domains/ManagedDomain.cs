@@ -35,6 +35,16 @@ internal sealed class ManagedDomain(
             return local;
         var bundle = DomainBundle.Decode(committed);
         var domain = DomainElements.Parse(bundle.Xml);
+
+        // Migrated here and changed while HA was disarmed: the committed XML may name an outdated base image.
+        if (local is { IsActive: true, IsPersistent: false })
+        {
+            var running = DomainElements.Parse(local.Xml);
+            var disks = running.Devices("disk").Select(DomainElements.SourceKey).ToHashSet();
+            if (!disks.SetEquals(bundle.Effective().Devices("disk").Select(DomainElements.SourceKey)))
+                domain = running;
+        }
+
         if (local is not { IsActive: true })
         {
             await UndefineAsync().ConfigureAwait(false);
