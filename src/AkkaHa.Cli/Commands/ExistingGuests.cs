@@ -157,7 +157,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
                 throw new FormatException($"{wanted} is managed already, as {managed.Id}. 'akkaha set' changes it.");
             return meant.Count == 0
                 ? throw new FormatException(NotFound(report, wanted, request.Id))
-                : [Choose(meant, taken)];
+                : [Choose(meant, taken, report)];
         }
 
         List<Candidate> candidates = [];
@@ -166,7 +166,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
             try
             {
                 if (request.Node is null || copies.Any(copy => copy.Node == request.Node))
-                    candidates.Add(Choose([.. copies], taken));
+                    candidates.Add(Choose([.. copies], taken, report));
             }
             catch (FormatException e)
             {
@@ -179,7 +179,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
 
     /// <summary>Picks the copy that runs, or the only one.</summary>
     /// <exception cref="FormatException">It is unclear which is meant, or it cannot be added.</exception>
-    private Candidate Choose(List<Copy> copies, HashSet<int> taken)
+    private Candidate Choose(List<Copy> copies, HashSet<int> taken, FoundGuestsReport report)
     {
         static string Nodes(List<Copy> copies) => string.Join(" and ", copies.Select(copy => copy.Node));
         var name = copies[0].Guest.Name;
@@ -192,6 +192,10 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
             throw new FormatException(
                 $"{name} is defined on {Nodes(copies)}. Name the definition to keep with --on NODE.");
         var refused = $"{name} {(guest.IsOff ? "is defined" : "runs")} on {node} and was not added.";
+        if (guest.IsOff && !report.Silent.IsEmpty && request.Node is null)
+            throw new FormatException(
+                $"{refused} {string.Join(", ", report.Silent)} did not answer, and may run it or have a newer "
+                + $"definition. If you are sure that neither is the case, repeat the command with --on {node}.");
         if (guest.Obstacle is { } obstacle)
             throw new FormatException($"{refused} {obstacle}");
         var definition = request.Change(guest.Definition);
