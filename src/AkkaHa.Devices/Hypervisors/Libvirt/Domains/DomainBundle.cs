@@ -27,6 +27,9 @@ internal sealed partial record DomainBundle(
     public const string Driver = "libvirt";
     public const int Version = 1;
 
+    /// <summary>Whether each firmware state file, by path, is on shared storage where the guest last ran.</summary>
+    public Dictionary<string, bool>? StateSharing { get; init; }
+
     /// <summary>Reads a definition.</summary>
     /// <exception cref="IOException">It is damaged, or of a later version.</exception>
     public static DomainBundle Decode(DriverDefinition definition)

@@ -62,7 +62,10 @@ internal sealed class DomainFinder(DomainClient client, LibvirtFiles files, Doma
                 return null;
 
             // Enough for the other nodes' checks. Snapshots and firmware state are read at the hand-over.
-            var bundle = new DomainBundle(local.Xml, local.LiveDevices ?? [], [], [], [], local.HasAutostart);
+            var bundle = new DomainBundle(local.Xml, local.LiveDevices ?? [], [], [], [], local.HasAutostart)
+            {
+                StateSharing = new FirmwareState(files, DomainElements.Parse(local.Xml)).Sharing(null),
+            };
             foreach (var address in HostDevices.PciAddresses(bundle.Effective()))
                 bundle.PciModels[address] = HostDevices.PciModel(address) ?? "unknown";
             var guest = await summary.DescribeAsync(uuid, bundle).ConfigureAwait(false);

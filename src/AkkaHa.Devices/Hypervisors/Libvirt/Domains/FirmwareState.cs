@@ -21,6 +21,19 @@ internal sealed class FirmwareState(LibvirtFiles files, XElement domain)
     public static IEnumerable<XElement> TpmEmulators(XElement domain) =>
         domain.Devices("tpm").Elements("backend").Where(backend => backend.Get("type") == "emulator");
 
+    /// <summary>Whether each file is on shared storage. A committed answer overrides this host's mounts.</summary>
+    public Dictionary<string, bool> Sharing(Dictionary<string, bool>? committed) =>
+        PathsOf(files, domain).ToDictionary(
+            file => file.Path,
+            file => committed is not null && committed.TryGetValue(file.Path, out var isShared)
+                ? isShared
+                : !Paths.ContainsKey(file.Role));
+
+    /// <summary>The files that the guest would find blank or stale here, because this host's mounts differ.</summary>
+    public IEnumerable<string> Mismatches(DomainBundle bundle) =>
+        Sharing(bundle.StateSharing).Except(Sharing(null)).Select(file =>
+            $"{file.Key} must be on {(file.Value ? "shared" : "local")} storage (use the same mounts on all hosts)");
+
     public string Stamp() => files.Stamp(Paths.Values);
 
     /// <summary>

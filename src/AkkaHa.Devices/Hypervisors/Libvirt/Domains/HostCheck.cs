@@ -53,6 +53,7 @@ internal sealed class HostCheck(DomainClient client, LibvirtFiles files, DeviceT
             .. await NetworksAsync(domain).ConfigureAwait(false),
             .. await SecretsAsync(domain).ConfigureAwait(false),
             .. Devices(domain, bundle),
+            .. new FirmwareState(files, domain).Mismatches(bundle),
         ];
     }
 

@@ -83,7 +83,12 @@ internal sealed class ManagedDomain(
             await client.RunAsync(["managedsave-remove", $"{uuid}"]).ConfigureAwait(false);
         var bundle = Bundle(local, [], DomainBundle.Decode(committed), HasShutDown);
         var domain = bundle.Effective();
-        _cache.Firmware.Write(bundle.State);
+
+        // Not the cached state: the mounts may have changed since it was read.
+        var firmware = new FirmwareState(files, domain);
+        if (firmware.Mismatches(bundle).FirstOrDefault() is { } mismatch)
+            throw new IOException(mismatch);
+        firmware.Write(bundle.State);
         foreach (var disk in domain.Devices("disk"))
             await client.PathOfAsync(disk).ConfigureAwait(false);
         return DomainMarker.WithToken(MarkerOf(id, committed).AddTo(domain), GuestToken.Format(token));
@@ -203,7 +208,10 @@ internal sealed class ManagedDomain(
         var devices = local.LiveDevices ?? (keepsDevices ? committed!.LiveDevices : []);
         var bundle = new DomainBundle(
             local.Xml, devices, snapshots, _cache.Firmware.Read(committed?.State), [],
-            committed?.HadAutostart ?? local.HasAutostart);
+            committed?.HadAutostart ?? local.HasAutostart)
+        {
+            StateSharing = _cache.Firmware.Sharing(local.IsActive ? null : committed?.StateSharing),
+        };
         foreach (var address in HostDevices.PciAddresses(bundle.Effective()))
         {
             var known = local.IsActive ? null : committed?.PciModels.GetValueOrDefault(address);
