@@ -17,6 +17,8 @@ internal static class DriverRefusals
         AddResource { Definition: { Driver: { } driver } added } => OfSize(added) ?? OfNodes(added.Id, driver, seen),
         SetResource { Definition: var next } when state.Resources.GetValueOrDefault(next.Id) is { Removed: false } known
             => OfSize(next) ?? OfChange(known, next),
+        RemoveResource remove when state.Resources.GetValueOrDefault(remove.Id) is { Removed: false } resource
+            => OfRemoval(state, resource),
         _ => null,
     };
 
@@ -26,6 +28,19 @@ internal static class DriverRefusals
         && state.Resources.GetValueOrDefault(command.Definition.Id)?.Definition.Driver is { } driver
             ? command with { Definition = command.Definition with { Driver = driver } }
             : command;
+
+    // Only the home node has the guest defined. If it never returns, the cluster's copy is the last one.
+    private static string? OfRemoval(ClusterState state, ResourceRecord resource)
+    {
+        if (resource.Definition.Driver is not { IsFollowed: true } || resource.Requested == RequestedState.Ignored)
+            return null;
+        if (resource.LastNode is not { } home || state.Nodes.GetValueOrDefault(home) is { IsOnline: true })
+            return null;
+        var id = resource.Id;
+        return $"{id} was not removed: {home} is not online, so the cluster may have the only copy of its definition "
+            + $"and firmware state. Wait for {home} or a failover, or move the stopped guest with "
+            + $"'akkaha relocate {id} NODE'. To discard that copy, run 'akkaha set {id} --state ignored' first.";
+    }
 
     private static string? OfSize(ResourceDefinition definition) =>
         definition.Driver?.Content.Length > DriverDefinition.MaxContentLength
