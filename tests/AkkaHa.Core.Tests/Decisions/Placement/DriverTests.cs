@@ -120,6 +120,18 @@ public class DriverTests
         Assert.Equal((990, 99), (log.ExtraWeight, log.TruncateFrom(2).ExtraWeight));
     }
 
+    [Fact]
+    public void Removal_is_refused_while_its_node_is_offline_unless_it_is_ignored()
+    {
+        string? Refusal(ClusterState state) => DriverRefusals.Of(state, new RemoveResource(Guest.Id), Seen());
+        var home = _cluster.State.Nodes[Cluster.Node(1)];
+        var offline = _cluster.State.With(home with { Condition = NodeCondition.Offline });
+
+        Assert.Null(Refusal(_cluster.State));
+        Assert.Contains("pve1 is not online", Refusal(offline), StringComparison.Ordinal);
+        Assert.Null(Refusal(offline.With(_cluster[1] with { Requested = RequestedState.Ignored })));
+    }
+
     private SetResource Update(int node, ResourceDefinition read) =>
         DefinitionDuties.Update(_cluster[1], read with { Driver = read.Driver! with { Source = Cluster.Node(node) } })!;
 
