@@ -94,8 +94,9 @@ internal static class MutationPlans
             nameof(Mistakes.BrokenStartGoesOn) => plan with
             {
                 StartsByCommand = true,
+                Vms = 15,
                 Faults = [new(FaultKind.Partition, Round(at + 2 + (chance.NextDouble() * 4)), 60, [hit])],
-                Operator = [.. Vms(plan).Select(vm => new OperatorStep(at, Other(hit), "relocate", vm, hit))],
+                Operator = [.. Vms(plan with { Vms = 15 }).Select(vm => new OperatorStep(at, Other(hit), "relocate", vm, hit))],
             },
             // A node is told to end itself while its daemon is dead; the next one finds the order, and the guests.
             nameof(Mistakes.PendingOrderCleared) => plan with
