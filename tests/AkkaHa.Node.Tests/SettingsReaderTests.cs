@@ -47,6 +47,26 @@ public sealed class SettingsReaderTests : IDisposable
     }
 
     [Theory]
+    [InlineData("", 3)]
+    [InlineData("downtime = 100ms", null)]
+    [InlineData("downtime = 100ms, max-downtime = 9s", 9)]
+    public void A_downtime_that_was_set_alone_does_not_grow(string keys, int? seconds) => Assert.Equal(
+        seconds, Read($"{Good}\nakkaha.hypervisor.migration {{ {keys} }}").Hypervisor.Migration.MaxDowntime?.Seconds);
+
+    [Theory]
+    [InlineData("", 3, true)]
+    [InlineData(", cipher = auto", 3, true)]
+    [InlineData(", cipher = 17", 17, false)]
+    public void The_cipher_of_a_BMC_is_detected_unless_it_is_set(string key, int first, bool detects)
+    {
+        var settings = Read(Good.Replace("timeout = 7s", "timeout = 7s" + key, StringComparison.Ordinal));
+
+        var bmc = Assert.IsType<FenceDeviceSettings.Ipmi>(settings.FenceDevices["bmc1"]).Settings;
+        Assert.Equal(first, bmc.Cipher);
+        Assert.Equal(detects, bmc.DetectsCipher);
+    }
+
+    [Theory]
     [InlineData("host = \"10.0.1.1\"")]
     [InlineData("host = \" 10.0.1.1:623 \"")]
     [InlineData("host = \"::ffff:10.0.1.1\"")]

@@ -16,7 +16,9 @@ export function build(root) {
   const running = h('section', {}, h('p', {}, 'The nodes are asked …'));
   const storage = h('select', { name: 'storage', id: 'storage', required: true });
   const group = h('select', { name: 'group', id: 'group' }, h('option', { value: '' }, 'any node'));
-  const disk = h('input', { name: 'disk', id: 'disk', required: true, placeholder: '/mnt/vm/100.raw', oninput: suggest });
+  const disk = h('input', {
+    name: 'disk', id: 'disk', required: true, placeholder: '/mnt/vm/100.raw', oninput: suggest,
+  });
   const format = select('format', [['', 'choose …'], 'raw', 'qcow2', 'vmdk']);
   Object.assign(format, { required: true, onchange: warn });
   const warning = h('strong', { id: 'format-warning', role: 'alert' });

@@ -130,7 +130,8 @@ internal static class MaintenanceCommands
                 var now = status.Nodes.FirstOrDefault(n => n.Name == node);
                 if (now is not null && now.Reason != last)
                 {
-                    var hint = IsOccupied(now.Reason) && !IsOccupied(last) ? " ('akkaha explain' says what keeps one)" : "";
+                    var isFirst = IsOccupied(now.Reason) && !IsOccupied(last);
+                    var hint = isFirst ? " ('akkaha explain' says what keeps one)" : "";
                     Console.Out.WriteLine($"{node}: {last = now.Reason}{hint}");
                 }
 

@@ -55,7 +55,8 @@ internal sealed class Machine
     public PowerControl Bmc { get; }
 
     public SystemUuid? SystemUuid => World.Settings.HasSystemUuids
-        ? SystemUuid.Parse(FormattableString.Invariant($"4c4c4544004235108053b4c04f46{World.Settings.Nodes.IndexOf(Name):x4}"))
+        ? SystemUuid.Parse(
+            FormattableString.Invariant($"4c4c4544004235108053b4c04f46{World.Settings.Nodes.IndexOf(Name):x4}"))
         : null;
 
     /// <summary>Whether a firewall rejects connections to it while it does not answer.</summary>

@@ -225,4 +225,19 @@ public sealed class IpmiDeviceTests : IAsyncLifetime
 
         Assert.Equal(PowerState.On, (await Device(s => s with { Program = program }).StatusAsync(Real.Pve1)).State);
     }
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task A_BMC_that_takes_over_a_second_for_each_packet_is_read_by_the_second_call()
+    {
+        await using var network = new LossyNetwork(_lab.Bmc.Port, replyDelay: TimeSpan.FromSeconds(1.2));
+        var device = Device(s => s with { Port = network.Port });
+
+        await device.StatusAsync(Real.Pve1);
+        // Replies to the first call may still be on their way.
+        await Task.Delay(TimeSpan.FromSeconds(3), Real.Time);
+        var reading = await device.StatusAsync(Real.Pve1);
+
+        Assert.True(reading.State == PowerState.On, reading.Detail);
+    }
 }

@@ -10,10 +10,10 @@ internal sealed class LossyNetwork : IAsyncDisposable
     private readonly IPEndPoint _bmc;
     private readonly Task _running;
 
-    public LossyNetwork(int bmcPort)
+    public LossyNetwork(int bmcPort, TimeSpan replyDelay = default)
     {
         _bmc = new IPEndPoint(IPAddress.Loopback, bmcPort);
-        _running = RunAsync();
+        _running = RunAsync(replyDelay);
     }
 
     public int Port => ((IPEndPoint)_socket.Client.LocalEndPoint!).Port;
@@ -24,7 +24,7 @@ internal sealed class LossyNetwork : IAsyncDisposable
         await _running;
     }
 
-    private async Task RunAsync()
+    private async Task RunAsync(TimeSpan replyDelay)
     {
         var asker = _bmc;
         try
@@ -35,6 +35,8 @@ internal sealed class LossyNetwork : IAsyncDisposable
                 var packet = await _socket.ReceiveAsync();
                 if (!packet.RemoteEndPoint.Equals(_bmc))
                     asker = packet.RemoteEndPoint;
+                else
+                    await Task.Delay(replyDelay, Real.Time);
                 await _socket.SendAsync(packet.Buffer, packet.RemoteEndPoint.Equals(_bmc) ? asker : _bmc);
             }
         }

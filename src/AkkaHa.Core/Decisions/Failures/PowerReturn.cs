@@ -33,6 +33,6 @@ public sealed record PowerReturn(int Awaited)
     /// <summary>The host was probed. One that answers is on, whatever its devices would read.</summary>
     public PowerReturn HearHost(bool answers) => answers ? new PowerReturn(0) { OnBy = NoticePower.ByNetwork } : this with { Awaited = Awaited - 1 };
 
-    /// <summary>A connection was refused, and the host has a BMC that names its UUID. It is on unless that reads off.</summary>
+    /// <summary>A connection was refused. The host is on unless the BMC that names its UUID reads off.</summary>
     public PowerReturn HearReset() => new(Awaited - 1) { OnBy = NoticePower.ByNetwork };
 }

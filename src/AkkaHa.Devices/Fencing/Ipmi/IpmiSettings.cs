@@ -9,7 +9,7 @@ namespace AkkaHa.Devices.Fencing.Ipmi;
 /// <param name="PasswordFile">File with the password, mode 0600.</param>
 public sealed record IpmiSettings(string Name, string Host, string User, string PasswordFile)
 {
-    /// <summary>Allows for slow BMCs. ipmitool gives up on a dead one by itself, long before the call timeout.</summary>
+    /// <summary>Allows for slow BMCs. ipmitool gives up on a dead one by itself, much sooner.</summary>
     public static FenceTiming DefaultTiming { get; } = new() { CallTimeout = TimeSpan.FromSeconds(20) };
 
     /// <summary>UDP port.</summary>

@@ -3,7 +3,7 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Fencing.Ipmi;
 
-/// <summary>How ipmitool opens a session with one BMC. It is learnt from failures, so a quick BMC pays nothing.</summary>
+/// <summary>How ipmitool opens a session with one BMC. Learnt from failures, so a quick BMC pays nothing.</summary>
 /// <param name="Cipher">The cipher suite; null leaves it to the tool.</param>
 /// <param name="IsPatient">Whether packets are sent less often, and each reply is awaited for longer.</param>
 internal sealed record SessionOptions(int? Cipher, bool IsPatient)

@@ -56,6 +56,9 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     /// <summary>Whether it is only the source of a migration, whoever has begun that: the guest runs on the other host, or may.</summary>
     public bool HasLeft => _wasSent || (_wasStopped && _isSending);
 
+    /// <summary>Whether it is the stopped source of a completed migration.</summary>
+    public bool IsSent => _wasSent || (MovedAway && _wasStopped);
+
     /// <summary>Why the process ended, told by what was seen before.</summary>
     public GuestExitReason ExitReason =>
         MovedAway || HasLeft ? GuestExitReason.MigratedAway

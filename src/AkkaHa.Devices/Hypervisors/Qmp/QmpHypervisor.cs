@@ -103,7 +103,6 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
             return new StartOutcome(StartVerdict.Failed, $"{id} cannot be continued: it does not live on this node.");
         try
         {
-            guest.MovedAway = false;
             await BeforeRunAsync(guest, cancellationToken).ConfigureAwait(false);
             // One that has arrived by a migration opens its disks only now.
             await guest.ExecuteAsync("cont", null, _timeouts.Spawn, cancellationToken).ConfigureAwait(false);
@@ -276,7 +275,7 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
         var id = guest.Files.Name;
         if (!guest.Process.HasExited)
             guest.KillSent = true;
-        if (guest.MovedAway)
+        if (guest.IsSent)
             await QuitAsync(guest).ConfigureAwait(false);
         guest.Process.Kill();
         return await guest.Process.Exited.IsCompletedWithinAsync(_timeouts.Death, _time, cancellationToken).ConfigureAwait(false)
@@ -353,7 +352,8 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
             GuestExitReason.Panicked => ": the guest's kernel panicked.",
             GuestExitReason.MigratedAway => ": the guest runs on another node now.",
             // A destination exits by itself whenever its source cancels.
-            _ when File.Exists(guest.Files.Arrival) => $": the migration to this node did not finish. {words}".TrimEnd(),
+            _ when File.Exists(guest.Files.Arrival) =>
+                $": the migration to this node did not finish. {words}".TrimEnd(),
             _ => words.Length > 0 ? $" unexpectedly: {words}" : " unexpectedly.",
         };
         _watchers.Tell(new GuestExit(guest.Files.Name, guest.Uuid, guest.Process.Id, reason, detail));
