@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
 
 namespace AkkaHa.Client;
 
@@ -89,8 +90,9 @@ public sealed record Guest
     /// <summary>What becomes of it where its node has lost one of its storages.</summary>
     public StorageFailurePolicy OnStorageFailure { get; set; }
 
-    /// <summary>What follows a clean shutdown that AkkaHa did not order.</summary>
-    public GuestShutdownPolicy OnShutdown { get; set; }
+    /// <summary>What follows a clean shutdown that AkkaHa did not order. Answers leave out the default, restart.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public GuestShutdownPolicy? OnShutdown { get; set; }
 
     /// <summary>Whether it is a canary: it does nothing but count on its disk, and is there for drills to be done with.</summary>
     public bool Canary { get; set; }

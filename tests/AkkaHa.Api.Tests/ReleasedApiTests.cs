@@ -28,6 +28,22 @@ public sealed class ReleasedApiTests
         }
     }
 
+    [Theory]
+    [InlineData("/v1/status")]
+    [InlineData("/v1/resources/vm:100")]
+    public async Task An_answer_has_no_property_that_the_released_client_rejects(string route)
+    {
+        await using var api = await ServedApi.Start();
+        var known = Facts(_released["components"], "").SelectMany(PropertyNames);
+
+        var answer = JsonNode.Parse(await api.Http.GetStringAsync(route));
+
+        Assert.Empty(Facts(answer, "").Select(fact => PropertyNames(fact).Last()).Except(known));
+    }
+
+    private static IEnumerable<string> PropertyNames(string fact) =>
+        fact.Split(" = ")[0].Split('/').Select(step => step.Split('[')[0]);
+
     private static IEnumerable<string> RequiredInputs(JsonNode operation) =>
         Facts(operation["parameters"], "").Concat(Facts(operation["requestBody"], ""))
             .Concat(BodySchemaFacts(operation))

@@ -53,7 +53,8 @@ internal static class Guests
         RtoSeconds = d.Rto?.TotalSeconds,
         OnStopFailure = (Client.StopFailurePolicy)d.OnStopFailure,
         OnStorageFailure = (Client.StorageFailurePolicy)d.OnStorageFailure,
-        OnShutdown = (Client.GuestShutdownPolicy)d.OnShutdown,
+        // The client of 0.1.0 rejects a property that it does not know.
+        OnShutdown = d.OnShutdown == default ? null : (Client.GuestShutdownPolicy)d.OnShutdown,
         Canary = d.IsCanary,
         Health = d.Health is { } h
             ? new Client.HealthCheck
@@ -103,7 +104,7 @@ internal static class Guests
         Rto = Time.Taken(g.RtoSeconds, "rtoSeconds"),
         OnStopFailure = (Model.StopFailurePolicy)g.OnStopFailure,
         OnStorageFailure = (Model.StorageFailurePolicy)g.OnStorageFailure,
-        OnShutdown = (Model.GuestShutdownPolicy)g.OnShutdown,
+        OnShutdown = (Model.GuestShutdownPolicy)g.OnShutdown.GetValueOrDefault(),
         IsCanary = g.Canary,
         Health = g.Health is { } h
             ? new Model.HealthCheck((Model.HealthKind)h.Kind, h.Target)
