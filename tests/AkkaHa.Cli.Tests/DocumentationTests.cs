@@ -1,0 +1,82 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
+using AkkaHa.Cli.Commands;
+using AkkaHa.Lab;
+
+namespace AkkaHa.Cli.Tests;
+
+public sealed partial class DocumentationTests
+{
+    private static readonly string _repository = Repository();
+    private static readonly Command _commands = CommandLine.Root((_, _) => Task.FromResult(0));
+
+    public static TheoryData<string> Pages =>
+    [
+        "README.md", "CHANGELOG.md", "src/README.md",
+        .. Directory.GetFiles(Path.Combine(_repository, "docs"), "*.md").Select(page => $"docs/{Path.GetFileName(page)}"),
+    ];
+
+    [Theory]
+    [MemberData(nameof(Pages))]
+    public void Every_link_leads_to_a_file_and_a_heading(string page)
+    {
+        var path = Path.Combine(_repository, page);
+
+        var broken = Link().Matches(File.ReadAllText(path))
+            .Where(link => !Exists(path, link.Groups["file"].Value, link.Groups["anchor"].Value));
+
+        Assert.True(!broken.Any(), string.Join('\n', broken));
+    }
+
+    [Theory]
+    [MemberData(nameof(Pages))]
+    public void Every_command_in_a_code_block_parses(string page)
+    {
+        var text = File.ReadAllText(Path.Combine(_repository, page)).Replace("\\\n", "", StringComparison.Ordinal);
+
+        var errors =
+            from block in ShellBlock().Matches(text)
+            from command in Invocation().Matches(block.Value)
+            from error in Errors(command.Groups["arguments"].Value)
+            select $"{command}: {error.Message}";
+
+        Assert.True(!errors.Any(), string.Join('\n', errors));
+    }
+
+    private static IReadOnlyList<ParseError> Errors(string arguments) =>
+        CommandLineParser.SplitCommandLine(arguments.Replace('\'', '"')).ToArray() switch
+        {
+            // The simulation cannot be loaded into this process.
+            ["simulate", ..] => [],
+            ["lab", .. var rest] => LabCommand.Create().Parse(rest).Errors,
+            var words => _commands.Parse(ProxmoxWords.Translate(words)).Errors,
+        };
+
+    private static bool Exists(string page, string file, string anchor)
+    {
+        var target = file.Length == 0 ? page : Path.Combine(Path.GetDirectoryName(page)!, file);
+        return Path.Exists(target) && (anchor.Length == 0 || Anchors(target).Contains(anchor));
+    }
+
+    private static IEnumerable<string> Anchors(string page) =>
+        from line in File.ReadLines(page)
+        where line.StartsWith('#')
+        select Punctuation().Replace(line, "").Trim().Replace(' ', '-').ToLowerInvariant();
+
+    private static string Repository([CallerFilePath] string source = "") =>
+        Path.GetFullPath(Path.Combine(source, "..", "..", ".."));
+
+    [GeneratedRegex(@"\]\((?!https?:)(?<file>[^)#]*)(#(?<anchor>[^)]*))?\)")]
+    private static partial Regex Link();
+
+    [GeneratedRegex("```(sh|console)\n.*?```", RegexOptions.Singleline)]
+    private static partial Regex ShellBlock();
+
+    [GeneratedRegex(@"^ *([$#] )?akkaha (?<arguments>[^#|<>;&\n]+)", RegexOptions.Multiline)]
+    private static partial Regex Invocation();
+
+    [GeneratedRegex(@"[^\w -]")]
+    private static partial Regex Punctuation();
+}
