@@ -13,6 +13,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace AkkaHa.Api.Tests;
 
+[Collection(RealTimeCollection.Name)]
 public sealed class BuilderTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("akkaha-builder-").FullName;

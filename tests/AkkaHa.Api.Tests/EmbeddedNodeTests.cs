@@ -10,6 +10,7 @@ using Microsoft.Extensions.Hosting;
 namespace AkkaHa.Api.Tests;
 
 /// <summary>A real node in a host of another program, and its API.</summary>
+[Collection(RealTimeCollection.Name)]
 public sealed class EmbeddedNodeTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akkaha-embedded-").FullName;

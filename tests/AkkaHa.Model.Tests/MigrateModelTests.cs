@@ -7,9 +7,11 @@ public sealed class MigrateModelTests
     public Task One_copy_runs_when_a_node_is_lost_in_a_migration() => Model.EndsAsExpected("migration");
 
     [SpinFact]
+    [Trait("Tier", "Long")]
     public Task One_copy_runs_when_daemons_restart_in_a_migration() => Model.EndsAsExpected("migration-with-restarts");
 
     [SpinFact]
+    [Trait("Tier", "Long")]
     public Task One_copy_runs_when_a_node_is_lost_and_daemons_restart() => Model.EndsAsExpected("migration-with-both");
 
     [SpinFact]

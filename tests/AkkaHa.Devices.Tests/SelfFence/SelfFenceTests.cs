@@ -13,6 +13,7 @@ namespace AkkaHa.Devices.Tests.SelfFence;
 
 /// <summary>The end of a lease with all that is real: a guest, its disk, the feeder process and a watchdog.</summary>
 [Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc")]
+[Collection(RealTimeCollection.Name)]
 public sealed class SelfFenceTests : IAsyncLifetime
 {
     private static readonly ResourceId Id = ResourceId.Vm(101);
