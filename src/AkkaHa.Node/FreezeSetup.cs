@@ -36,8 +36,10 @@ internal static class FreezeSetup
     private static IEnumerable<StorageDefinition> SharedStorages(NodeSettings settings) =>
         settings.Storages.Values.Where(s => s.IsOn(settings.Node) && s.Definition.IsShared).Select(s => s.Definition);
 
-    // Only agents that cut a fabric need proves-off. Guests behind such a fence must be gone before it is lifted.
+    // A device with proves-off may cut a fabric. Guests behind such a fence must be gone before it is lifted.
     private static bool IsFencedWithoutPowerOff(NodeSettings settings) =>
         settings.FenceLevels.GetValueOrDefault(settings.Node, []).SelectMany(level => level)
-            .Any(name => settings.FenceDevices[name] is FenceDeviceSettings.Agent { Settings.ProvesOff: true });
+            .Any(name => settings.FenceDevices[name]
+                is FenceDeviceSettings.Agent { Settings.ProvesOff: true }
+                or FenceDeviceSettings.Exec { Settings.ProvesOff: true });
 }

@@ -7,6 +7,7 @@ namespace AkkaHa.Cli.Tests;
 /// <summary>A cluster of one node whose guests the real libvirt runs.</summary>
 [Requires("root", "libvirtd", "virsh", "qemu-system-x86_64")]
 [Trait("Tier", "System")]
+[Collection(LabCollection.Name)]
 public sealed class LibvirtNodeTests : IDisposable
 {
     private readonly Scratch _scratch = new();

@@ -104,7 +104,7 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
             case PowerLossStep.Wait:
                 break;
             case PowerLossStep.ReadAgain:
-                Timers.StartSingleTimer(level, new ReadAgain(level, number + 1), _pause);
+                Timers.StartSingleTimer(level, new ReadAgain(level, number + 1), _loss.Pause(_pause));
                 break;
             case PowerLossStep.Identify:
                 Task.WhenAll(_levels[level].Select(d => d.IdentifyAsync(Target, _stopped.Token))).PipeTo(Self, Self, told => new LevelIdentified(level, [.. told]));

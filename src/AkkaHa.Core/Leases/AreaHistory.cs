@@ -53,8 +53,9 @@ internal sealed record AreaHistory(HeartbeatImage Image, TimeSpan ReadAt, TimeSp
     public bool HasEnded(Boot boot, Denial denial) => Image.Records.Values.Any(
         record => record.Boot == boot && record.EndedAsOf is { } ended && !denial.KnownSince.IsAfter(ended));
 
-    /// <summary>Whether another node was seen writing, which shows that the storage is really shared.</summary>
-    public bool IsSharedBy(NodeName self) => Beats.Keys.Any(node => node != self);
+    /// <summary>Whether another node that would write a denial here was seen writing.</summary>
+    public bool IsSharedBy(NodeName self) => Image.Records.Values.Any(
+        record => record.Boot.Node != self && record.AsOf != default && Beats.ContainsKey(record.Boot.Node));
 
     public bool HasWrittenSince(NodeName node, TimeSpan time) => Beats.GetValueOrDefault(node)?.After >= time;
 

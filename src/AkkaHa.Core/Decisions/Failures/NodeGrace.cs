@@ -14,8 +14,7 @@ internal static class NodeGrace
     {
         var absence = seen.Absences.GetValueOrDefault(node.Name);
         var signs = seen.LifeSigns.GetValueOrDefault(node.Name);
-        var hasStoppedGuests = node.Freeze is { NeedsStorage: true } && signs.Pulse == Pulse.Stopped;
-        if (node.Freeze is not { KeepsGuests: true } || hasStoppedGuests)
+        if (!KeepsGuests(node, seen))
             return false;
         if (node.Leaving is not null || absence is { IsWithoutPower: true })
             return false;
@@ -36,11 +35,17 @@ internal static class NodeGrace
     public static RecordIncident? LeftAlone(NodeRecord node, Observations seen, ManagerSettings settings)
     {
         var isAlive = seen.LifeSigns.GetValueOrDefault(node.Name).IsAlive && !seen.WithoutPower.Contains(node.Name);
-        var isIsolated = isAlive && !seen.Members.Contains(node.Name) && node.Freeze is { KeepsGuests: true };
+        var isIsolated = isAlive && !seen.Members.Contains(node.Name) && KeepsGuests(node, seen);
         return settings.FencesIsolatedNodes || !isIsolated ? null : new RecordIncident(
             node.Name.Value,
             $"{node.Name} is alive but has left the cluster (session {node.Session}). It is not fenced, because "
             + "akkaha.fencing.isolated-node is alert. Repair its network or start its daemon. "
             + "To move its guests, power it off.");
+    }
+
+    private static bool KeepsGuests(NodeRecord node, Observations seen)
+    {
+        var hasLostHeartbeat = seen.LifeSigns.GetValueOrDefault(node.Name).Pulse == Pulse.Stopped;
+        return node.Freeze is { KeepsGuests: true } terms && !(terms.NeedsStorage && hasLostHeartbeat);
     }
 }

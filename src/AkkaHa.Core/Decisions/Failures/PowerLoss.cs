@@ -40,6 +40,11 @@ public sealed record PowerLoss(int Levels, int Times)
 
     private int Ended { get; init; }
 
+    private bool WasDisputed { get; init; }
+
+    /// <summary>The pause before the next reading. A BMC that a TCP reset contradicts gets time to settle.</summary>
+    internal TimeSpan Pause(TimeSpan usual) => WasDisputed ? AwaitedPower.Pause : usual;
+
     /// <summary>Whether all other nodes answer, those that the log does not know included.</summary>
     /// <param name="self">The node that reads.</param>
     /// <param name="target">The silent node.</param>
@@ -61,7 +66,7 @@ public sealed record PowerLoss(int Levels, int Times)
         if (words.Any(w => !w.Word.IsOff))
             return Fail();
         if (number < Times || (isDisputed && number < DisputedReadings))
-            return (this, PowerLossStep.ReadAgain);
+            return (this with { WasDisputed = isDisputed }, PowerLossStep.ReadAgain);
         return (this, othersAnswer ? PowerLossStep.Found : PowerLossStep.Identify);
     }
 
