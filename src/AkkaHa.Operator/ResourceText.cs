@@ -67,6 +67,8 @@ internal static class ResourceText
                 yield return (key, value);
         }
 
+        if (hardware.AgentChannel is AgentChannel.FirstSlot or AgentChannel.SpareSlot)
+            yield return ("guest agent", "virtio-serial channel");
         if (hardware.HasLocalTime)
             yield return ("clock", "local time");
         if (hardware.GenerationId is { } generation)

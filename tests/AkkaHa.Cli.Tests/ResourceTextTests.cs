@@ -18,6 +18,7 @@ public sealed class ResourceTextTests
         Sockets = 2,
         ScsiController = "lsi",
         Display = "VGA",
+        AgentChannel = AgentChannel.SpareSlot,
         HasLocalTime = true,
         GenerationId = Guid.Parse("6a3ff6a5-6f0a-4e4c-b9c1-0d1c3d6e0101"),
     };

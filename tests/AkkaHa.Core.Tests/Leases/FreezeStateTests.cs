@@ -65,6 +65,19 @@ public sealed class FreezeStateTests
         Assert.NotEmpty(history.WithDenials(record, CommittedDenials.None, slot: 1).Denied);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_area_is_shared_only_with_a_writer_that_carries_denials(bool isVoter)
+    {
+        HeartbeatImage Image(int counter) => new(_x, ImmutableSortedDictionary<int, HeartbeatRecord>.Empty
+            .Add(1, new(_session.Boot, counter, Pulse.Leased) { AsOf = isVoter ? _permit.AsOf : default }));
+
+        var history = AreaHistory.After(AreaHistory.After(null, Image(1), default, default), Image(2), default, default);
+
+        Assert.Equal(isVoter, history.IsSharedBy(new NodeName("pve2")));
+    }
+
     [Fact]
     public void No_terms_enter_the_log_before_all_voters_can_read_them()
     {

@@ -1,5 +1,4 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Core.State;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Simulation.Tests.Processes;
 

@@ -3,7 +3,6 @@ using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Processes;
-using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;
 

@@ -1,6 +1,5 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
-using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
