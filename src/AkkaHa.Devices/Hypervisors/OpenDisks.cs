@@ -8,12 +8,14 @@ namespace AkkaHa.Devices.Hypervisors;
 internal static class OpenDisks
 {
     /// <summary>The disks of guests on mounted shares that any process of this node writes.</summary>
-    public static IEnumerable<(ResourceId Guest, string File)> WrittenOnShares(IEnumerable<GuestTraits> guests)
+    public static IEnumerable<(ResourceId Guest, string File)> WrittenOnShares(
+        IEnumerable<GuestTraits> guests, int[] exceptProcesses)
     {
         var isOnShare = ShareWrites.OnShares();
         var owners = guests.Where(guest => !guest.IsRemoved).SelectMany(guest => guest.Paths().Where(isOnShare), (guest, path) => (guest.Id, Path: path)).ToLookup(disk => disk.Path, disk => disk.Id);
         return
             from process in owners.Count > 0 ? ProcessStat.ReadAll() : []
+            where !exceptProcesses.Contains(process.Id)
             from file in OpenFile.Of(process.Id, told => owners.Contains(OpenFile.WithoutMark(told)))
             where file.IsWritten && OtherWriters.WritesForThisNode(process.Id)
             let path = OpenFile.WithoutMark(file.Path)

@@ -10,6 +10,7 @@ public sealed partial class VmHost
 {
     // Of each guest's last copy here. Its unsent writes outlive it.
     private readonly ConcurrentDictionary<ResourceId, DiskMove> _moves = new();
+    private volatile int[] _incomingProcesses = [];
 
     private ShareWrites Shares => LazyInitializer.EnsureInitialized(ref field, () => new ShareWrites(time, TellTraits));
 
@@ -24,6 +25,7 @@ public sealed partial class VmHost
         guests = Sender is { } sender ? await sender.JudgeAsync(guests, cancellationToken).ConfigureAwait(false) : guests;
         if (pending.Count > 0)
             guests = [.. guests, .. pending.ExceptBy(guests.Select(guest => guest.Id), start => start.Id)];
+        _incomingProcesses = [.. guests.Where(guest => guest.State == RunState.Incoming).Select(g => g.ProcessId)];
         if (guests.Count == 0)
             return guests;
         // A copy that waits for its guest writes nothing.
@@ -44,11 +46,12 @@ public sealed partial class VmHost
     /// <returns>The guests that live here.</returns>
     private Task<IReadOnlyList<RunningGuest>> SettleSharesAsync(IReadOnlyList<(int Process, GuestTraits Guest)> copies, CancellationToken cancellationToken) => Shares.SettleAsync(() =>
     {
-        NoteOpenDisks(copies);
+        // A migration target has its disks open for writing while it waits. If it has arrived, the listing notes them.
+        NoteOpenDisks(copies, _incomingProcesses);
         return ListAsync(copies, cancellationToken);
     });
 
-    private void NoteOpenDisks(IReadOnlyList<(int Process, GuestTraits Guest)> copies)
+    private void NoteOpenDisks(IReadOnlyList<(int Process, GuestTraits Guest)> copies, params int[] exceptProcesses)
     {
         var isNewPort = false;
         foreach (var guest in copies.GroupBy(copy => copy.Guest, copy => copy.Process))
@@ -63,7 +66,7 @@ public sealed partial class VmHost
             isNewPort |= move.Ports.Count > known.Ports.Count;
         }
 
-        Shares.Note(OpenDisks.WrittenOnShares(Traits()));
+        Shares.Note(OpenDisks.WrittenOnShares(Traits(), exceptProcesses));
         if (isNewPort)
             TellTraits();
     }

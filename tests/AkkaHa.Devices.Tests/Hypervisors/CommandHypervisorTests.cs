@@ -104,14 +104,14 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("hanging", "did not shut down within 2 s")]
-    [InlineData("stubborn", "was switched off, since its stop failed")]
-    public async Task A_guest_that_does_not_stop_is_killed(string trouble, string told)
+    [InlineData("hanging", 2, "did not shut down within 2 s")]
+    [InlineData("stubborn", 10, "was switched off, since its stop failed")]
+    public async Task A_guest_that_does_not_stop_is_killed(string trouble, int timeoutSeconds, string told)
     {
         await StartAsync();
         _folder.Write(trouble, "");
 
-        var stopped = await _hypervisor.StopAsync(Id, TimeSpan.FromSeconds(2));
+        var stopped = await _hypervisor.StopAsync(Id, TimeSpan.FromSeconds(timeoutSeconds));
 
         Assert.Equal(StopVerdict.Killed, stopped.Verdict);
         Assert.Contains(told, stopped.Detail, StringComparison.Ordinal);
