@@ -46,12 +46,11 @@ public sealed partial class VmHost
     /// <returns>The guests that live here.</returns>
     private Task<IReadOnlyList<RunningGuest>> SettleSharesAsync(IReadOnlyList<(int Process, GuestTraits Guest)> copies, CancellationToken cancellationToken) => Shares.SettleAsync(() =>
     {
-        // A migration target has its disks open for writing while it waits. If it has arrived, the listing notes them.
-        NoteOpenDisks(copies, _incomingProcesses);
+        NoteOpenDisks(copies);
         return ListAsync(copies, cancellationToken);
     });
 
-    private void NoteOpenDisks(IReadOnlyList<(int Process, GuestTraits Guest)> copies, params int[] exceptProcesses)
+    private void NoteOpenDisks(IReadOnlyList<(int Process, GuestTraits Guest)> copies)
     {
         var isNewPort = false;
         foreach (var guest in copies.GroupBy(copy => copy.Guest, copy => copy.Process))
@@ -66,7 +65,8 @@ public sealed partial class VmHost
             isNewPort |= move.Ports.Count > known.Ports.Count;
         }
 
-        Shares.Note(OpenDisks.WrittenOnShares(Traits(), exceptProcesses));
+        // A migration target has its disks open for writing while it waits. If it has arrived, the listing notes them.
+        Shares.Note(OpenDisks.WrittenOnShares(Traits(), _incomingProcesses));
         if (isNewPort)
             TellTraits();
     }
