@@ -43,6 +43,8 @@ public sealed partial class ScenarioRun
                 MemoryMib = scenario.NodeMemoryMib,
                 // There is no fence device in these files: a lost node is dead by its bound.
                 FenceTime = TimeSpan.FromSeconds(21),
+                // Nor is there a storage heartbeat, without which such a node cannot freeze.
+                NodeConfiguration = "lease.on-quorum-loss = stop",
                 // What stops or starts at once is ready in the order that it was told to.
                 GuestStartMin = GuestStart,
                 GuestStartMax = GuestStart,
@@ -161,10 +163,14 @@ public sealed partial class ScenarioRun
     private async Task GoAway(Machine machine, LeaveKind kind)
     {
         await Insist(new BeginLeave(machine.Name, kind));
-        for (var end = _world.Elapsed + GoneBy; machine.Guests.Count > 0 && _world.Elapsed < end;)
+        for (var end = _world.Elapsed + GoneBy; !IsEmptied(machine) && _world.Elapsed < end;)
             await _world.Loop.Delay(LookAgain);
         machine.Shutdown(isReboot: kind == LeaveKind.Reboot);
     }
+
+    // A relocated guest that is placed only after its node has left would count as recovered from it.
+    private bool IsEmptied(Machine machine) => machine.Guests.Count == 0 && !_state.Resources.Values.Any(
+        guest => guest.LastNode == machine.Name && guest.ReturnTo == machine.Name && guest.PreferredNode is not null);
 
     private void AskStatus()
     {
