@@ -18,7 +18,7 @@ internal static class FoundGuests
         foreach (var guest in removed)
         {
             yield return found.FirstOrDefault(each => each.Definition.Uuid == guest.Uuid) is
-                { Definition.Driver: not null } described
+            { Definition.Driver: not null } described
                 ? Judge(described with { Definition = guest.WithGuest(described.Definition), HasId = true }, storages)
                 : new FoundGuest(VmDefinition.NameOf(guest.Id), guest) { HasId = true };
         }
