@@ -6,7 +6,7 @@ using AkkaHa.TestSupport;
 namespace AkkaHa.Cli.Tests;
 
 [Collection(LabCollection.Name)]
-[Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class CertificateEndTests : IDisposable
 {
     private static readonly string[] _nodes = ["pve1", "pve2", "pve3"];

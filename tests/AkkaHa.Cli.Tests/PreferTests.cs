@@ -1,7 +1,7 @@
 namespace AkkaHa.Cli.Tests;
 
 [Collection(LabCollection.Name)]
-[Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class PreferTests : IDisposable
 {
     private readonly Scratch _scratch = new();

@@ -8,7 +8,7 @@ using AkkaHa.Devices.SelfFence;
 namespace AkkaHa.Cli.Tests;
 
 [Collection(LabCollection.Name)]
-[Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class RejoinTests : IDisposable
 {
     private const int SigStop = 19;

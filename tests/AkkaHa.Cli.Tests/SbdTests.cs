@@ -4,7 +4,7 @@ namespace AkkaHa.Cli.Tests;
 
 [Collection(LabCollection.Name)]
 [Requires("root", "sbd", "/dev/loop-control")]
-[Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class SbdTests : IDisposable
 {
     private readonly Scratch _scratch = new();

@@ -5,6 +5,7 @@ using AkkaHa.Simulation.Tests.World;
 namespace AkkaHa.Simulation.Tests.Mutations;
 
 [ChangesCode]
+[Trait("Tier", "System")]
 public sealed class FreezeMutationTests
 {
     [SimulatedTheory]

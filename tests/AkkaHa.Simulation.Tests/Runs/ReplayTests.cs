@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace AkkaHa.Simulation.Tests.Runs;
 
 /// <summary>Plans that once broke a rule, each shrunk to what it takes. The file's name says what was wrong.</summary>
+[Trait("Tier", "System")]
 public sealed class ReplayTests(ITestOutputHelper output)
 {
     public static TheoryData<string> Names => [.. Directory.EnumerateFiles(Folder(), "*.json").Select(f => Path.GetFileNameWithoutExtension(f)!).Order(StringComparer.Ordinal)];

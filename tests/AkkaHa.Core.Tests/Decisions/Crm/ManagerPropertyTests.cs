@@ -1,5 +1,6 @@
 namespace AkkaHa.Core.Tests.Decisions.Crm;
 
+[Trait("Tier", "System")]
 public class ManagerPropertyTests
 {
     [Theory]

@@ -2,6 +2,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Tests.Decisions.Crm;
 
+[Trait("Tier", "System")]
 public class MigrationPropertyTests
 {
     [Theory]
