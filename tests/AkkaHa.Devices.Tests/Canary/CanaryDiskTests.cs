@@ -10,7 +10,7 @@ public sealed class CanaryDiskTests
     public async Task The_embedded_boot_sector_is_what_nasm_makes_of_the_source()
     {
         using var folder = new TempFolder();
-        var source = Path.Combine(SourceRoot(), "src/AkkaHa.Devices/Canary/canary.asm");
+        var source = Path.Combine(SourceRoot(), "src/AkkaHa.Devices/Drills/Canary/canary.asm");
         await Real.RunAsync("nasm", "-f", "bin", source, "-o", folder["canary.bin"]);
         Assert.Equal(File.ReadAllBytes(folder["canary.bin"]), CanaryDisk.BootSector());
     }
