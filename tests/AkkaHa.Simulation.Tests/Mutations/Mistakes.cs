@@ -82,7 +82,7 @@ internal static class Mistakes
 
         [HarmonyPatch(typeof(CrmActor), "CarryOut")]
         [HarmonyPrefix]
-        public static void Remember(object ____leadership) => _projected = Traverse.Create(____leadership).Property<ClusterState>("Projected").Value;
+        public static void Remember(object ____log) => _projected = Traverse.Create(____log).Property<ClusterState>("Projected").Value;
 
         [HarmonyPatch(typeof(Orders), nameof(Orders.Outstanding))]
         [HarmonyPrefix]

@@ -1,0 +1,96 @@
+using Akka.Actor;
+using AkkaHa.Core.Decisions.Crm;
+using AkkaHa.Core.Decisions.Guard;
+using AkkaHa.Core.Model;
+using AkkaHa.Protocol.Lrm;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Cluster.Crm;
+
+/// <summary>Validates and proposes the commands of operators and start guards.</summary>
+internal sealed class CommandIntake(CrmContext crm, CrmLog log, CrmObserver observer, Action onProposed)
+{
+    private readonly NodeContext _node = crm.Node;
+
+    public void OnSubmit(Submit submit, IActorRef asker)
+    {
+        var command = DiskPlaces.Complete(submit.Command, [.. _node.Storages.Select(probe => probe.Storage)]);
+        IdentifyDisks(submit with { Command = command }, asker);
+    }
+
+    public void OnGuardReport(GuardReport report, IActorRef asker) => asker.Tell(log.Answer(committed =>
+    {
+        var (command, reply) = GuardLists.Decide(log.Projected, committed, report);
+        if (command is not null)
+            log.Offer([command]);
+        return reply;
+    }));
+
+    public void OnPermitRequest(PermitRequest request, IActorRef asker)
+    {
+        if (!log.HasAuthority)
+        {
+            asker.Tell(CrmLog.NoCrm);
+            return;
+        }
+
+        var decision = StartPermits.Decide(
+            log.Projected, log.Committed, request, observer.Current(), _node.Manager.Placement);
+        if (decision.Refusal is { } refusal)
+            asker.Tell(new CommandRefused(refusal) { IsInputWrong = decision.IsFinal });
+        else if (decision.Commands.IsEmpty)
+            asker.Tell(new CommandAccepted(log.Committed.AppliedIndex));
+        else
+            log.Offer(decision.Commands, asker, $"start-guard@{request.Boot.Node}");
+    }
+
+    // One disk can have many names, so they are resolved before a guest gets it.
+    private void IdentifyDisks(Submit submit, IActorRef asker)
+    {
+        if (!log.HasAuthority
+            || _node.DiskSight is not { } local
+            || Submissions.DisksToLookAt(log.Projected, submit.Command) is not { Count: > 0 } disks)
+        {
+            Propose(submit, DiskSights.None, asker);
+            return;
+        }
+
+        var host = Submissions.WhoLooksAtDisks(log.Projected, submit.Command, observer.Current(), _node.Self);
+        var scan = host == _node.Self
+            ? local.LookAsync(disks)
+            : crm.Actor.ActorSelection(_node.PathOn(host, ActorNames.Lrm)).Ask<DiskSights>(
+                new DiskLookRequest([.. disks.Select(use => use.Disk).Distinct()]),
+                _node.StorageProbing.Deadline + TimeSpan.FromSeconds(1));
+        scan.PipeTo(crm.Self, asker, Continue, _ => Continue(DiskSights.None));
+
+        Step Continue(DiskSights found) => new(() =>
+        {
+            if (log.HasAuthority && Submissions.MissesDisks(log.Projected, submit.Command, disks))
+                IdentifyDisks(submit, asker);
+            else
+                Propose(submit, found, asker);
+        });
+    }
+
+    private void Propose(Submit submit, DiskSights disks, IActorRef asker)
+    {
+        if (!log.HasAuthority)
+        {
+            asker.Tell(CrmLog.NoCrm);
+            return;
+        }
+
+        var (before, seen) = (log.Projected, observer.Current() with { Disks = disks });
+        var signed = Submissions.Signed(submit.Command, submit.By);
+        var (commands, refusal) = Submissions.Decide(before, signed, seen, _node.Manager);
+        if (refusal is not null)
+        {
+            asker.Tell(new CommandRefused(refusal) { IsInputWrong = true });
+            return;
+        }
+
+        log.Offer(commands, asker, submit.By);
+        observer.Seen = observer.Seen.WithArming(before, log.Leader is null ? null : log.Projected, crm.Now);
+        onProposed();
+    }
+}

@@ -1,0 +1,62 @@
+using Akka.Actor;
+using AkkaHa.Cluster.Events;
+using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Decisions.Audit;
+using AkkaHa.Core.Decisions.Crm;
+using AkkaHa.Core.Model;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Cluster.Crm;
+
+/// <summary>Records events for what the CRM commits, and for what takes too long.</summary>
+internal sealed class CrmEvents(CrmContext crm, CrmLog log)
+{
+    private readonly FailoverAlerts _failoverAlerts = new();
+    private SlowRounds _slow = new(crm.Node.Times.StopTimeout);
+    private WaitingGuests _waiting = new();
+    private OpenSplits _splits = new([]);
+
+    public void OnElected() => _splits = OpenSplits.Of(log.Committed);
+
+    public void OnCommitted(CommittedEntry committed)
+    {
+        var entry = committed.Entry;
+        (_splits, var resolved) = _splits.After(log.Committed, entry.Command);
+        // A new CRM replays the entries of earlier ones, which have reported them.
+        if (entry.Epoch != log.Epoch)
+            return;
+        foreach (var record in committed.IsApplied ? EventTexts.Of(entry, committed.Before, log.Committed) : [])
+            crm.Events.Tell(record);
+        foreach (var guest in resolved)
+            CheckDisks(guest, entry.Epoch);
+    }
+
+    public void ReportSlowCommit()
+    {
+        (_slow, var commit) = _slow.OfCommit(log.Leader!, crm.Now);
+        if (commit is not null)
+            Report(commit);
+    }
+
+    public void ReportGuests(Observations seen)
+    {
+        (_slow, var slow) = _slow.OfOrders(log.Committed, seen);
+        slow.ForEach(Report);
+        foreach (var (id, text) in _failoverAlerts.Due(log.Committed, seen))
+            crm.Record(EventKinds.NoFailover, id.ToString(), text, log.Epoch);
+        (_waiting, var waiting) = _waiting.Look(log.Committed, seen, crm.Node.Manager.Placement);
+        foreach (var guest in waiting)
+            crm.Record(EventKinds.ResourceWaiting, guest.Id.ToString(), guest.Text, log.Epoch);
+    }
+
+    private void Report(SlowRound round) => crm.Record(EventKinds.RoundSlow, round.Subject, round.Text, log.Epoch);
+
+    private void CheckDisks(ResourceDefinition guest, Epoch epoch)
+    {
+        crm.Node.DiskCheck?.CheckAsync(guest)
+            .PipeTo(crm.Events, crm.Self, Found, cause => Found($"its disks could not be checked: {cause.Message}"));
+
+        RecordEvent Found(string result) =>
+            new(EventKinds.DisksChecked, guest.Id.ToString(), $"after the split brain, {result}", epoch);
+    }
+}

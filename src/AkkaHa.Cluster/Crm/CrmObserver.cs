@@ -1,0 +1,58 @@
+using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Decisions.Audit;
+using AkkaHa.Core.Decisions.Moves;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Cluster.Crm;
+
+/// <summary>What the CRM knows beside the log. All of it is lost with the actor, and observed again.</summary>
+internal sealed class CrmObserver(CrmContext crm, CrmLog log, Action onChange)
+{
+    /// <summary>The observations as they arrived. Setting them does not trigger a decision.</summary>
+    public Observations Seen { get; set; } = Initial(crm.Node, crm.Now);
+
+    public Auditor Auditor { get; } = new();
+
+    public MovePauses MovePauses { get; } = new();
+
+    /// <summary>Stores new observations, and has the CRM decide again.</summary>
+    public void See(Observations seen)
+    {
+        if (ReferenceEquals(seen, Seen))
+            return;
+        Seen = seen;
+        onChange();
+    }
+
+    /// <summary>The input for a decision: the observations with the current time and all that depends on it.</summary>
+    public Observations Current()
+    {
+        var node = crm.Node;
+        return Seen with
+        {
+            Now = crm.Now,
+            Clock = crm.Actor.System.Scheduler.Now,
+            HostUptime = node.BootTime(),
+            HasJustResumed = node.BootTime() - node.LeaseGuard.Freeze?.Notices.FrozenAt < node.Manager.ReturnGrace,
+            PausedMoves = MovePauses.Running(crm.Now),
+            Duplicated = Auditor.Duplicated(log.Projected, Seen.Reports),
+            Unexpected = Auditor.Unexpected,
+            Epoch = log.Epoch,
+        };
+    }
+
+    /// <summary>A proof counts as a power reading, so that guests do not wait for a dead BMC a second time.</summary>
+    public Observations WithProvenOff(NodeName node) =>
+        Seen.WithOffHost(node, log.Committed.AppliedIndex, onBy: null, crm.Now);
+
+    private static Observations Initial(NodeContext node, TimeSpan now) =>
+        new Observations { Now = TimeSpan.Zero, LeadingSince = TimeSpan.Zero }.LookAgain(node.Manager, now) with
+        {
+            Hosts = new HostEvidence
+            {
+                Readable = [.. (node.HostProbe is null ? node.FenceLevels.Keys : node.Nodes.Keys).Except(node.Arbiters)],
+                Addressable = node.HostProbe is null ? [] : [.. node.Nodes.Keys.Except(node.Arbiters)],
+            },
+            CanaryWrites = node.Canaries is null ? null : [],
+        };
+}

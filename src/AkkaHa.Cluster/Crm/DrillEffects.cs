@@ -1,0 +1,76 @@
+using Akka.Actor;
+using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Decisions.Drills;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Cluster.Crm;
+
+/// <summary>The CRM's part in a running drill: it injects the fault, reads the canaries' disks, or resigns.</summary>
+internal sealed class DrillEffects(CrmContext crm, CrmLog log, CrmObserver observer, Action retry)
+{
+    private readonly HashSet<ResourceId> _watchedCanaries = [];
+    private bool _isCounting;
+    private bool _isResigning;
+    private (DrillBlow? Fault, TimeSpan At) _sent;
+
+    public void CarryOut(ClusterState committed, Observations seen)
+    {
+        if (committed.OpenDrill is not { } drill)
+            return;
+        if (DrillBlow.Due(committed, seen) is { } fault)
+            Inject(fault, seen.Now);
+        foreach (var canary in CanaryDuties.AwaitedWriters(committed, drill, seen))
+            WatchFirstWrite(drill, canary);
+        if (!_isResigning && DrillSteps.MustResign(committed, seen.Epoch))
+        {
+            _isResigning = true;
+            log.Resign("a drill wants another CRM to lead");
+        }
+
+        if (_isCounting || CanaryDuties.ToBeRead(committed, seen) is not { IsEmpty: false } canaries)
+            return;
+        _isCounting = true;
+        if (crm.Node.Canaries is not { } reader)
+        {
+            crm.Self.Tell(CanaryDuties.Count(drill, null, $"{crm.Node.Self} reads no disks"));
+            return;
+        }
+
+        reader.CountAsync(canaries).PipeTo(
+            crm.Self,
+            crm.Self,
+            count => CanaryDuties.Count(drill, count.Conflicts, count.Problem),
+            cause => CanaryDuties.Count(drill, null, cause.Message));
+    }
+
+    public void OnCanaryCount(CanaryCount count)
+    {
+        _isCounting = false;
+        observer.See(observer.Seen with { Canaries = count });
+    }
+
+    private void Inject(DrillBlow fault, TimeSpan now)
+    {
+        if (_sent.Fault == fault && now - _sent.At < crm.Node.Times.OrderRetry)
+            return;
+        _sent = (fault, now);
+        crm.TellLrm(fault.Session.Node, fault);
+    }
+
+    private void WatchFirstWrite(Drill drill, ResourceRecord canary)
+    {
+        if (_watchedCanaries.Add(canary.Id))
+            crm.Node.Canaries!.WritesAsync(canary.Running).PipeTo(crm.Self, crm.Self, w => Ended(w), _ => Ended(null));
+
+        Step Ended(bool? writes) => new(() =>
+        {
+            _watchedCanaries.Remove(canary.Id);
+            var write = new CanaryWrite(drill.Index, canary.Id, writes is null ? null : crm.Actor.System.Scheduler.Now);
+            if (writes == false)
+                retry();
+            else
+                observer.See(CanaryDuties.WithWrite(observer.Seen, write));
+        });
+    }
+}

@@ -1,0 +1,56 @@
+using Akka.Actor;
+using AkkaHa.Cluster.Fencing;
+using AkkaHa.Cluster.Leases;
+using AkkaHa.Core.Decisions.Crm;
+using AkkaHa.Core.Decisions.Failures;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Cluster.Crm;
+
+/// <summary>Hands lost nodes to the actors that prove them dead, and tracks their progress.</summary>
+internal sealed class FenceOperations(CrmContext crm, CrmLog log)
+{
+    private readonly IActorRef _devices =
+        crm.Actor.ActorOf(Props.Create(() => new FencingSupervisor(crm.Node, crm.Events)), "fencing");
+
+    private readonly IActorRef _bounds = crm.Actor.ActorOf(Props.Create(() => new BoundActor(crm.Node)), "bounds");
+    private readonly Dictionary<NodeName, string> _deviceProgress = [];
+    private readonly Dictionary<NodeName, string> _boundProgress = [];
+
+    public void OnProgress(FenceProgress progress) => _deviceProgress[progress.Node] = progress.Text;
+
+    public void OnProgress(BoundProgress progress) => _boundProgress[progress.Node] = progress.Text;
+
+    public Dictionary<NodeName, string> Progress() => _deviceProgress.Concat(_boundProgress)
+        .GroupBy(progress => progress.Key, progress => progress.Value)
+        .ToDictionary(node => node.Key, node => string.Join("; ", node.Where(text => text.Length > 0)));
+
+    public void CarryOut()
+    {
+        var (committed, leader) = (log.Committed, log.Leader!);
+        var until = leader.AuthorityUntil(crm.Node.Times.AuthorityTtl)!.Value;
+        // The replica of this node may be behind.
+        crm.Node.PowerOwners.Follow(committed);
+        _devices.Tell(new PursueFences(Orders.OpenFences(committed), leader.Epoch, until)
+        {
+            Power = PowerRequests.Open(committed),
+            Doubted = DeviceDoubts.Of(committed),
+            LeadsSince = leader.NoOpIndex,
+        });
+        _bounds.Tell(new PursueBounds(Orders.OpenBounds(committed), committed.Configuration, leader.Epoch));
+    }
+
+    public void OnCommitted(CommittedEntry committed)
+    {
+        var isNew = committed.IsApplied && committed.Entry.Epoch == log.Epoch;
+        if (isNew && Admissions.Returned(committed.Entry.Command, committed.Before, log.Committed) is { } returned)
+            crm.FenceDevicesOf(returned).ForEach(device => _ = device.WithdrawAsync(returned));
+    }
+
+    public void OnDeposed()
+    {
+        _devices.Tell(new PursueFences([], log.Epoch, TimeSpan.Zero));
+        _bounds.Tell(new PursueBounds([], null, log.Epoch));
+        _boundProgress.Clear();
+    }
+}

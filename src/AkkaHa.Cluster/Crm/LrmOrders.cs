@@ -1,0 +1,60 @@
+using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Decisions.Crm;
+using AkkaHa.Core.Decisions.Failures;
+using AkkaHa.Core.Decisions.Maintenance;
+using AkkaHa.Protocol.Lrm;
+
+namespace AkkaHa.Cluster.Crm;
+
+/// <summary>Sends the LRMs what the committed state asks of them, and repeats it until they answer.</summary>
+internal sealed class LrmOrders(CrmContext crm, CrmLog log, CrmObserver observer)
+{
+    private readonly SentOrders _orders = new(crm.Node.Times.OrderRetry);
+    private readonly SentSearches _searches = new(crm.Node.Times.OrderRetry);
+    private readonly SentChecks _checks = new();
+    private readonly FreezePermits _permits = new();
+
+    public void OnElected()
+    {
+        foreach (var node in crm.Node.Nodes.Keys)
+            crm.TellLrm(node, new ReportRequest(log.Committed.AppliedIndex));
+    }
+
+    public void OnDeposed()
+    {
+        _orders.Clear();
+        _searches.Clear();
+    }
+
+    public void SendOrders(Observations seen)
+    {
+        var (committed, auditor) = (log.Committed, observer.Auditor);
+        var audited = auditor.Look(committed, seen);
+        var request = new ReportRequest(committed.AppliedIndex);
+        foreach (var node in Orders.ToBeAsked(committed, seen).Union(audited))
+            crm.TellLrm(node, request with { AuditRound = audited.Contains(node) ? auditor.Round : null });
+        foreach (var permit in _permits.Due(committed, seen))
+            crm.TellLrm(permit.Session.Node, permit);
+        foreach (var order in _orders.Due(Orders.Outstanding(committed, seen), seen.Now))
+            crm.TellLrm(order.Session.Node, order with { Epoch = log.Epoch });
+    }
+
+    public void SendSearches(Observations seen, StartProbes probes)
+    {
+        foreach (var search in _searches.Due(GuestSearch.Open(log.Committed, seen, probes.Searches), seen.Now))
+            crm.TellLrm(search.Session.Node, search);
+    }
+
+    public void SendSessionUpdates(Observations seen)
+    {
+        var committed = log.Committed;
+        foreach (var session in Orders.ToBeReopened(committed, seen))
+            crm.TellLrm(session.Node, new ReopenSession(session));
+        foreach (var rule in Disarming.ToBeTold(committed, seen))
+            crm.TellLrm(rule.Session.Node, rule);
+        foreach (var session in Orders.Left(committed, seen))
+            crm.TellLrm(session.Node, new LeaveAccepted(session));
+        foreach (var (session, checks, leftAlone) in _checks.Due(committed, seen.Reports, seen.Now))
+            crm.TellLrm(session.Node, new GuestChecks(session, checks) { LeftAlone = leftAlone });
+    }
+}
