@@ -4,6 +4,7 @@ using AkkaHa.Api.SignIn;
 using AkkaHa.Client;
 using AkkaHa.Devices.Network;
 using AkkaHa.Devices.Security;
+using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Settings;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
@@ -66,8 +67,8 @@ internal sealed class ApiServer : IAsyncDisposable
     public static Task<ApiServer> OnNetwork(
         IPEndPoint endpoint, TlsSettings certificate, string? users, IReadOnlyCollection<PeerSettings> nodes, Gateway gateway, TimeProvider time, CancellationToken stop)
     {
-        var tls = new ServerTls(certificate.Files, Console.Error.WriteLine);
-        var passwords = users is null ? null : new Passwords(users, time, Console.Error.WriteLine);
+        var tls = new ServerTls(certificate.Files, gateway.Log.Warn);
+        var passwords = users is null ? null : new Passwords(users, time, gateway.Log.Warn);
         return Start(
             builder => builder.WebHost.ConfigureKestrel(o =>
                 o.Listen(endpoint, listen => listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(tls.Options()) }))),

@@ -1,8 +1,10 @@
 using AkkaHa.Api.SignIn;
 using AkkaHa.Node;
+using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Settings;
 using AkkaHa.Protocol.Operator;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace AkkaHa.Api;
 
@@ -17,10 +19,16 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
     private static readonly TimeSpan GuestsFirst = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
+    private readonly ILogger _log = NodeLog.StandardError;
+
+    /// <summary>Creates a service that logs to its host's loggers instead of the console.</summary>
+    public ApiService(NodeSettings settings, NodeGateway node, TimeProvider time, ILoggerFactory loggers)
+        : this(settings, node, time) => _log = loggers.CreateLogger<ApiService>();
+
     /// <inheritdoc />
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var (api, gateway) = (settings.Api, new Gateway(node.AskAsync, node.Record));
+        var (api, gateway) = (settings.Api, new Gateway(node.AskAsync, node.Record) { Log = _log });
         if (api is { Socket: null, Listen: null })
             return;
         try
@@ -47,7 +55,10 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
         // Whatever it is: the guests need the node, and the node does not need its API.
         catch (Exception e) when (e is not (OutOfMemoryException or OperationCanceledException))
         {
-            await Console.Error.WriteLineAsync($"{settings.Node} goes on without its API on {place}: {e.Message.TrimEnd('.')}. Mend that or change akkaha.api.{setting}, and start the daemon again; guests run on.").ConfigureAwait(false);
+            _log.LogError(
+                "{Node} cannot serve its API on {Address}: {Reason}. Guests are not affected. "
+                + "Fix this or change akkaha.api.{Setting}, then restart the daemon.",
+                settings.Node, place, e.Message.TrimEnd('.'), setting);
             return null;
         }
     }

@@ -1,9 +1,11 @@
 using AkkaHa.Client;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Log;
+using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Embedding;
 using AkkaHa.Protocol.Operator;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
 
 namespace AkkaHa.Api;
 
@@ -12,6 +14,8 @@ namespace AkkaHa.Api;
 /// <param name="record">Has the node record an event.</param>
 internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<object>> ask, Action<RecordEvent> record)
 {
+    public ILogger Log { get; init; } = NodeLog.StandardError;
+
     /// <summary>Sends messages with the identity and permissions of a request's caller.</summary>
     public NodeRequests For(HttpContext http) => new((message, timeout, _) => Deliver(http, message, timeout));
 

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using AkkaHa.Cluster.Downing;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Core.Membership;
+using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Remoting;
 using AkkaHa.Node.Scheduling;
 using AkkaHa.Node.Settings;
@@ -26,6 +27,7 @@ internal static class AkkaConfiguration
             akka {
               loglevel = {{settings.LogLevel}}
               stdout-loglevel = {{settings.LogLevel}}
+              loggers = [{{Quoted(LoggerBridge.ClassName)}}]
               log-dead-letters = off
               log-dead-letters-during-shutdown = off
               actor.provider = cluster

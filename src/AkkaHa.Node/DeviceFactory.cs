@@ -14,7 +14,9 @@ using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Watchdog;
+using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Settings;
+using Microsoft.Extensions.Logging;
 
 namespace AkkaHa.Node;
 
@@ -28,6 +30,9 @@ public sealed class DeviceFactory(
 {
     // An image of terabytes has many tables; whoever waits for the answer has time.
     private static readonly TimeSpan DiskCheckTimeout = TimeSpan.FromMinutes(30);
+
+    /// <summary>Where the devices report problems. The node sets it.</summary>
+    internal ILogger Log { get; set; } = NodeLog.StandardError;
 
     /// <summary>Starts the node's watchdog feeder, unless it runs already.</summary>
     /// <returns>The feeder; null where no watchdog is configured.</returns>
@@ -80,7 +85,7 @@ public sealed class DeviceFactory(
     public async Task<LinkMonitor?> LinksAsync(NodeSettings settings, CancellationToken stop) =>
         settings.Network.Links(settings.Self, settings.Nodes.Values) is { } links
             ? await LinkMonitor.StartAsync(
-                links with { SilentAfter = settings.Timing.AcceptablePause }, tools, time, NewNonce(), text => Console.Error.WriteLine(text), stop).ConfigureAwait(false)
+                links with { SilentAfter = settings.Timing.AcceptablePause }, tools, time, NewNonce(), Log.Warn, stop).ConfigureAwait(false)
             : null;
 
     /// <summary>Begins to probe the other nodes over the one cluster link.</summary>
@@ -133,7 +138,7 @@ public sealed class DeviceFactory(
         var devices = settings.FenceDevices.Values.OfType<FenceDeviceSettings.Sbd>().Where(d => names.Contains(d.Name)).Select(d => d.Settings).ToList();
         return devices.Count == 0 || settings.Self.IsArbiter
             ? null
-            : new SbdSentry(devices, vmHost, new SysRq(settings.SysRqFile), time, text => Console.Error.WriteLine($"{settings.Node}: {text}"));
+            : new SbdSentry(devices, vmHost, new SysRq(settings.SysRqFile), time, text => Log.Warn($"{settings.Node}: {text}"));
     }
 
     /// <summary>Asks guests whether they are well.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Event;
 using Akka.Persistence.Sql.Config;
 using AkkaHa.Cluster;
@@ -24,11 +25,13 @@ using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Node.Checks;
+using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Drivers;
 using AkkaHa.Node.Guard;
 using AkkaHa.Node.Remoting;
 using AkkaHa.Node.Settings;
 using AkkaHa.Node.State;
+using Microsoft.Extensions.Logging;
 
 namespace AkkaHa.Node;
 
@@ -50,6 +53,8 @@ public sealed class NodeDaemon
     private NodeSettings _settings;
     private readonly DeviceFactory _devices;
     private readonly TimeProvider _time;
+    private readonly ILogger _log = NodeLog.StandardError;
+    private readonly ActorSystemSetup _logging = ActorSystemSetup.Create(QuietRemoting.Setup);
 
     // Shared by all incarnations, so that a new one waits for a write that hangs in the previous one.
     private readonly Lazy<DataOptionsSetup> _journal;
@@ -66,6 +71,15 @@ public sealed class NodeDaemon
         _journal = new(() => StateJournal.Setup(StateStore.JournalIn(settings.DataDirectory)));
     }
 
+    /// <summary>Creates a node that logs to its host's loggers instead of the console.</summary>
+    public NodeDaemon(NodeSettings settings, DeviceFactory devices, TimeProvider time, ILoggerFactory loggers)
+        : this(settings, devices, time)
+    {
+        _log = loggers.CreateLogger<NodeDaemon>();
+        _logging = _logging.And(new LoggerSetup(loggers));
+        devices.Log = loggers.CreateLogger("AkkaHa.Devices");
+    }
+
     /// <summary>The way to the node for what runs beside it in this process.</summary>
     public NodeGateway Gateway { get; } = new();
 
@@ -74,14 +88,14 @@ public sealed class NodeDaemon
     public async Task RunAsync(CancellationToken stop)
     {
         using var daemonLock = DaemonLock.Take(_settings.DataDirectory);
-        _settings = new TlsMemory(_settings.DataDirectory).Keep(_settings, text => Console.Error.WriteLine(text));
+        _settings = new TlsMemory(_settings.DataDirectory).Keep(_settings, _log.Warn);
         // First of all: by its answers the others know that a node whose daemon crashed is there again, and fence it no more.
         await using var links = await _devices.LinksAsync(_settings, stop).ConfigureAwait(false);
         await using var probe = links is null ? _devices.Probe(_settings) : null;
         _ = JournalWarmUp.Start();
         var journal = StateStore.JournalIn(_settings.DataDirectory);
         if (StateFile.LogAhead(journal) is { } problem)
-            await Console.Error.WriteLineAsync($"{journal} has no write-ahead log, so a power cut can take back what {_settings.Node} has just written; start the daemon again once this is mended: {problem}").ConfigureAwait(false);
+            _log.Warn($"{journal} has no write-ahead log, so a power cut can take back what {_settings.Node} has just written; start the daemon again once this is mended: {problem}");
         if (await DeviceFactory.FenceAddressClashAsync(_settings, stop).ConfigureAwait(false) is { } clash)
             throw new InvalidOperationException($"{_settings.Node} cannot start: {clash}");
         // Beside the start: the guests that live here wait for their lease.
@@ -103,7 +117,7 @@ public sealed class NodeDaemon
         var canaries = new CanaryReader(storageDeadline, _time) { Storages = storages };
         var ownership = new DiskOwnership(boot, storages, storageDeadline, _time)
         {
-            StaleLocks = new StaleRbdLocks(storages, storageDeadline, _time, text => Console.Error.WriteLine(text)),
+            StaleLocks = new StaleRbdLocks(storages, storageDeadline, _time, _log.Warn),
         };
         var volumes = _devices.SharedVolumes(_settings);
         using var released = hypervisor.Watch(exit => _ = exit.Id is { } id ? volumes.EndedAsync(id) : Task.CompletedTask);
@@ -119,18 +133,18 @@ public sealed class NodeDaemon
         var feeder = _settings.Self.IsArbiter ? null : await _devices.WatchdogAsync(_settings, stop).ConfigureAwait(false);
         var doubt = feeder is null ? null : _settings.Watchdog.Doubt((await feeder.TryStatusAsync(stop).ConfigureAwait(false))?.Identity);
         if (doubt is not null)
-            await Console.Error.WriteLineAsync($"{_settings.Node}: its watchdog guards it, but no passing of time proves it dead: {doubt}").ConfigureAwait(false);
+            _log.Warn($"{_settings.Node}: its watchdog guards it, but no passing of time proves it dead: {doubt}");
         var armed = feeder?.ArmedTimeout ?? TimeSpan.Zero;
         if (feeder is not null && armed != _settings.Watchdog.Timeout)
         {
-            await Console.Error.WriteLineAsync(FormattableString.Invariant(
-                $"{_settings.Node}: its watchdog has a timeout of {armed.TotalSeconds:0} s, not the {_settings.Watchdog.Timeout.TotalSeconds:0} s of akkaha.watchdog.timeout. Either its driver takes none shorter, or a daemon of this boot has armed it with another: then the setting holds from the next boot on, or once the daemon was stopped while no guest ran here.")).ConfigureAwait(false);
+            _log.Warn(FormattableString.Invariant(
+                $"{_settings.Node}: its watchdog has a timeout of {armed.TotalSeconds:0} s, not the {_settings.Watchdog.Timeout.TotalSeconds:0} s of akkaha.watchdog.timeout. Either its driver takes none shorter, or a daemon of this boot has armed it with another: then the setting holds from the next boot on, or once the daemon was stopped while no guest ran here."));
         }
 
         var terms = new LeaseTerms(_settings.Lease.NodeTtl, armed, feeder is not null && doubt is null);
         var freeze = FreezeSetup.Keeper(_settings, boot, terms, _time, NewUuid);
         using var guard = new LeaseGuard(
-            boot, terms, vmHost, new LeaseFile(_settings.Hypervisor.RunDirectory, new LeaseCopy(bootFolder, _time)), feeder, HostClock.BootTime, _time, text => Console.Error.WriteLine(text), freeze);
+            boot, terms, vmHost, new LeaseFile(_settings.Hypervisor.RunDirectory, new LeaseCopy(bootFolder, _time)), feeder, HostClock.BootTime, _time, _log.Warn, freeze);
         if (feeder is not null)
             await feeder.InheritAsync(guard.Until, stop).ConfigureAwait(false);
         var frozen = new FrozenGuests(freeze, guard, vmHost, HostClock.BootTime);
@@ -207,7 +221,7 @@ public sealed class NodeDaemon
     private async Task TellUnitProblemsAsync(CancellationToken stop)
     {
         foreach (var problem in await _devices.UnitProblemsAsync(_settings, stop).ConfigureAwait(false))
-            await Console.Error.WriteLineAsync(problem).ConfigureAwait(false);
+            _log.Warn(problem);
     }
 
     /// <param name="context">What its actors get.</param>
@@ -218,9 +232,9 @@ public sealed class NodeDaemon
         ActorSystem system;
         try
         {
+            var config = BootstrapSetup.Create().WithConfig(AkkaConfiguration.Of(_settings));
             system = ActorSystem.Create(
-                AkkaConfiguration.SystemName, BootstrapSetup.Create().WithConfig(AkkaConfiguration.Of(_settings)).And(new NodeSetup(context)).And(QuietRemoting.Setup)
-                    .And(_journal.Value));
+                AkkaConfiguration.SystemName, _logging.And(config).And(new NodeSetup(context)).And(_journal.Value));
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -297,12 +311,12 @@ public sealed class NodeDaemon
     {
         try
         {
-            await new HostShutdown(_settings.Node, (message, timeout) => Gateway.AskAsync(message, timeout, CancellationToken.None), context.VmHost, _time, text => Console.Error.WriteLine(text))
+            await new HostShutdown(_settings.Node, (message, timeout) => Gateway.AskAsync(message, timeout, CancellationToken.None), context.VmHost, _time, _log.Warn)
                 .AwaitAsync(kind, isArmed: context.LeaseGuard.LeaseFreeSince is null, _settings.Timing.StopTimeout, context.MigrationDeadline).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or InvalidOperationException)
         {
-            await Console.Error.WriteLineAsync($"{_settings.Node}: its guests are not shut down before its host: what runs here cannot be told ({e.Message}).").ConfigureAwait(false);
+            _log.Warn($"{_settings.Node}: its guests are not shut down before its host: what runs here cannot be told ({e.Message}).");
         }
     }
 
@@ -312,14 +326,14 @@ public sealed class NodeDaemon
         var leave = _settings.Self.IsArbiter ? new LeaveReply(false) : await TryCleanLeaveAsync(system).ConfigureAwait(false);
         var isLogged = leave.IsCommitted;
         if (leave.Doubt is { } doubt)
-            await Console.Error.WriteLineAsync(StopNotice.OfDoubt(_settings.Node, doubt, _settings.Timing.RejoinGrace)).ConfigureAwait(false);
+            _log.Warn(StopNotice.OfDoubt(_settings.Node, doubt, _settings.Timing.RejoinGrace));
         if (isLogged)
             await lease.DisarmAsync().ConfigureAwait(false);
         else if (!_settings.Self.IsArbiter)
             isLogged = await LeaveGuestsAsync(system, vmHost, lease, isHostStopping).ConfigureAwait(false);
         var dependents = await LastVote.AwaitAsync(system, isLogged, isHostStopping ? TimeSpan.Zero : LastVote.Patience).ConfigureAwait(false);
         if (StopNotice.OfOthers(_settings.Node, dependents, _settings.Lease.NodeTtl) is { } notice)
-            await Console.Error.WriteLineAsync(notice).ConfigureAwait(false);
+            _log.Warn(notice);
     }
 
     /// <returns>Whether the node has a lease for the restart of its daemon.</returns>
@@ -333,17 +347,17 @@ public sealed class NodeDaemon
                 return false;
             var isLong = !isHostStopping && await RestartLeases.TryAsync(system, lease, _settings.Lease.RestartTtl, _time.GetElapsedTime(began)).ConfigureAwait(false);
             var (ttl, watchdog) = (isLong ? _settings.Lease.RestartTtl : _settings.Lease.NodeTtl, lease.Terms.WatchdogTimeout);
-            await Console.Error.WriteLineAsync(StopNotice.Text(
+            _log.Warn(StopNotice.Text(
                 _settings.Node,
                 guests,
                 lease.LeaseFreeSince is not null,
                 isLong ? ttl : _settings.Timing.RejoinGrace,
-                watchdog > TimeSpan.Zero ? ttl + watchdog : null)).ConfigureAwait(false);
+                watchdog > TimeSpan.Zero ? ttl + watchdog : null));
             return isLong;
         }
         catch (Exception e) when (e is IOException or InvalidOperationException)
         {
-            await Console.Error.WriteLineAsync($"{_settings.Node}: its daemon is being stopped; what runs on cannot be told ({e.Message}).").ConfigureAwait(false);
+            _log.Warn($"{_settings.Node}: its daemon is being stopped; what runs on cannot be told ({e.Message}).");
             return false;
         }
     }

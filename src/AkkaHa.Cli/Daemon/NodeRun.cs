@@ -24,8 +24,9 @@ internal static class NodeRun
         var time = SystemClock.Instance;
         var devices = new DeviceFactory(time, new ToolRunner(time), OwnProgram.Lab.CommandLine("embedded-guest", "--"),
             [.. SelfCommand.Current(), HiddenCommands.WatchdogFeederName, "--"]);
-        var daemon = new NodeDaemon(settings, devices, time);
-        using var host = Build(daemon, new ApiService(settings, daemon.Gateway, time));
+        using var loggers = DaemonLogging.Create();
+        var daemon = new NodeDaemon(settings, devices, time, loggers);
+        using var host = Build(daemon, new ApiService(settings, daemon.Gateway, time, loggers));
         var service = host.Services.GetRequiredService<NodeService>();
         await host.StartAsync(stop).ConfigureAwait(false);
         var stopped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
