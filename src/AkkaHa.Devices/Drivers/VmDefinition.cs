@@ -18,6 +18,9 @@ public sealed record VmDefinition(ResourceId Id, Guid Uuid, IReadOnlyList<VmDisk
     /// <inheritdoc cref="ResourceDefinition.Driver" />
     public DriverDefinition? Driver { get; init; }
 
+    /// <summary>The guest's hardware record. A new property needs no shortcut below: drivers read it here.</summary>
+    public GuestHardware Hardware { get; init; } = GuestHardware.None;
+
     /// <summary>Whether it gets a channel to an agent inside it (<c>qemu</c> only).</summary>
     public bool HasAgent { get; init; }
 
@@ -35,7 +38,11 @@ public sealed record VmDefinition(ResourceId Id, Guid Uuid, IReadOnlyList<VmDisk
     public string GuestName => NameOf(Id);
 
     /// <summary>Its network cards.</summary>
-    public IReadOnlyList<NicDefinition> Nics { get; init; } = [];
+    public IReadOnlyList<NicDefinition> Nics
+    {
+        get => Hardware.Nics;
+        init => Hardware = Hardware with { Nics = [.. value] };
+    }
 
     /// <summary>Its UEFI firmware: the file with the code, and the one with this guest's variables if it keeps any; null for the BIOS.</summary>
     public (string Code, string? Variables)? Firmware { get; init; }
@@ -44,28 +51,44 @@ public sealed record VmDefinition(ResourceId Id, Guid Uuid, IReadOnlyList<VmDisk
     public (DiskFormat Format, string Options) VariablesLayout { get; init; } = (DiskFormat.Raw, "");
 
     /// <summary>QEMU's machine type; null for that of the node's settings.</summary>
-    public string? Machine { get; init; }
+    public string? Machine { get => Hardware.Machine; init => Hardware = Hardware with { Machine = value }; }
 
     /// <summary>The processor's model, as <see cref="CpuModel"/> knows it; null for the hypervisor's own choice.</summary>
-    public string? Cpu { get; init; }
+    public string? Cpu { get => Hardware.Cpu; init => Hardware = Hardware with { Cpu = value }; }
 
     /// <summary>In how many sockets the processors are, evenly; null for the hypervisor's own choice.</summary>
-    public int? Sockets { get; init; }
+    public int? Sockets { get => Hardware.Sockets; init => Hardware = Hardware with { Sockets = value }; }
 
     /// <summary>The SCSI controller as QEMU names it; null for a virtio one.</summary>
-    public string? ScsiController { get; init; }
+    public string? ScsiController
+    {
+        get => Hardware.ScsiController;
+        init => Hardware = Hardware with { ScsiController = value };
+    }
 
     /// <summary>The graphics card as QEMU names it; null for none.</summary>
-    public string? Display { get; init; }
+    public string? Display { get => Hardware.Display; init => Hardware = Hardware with { Display = value }; }
 
     /// <summary>Whether its clock shows local time.</summary>
-    public bool HasLocalTime { get; init; }
+    public bool HasLocalTime
+    {
+        get => Hardware.HasLocalTime;
+        init => Hardware = Hardware with { HasLocalTime = value };
+    }
 
     /// <summary>By which the guest knows that it is no copy of itself; null where it is not told.</summary>
-    public Guid? GenerationId { get; init; }
+    public Guid? GenerationId
+    {
+        get => Hardware.GenerationId;
+        init => Hardware = Hardware with { GenerationId = value };
+    }
 
     /// <summary>Further arguments for the hypervisor, given as they stand (<c>qemu</c> only).</summary>
-    public IReadOnlyList<string> ExtraArguments { get; init; } = [];
+    public IReadOnlyList<string> ExtraArguments
+    {
+        get => Hardware.ExtraArguments;
+        init => Hardware = Hardware with { ExtraArguments = [.. value] };
+    }
 
     /// <summary>The name a resource's guest runs under.</summary>
     public static string NameOf(ResourceId id) => id.ToString().Replace(':', '-');

@@ -4,9 +4,12 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors;
 
-// A guest may come up with a disk that its definition does not name: by a command's own description of it, by further arguments, or by a link that was changed.
-// HA may have given that disk to another guest, and no node can tell that the other guest does not run, or is not about to.
-public sealed partial class VmHost
+/// <summary>
+/// Kills a guest that starts with another guest's disk, through a command, extra arguments or a changed link. No node
+/// can rule out that the disk's owner runs.
+/// </summary>
+internal sealed class ForeignDiskCheck(
+    IHypervisor hypervisor, GuestCatalog catalog, GuestStopper stopper, TimeProvider time)
 {
     // The kernel tells the age of a process in hundredths of a second.
     private static readonly TimeSpan AgeError = TimeSpan.FromMilliseconds(20);
@@ -15,11 +18,11 @@ public sealed partial class VmHost
     /// <param name="definition">The guest.</param>
     /// <param name="spawned">What was spawned of it.</param>
     /// <param name="letRun">Lets it run. A command starts its QEMU only then.</param>
-    private async Task<StartOutcome> WithOwnDisksAsync(VmDefinition definition, StartOutcome spawned, Func<Task<StartOutcome>> letRun)
+    public async Task<StartOutcome> WithOwnDisksAsync(VmDefinition definition, StartOutcome spawned, Func<Task<StartOutcome>> letRun)
     {
         if (spawned.Guest is { ProcessId: > 0 and var waiting } && definition.ExtraArguments.Count > 0)
         {
-            await LearnAliasesAsync().ConfigureAwait(false);
+            await catalog.LearnAliasesAsync().ConfigureAwait(false);
             if (OwnerOfForeignDisk(definition, [waiting]) is { } named)
                 return await FailAsync(spawned, $"its extra arguments give it a disk of {named}. Take that disk out of them.").ConfigureAwait(false);
         }
@@ -27,14 +30,14 @@ public sealed partial class VmHost
         var began = time.GetTimestamp();
         var started = await letRun().ConfigureAwait(false);
         // A look in between may have met its QEMU before that had opened the disks.
-        NoteWriter(definition);
+        catalog.NoteWriter(definition);
         return started is { Verdict: StartVerdict.Started, Guest.ProcessId: 0 } && OwnerOfForeignDisk(definition, await ProcessesOfCommandAsync(definition.Id, began).ConfigureAwait(false)) is { } owner
             ? await FailAsync(started, $"its command has started it with a disk of {owner}. Take that disk out of what the command starts.").ConfigureAwait(false)
             : started;
 
         async Task<StartOutcome> FailAsync(StartOutcome outcome, string why)
         {
-            var killed = await KillAsync(definition.Id, CancellationToken.None).ConfigureAwait(false);
+            var killed = await stopper.KillAsync(definition.Id, CancellationToken.None).ConfigureAwait(false);
             return new StartOutcome(StartVerdict.Failed, $"{definition.Id} must not run: {why} {killed.Detail}", killed.IsGone ? null : outcome.Guest);
         }
     }
@@ -42,8 +45,8 @@ public sealed partial class VmHost
     /// <summary>The QEMUs that a command may have started for a guest. One that has only the disks of another guest looks like a new copy of that one.</summary>
     private async Task<List<int>> ProcessesOfCommandAsync(ResourceId id, long began)
     {
-        await LearnAliasesAsync().ConfigureAwait(false);
-        var copies = Strays.Look().ToLookup(copy => copy.Guest.Id, copy => copy.Process);
+        await catalog.LearnAliasesAsync().ConfigureAwait(false);
+        var copies = catalog.Strays.Look().ToLookup(copy => copy.Guest.Id, copy => copy.Process);
         if (copies.Contains(id) || copies.Count == 0)
             return [.. copies[id]];
         // After the look: the guests of other starts that are under way are listed.
@@ -63,19 +66,12 @@ public sealed partial class VmHost
     private ResourceId? OwnerOfForeignDisk(VmDefinition definition, IEnumerable<int> processes)
     {
         // This node's list may be behind, and still give a disk of this start to the guest that had it before.
-        var own = _aliases.Complete(GuestTraits.Of(definition)).Paths().ToHashSet(StringComparer.Ordinal);
-        var others = Traits().FindAll(guest => guest.Id != definition.Id && !guest.IsRemoved && !own.Overlaps(guest.Paths()));
+        var own = catalog.TraitsOf(definition).Paths().ToHashSet(StringComparer.Ordinal);
+        var others = catalog.Traits().FindAll(guest => guest.Id != definition.Id && !guest.IsRemoved && !own.Overlaps(guest.Paths()));
         return (from process in processes
                 let arguments = ProcessStat.Read(process)?.Arguments()
                 where arguments is not null
                 from other in others.Where(TraitBook.Writes(process, arguments))
                 select (ResourceId?)other.Id).FirstOrDefault();
-    }
-
-    /// <summary>Whether the guest of a disk's record is still defined with that disk.</summary>
-    private bool IsCurrent(OwnershipRecord record)
-    {
-        lock (_knowing)
-            return _traits.Exists(guest => guest.Id == record.Guest && guest.Disks.Contains(record.Disk));
     }
 }

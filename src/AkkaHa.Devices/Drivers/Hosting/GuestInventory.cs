@@ -1,0 +1,45 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Hypervisors.ByHand;
+
+namespace AkkaHa.Devices.Hypervisors;
+
+/// <summary>Lists what runs on this host: the drivers' guests, unmanaged instances, and pending starts.</summary>
+internal sealed class GuestInventory(IHypervisor hypervisor, GuestCatalog catalog, Departures departures)
+{
+    private volatile int[] _incomingProcesses = [];
+
+    public PendingStarts? PendingStarts { get; set; }
+
+    public HostMigration? Migration { get; } =
+        hypervisor is ILiveMigration driver ? new HostMigration(driver, catalog.Strays, departures) : null;
+
+    public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken) =>
+        await ListAsync(catalog.Strays.Look(), cancellationToken).ConfigureAwait(false);
+
+    /// <summary>Looks at what is written here. Waits a moment for the last writes to all other files that count as written.</summary>
+    /// <returns>The guests that live here.</returns>
+    public Task<IReadOnlyList<RunningGuest>> SettleSharesAsync(IReadOnlyList<(int Process, GuestTraits Guest)> copies, CancellationToken cancellationToken) => catalog.Shares.SettleAsync(() =>
+    {
+        NoteOpenDisks(copies);
+        return ListAsync(copies, cancellationToken);
+    });
+
+    public void NoteOpenDisks(IReadOnlyList<(int Process, GuestTraits Guest)> copies) =>
+        catalog.NoteOpenDisks(copies, _incomingProcesses);
+
+    private async Task<IReadOnlyList<RunningGuest>> ListAsync(IReadOnlyList<(int Process, GuestTraits Guest)> copies, CancellationToken cancellationToken)
+    {
+        // Read first: a start that stops being pending has a process by then.
+        var pending = PendingStarts?.List() ?? [];
+        var found = departures.Look();
+        var guests = catalog.Strays.Join(await hypervisor.ListAsync(cancellationToken).ConfigureAwait(false), copies);
+        await catalog.Strays.EndsToldAsync().ConfigureAwait(false);
+        found(guests);
+        guests = Migration is { } sender ? await sender.JudgeAsync(guests, cancellationToken).ConfigureAwait(false) : guests;
+        if (pending.Count > 0)
+            guests = [.. guests, .. pending.ExceptBy(guests.Select(guest => guest.Id), start => start.Id)];
+        _incomingProcesses = [.. guests.Where(guest => guest.State == RunState.Incoming).Select(g => g.ProcessId)];
+        return guests.Count == 0 ? guests : catalog.NoteRunning(guests, [.. copies.Select(copy => copy.Guest.Id)]);
+    }
+}

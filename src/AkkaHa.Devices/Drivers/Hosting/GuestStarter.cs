@@ -1,0 +1,175 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Hypervisors.Volumes;
+using AkkaHa.Devices.Storage;
+
+namespace AkkaHa.Devices.Hypervisors;
+
+/// <summary>Starts and receives guests: takes their owner records, then spawns them under the gate's lock.</summary>
+internal sealed class GuestStarter(
+    IHypervisor hypervisor,
+    HostGate gate,
+    GuestCatalog catalog,
+    GuestInventory inventory,
+    ForeignDiskCheck disks,
+    Departures departures,
+    IDiskOwnership? ownership,
+    SharedVolumes? volumes)
+{
+    private readonly Dictionary<ResourceId, Task<StartOutcome>> _spawns = [];
+
+    public bool IsSpawning(ResourceId id) => gate.Read(() => _spawns.GetValueOrDefault(id) is { IsCompleted: false });
+
+    // Another driver would build a different machine from the summary.
+    public bool LacksDriverOf(VmDefinition guest) =>
+        guest.Driver is { } driver && DriverSet.Members(hypervisor).All(member => member.Kind != driver.Name);
+
+    public async Task<StartOutcome> StartAsync(VmDefinition definition, Token token, CancellationToken cancellationToken)
+    {
+        if (LacksDriverOf(definition))
+            return DriverSet.Missing(definition);
+        Recognize(definition);
+        using var admission = gate.Admit(cancellationToken);
+        if (admission is null)
+            return new StartOutcome(StartVerdict.GateClosed, $"{definition.Id} was not started: the gate of this node's VM host is closed.");
+        departures.Forget(definition.Id);
+        try
+        {
+            if (await NotOwnedAsync(definition, token, arrives: false, admission.Abort).ConfigureAwait(false) is { } refused)
+                return refused with { Guest = await LivingAsync(definition.Id).ConfigureAwait(false) };
+            return await WithVolumesAsync(definition, SpawnAsync, outcome => outcome, outcome => outcome, admission.Abort).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (admission.Closed.IsCancellationRequested)
+        {
+            return ClosedMeanwhile(definition.Id);
+        }
+
+        async Task<StartOutcome> SpawnAsync()
+        {
+            catalog.NoteWriter(definition);
+            if (gate.Begin(admission, abort => _spawns[definition.Id] = hypervisor.SpawnPausedAsync(definition, token, abort)) is not { } spawning)
+                return ClosedMeanwhile(definition.Id);
+            var spawned = await spawning.ConfigureAwait(false);
+            // Again: a look in between did not find it yet, and took it for ended.
+            catalog.NoteWriter(definition);
+            // One that the hypervisor made after the try before had been given up waits to be let run as well.
+            return spawned is { Verdict: StartVerdict.Started } or { Verdict: StartVerdict.AlreadyRunning, Guest.State: RunState.Prelaunch }
+                ? await disks.WithOwnDisksAsync(definition, spawned, () => LetRunAsync(definition.Id, admission, spawned, cancellationToken)).ConfigureAwait(false)
+                : spawned;
+        }
+    }
+
+    public async Task<IncomingOutcome> PrepareIncomingAsync(
+        VmDefinition definition, Token token, string listen, CancellationToken cancellationToken)
+    {
+        if (LacksDriverOf(definition))
+            return new IncomingOutcome(DriverSet.Missing(definition));
+        Recognize(definition);
+        if (inventory.Migration is not { } migration)
+            return new IncomingOutcome(new StartOutcome(StartVerdict.Failed, $"{definition.Id} cannot be received: the hypervisor '{hypervisor.Kind}' does not migrate."));
+        using var admission = gate.Admit(cancellationToken);
+        var closed = new IncomingOutcome(new StartOutcome(StartVerdict.GateClosed, $"{definition.Id} is not received: the gate of this node's VM host is closed."));
+        if (admission is null)
+            return closed;
+        try
+        {
+            if (ownership is not null && await ownership.WrongDiskAsync(definition, catalog.IsCurrent, admission.Abort).ConfigureAwait(false) is { } wrong)
+                return new IncomingOutcome(new StartOutcome(StartVerdict.NotOwned, $"{definition.Id} is not received: {wrong}"));
+            var incoming = await WithVolumesAsync(
+                definition,
+                () => gate.Begin(admission, abort => migration.PrepareIncomingAsync(definition, token, listen, abort)) ?? Task.FromResult(closed),
+                refusal => new IncomingOutcome(refusal),
+                outcome => outcome.Outcome,
+                admission.Abort).ConfigureAwait(false);
+            if (incoming.Address is null || gate.IsOpenSince(admission.Closed))
+                return incoming;
+        }
+        catch (OperationCanceledException) when (admission.Closed.IsCancellationRequested)
+        {
+            // Killed by the driver; told below.
+        }
+        await hypervisor.KillAsync(definition.Id, CancellationToken.None).ConfigureAwait(false);
+        return new IncomingOutcome(ClosedMeanwhile(definition.Id));
+    }
+
+    public async Task<StartOutcome> ContinueIncomingAsync(VmDefinition definition, Token token, CancellationToken cancellationToken)
+    {
+        var id = definition.Id;
+        using var admission = gate.Admit(cancellationToken);
+        if (admission is null)
+            return new StartOutcome(StartVerdict.GateClosed, $"{id} is not continued: the gate of this node's VM host is closed.");
+        try
+        {
+            if (await NotOwnedAsync(definition, token, arrives: true, admission.Abort).ConfigureAwait(false) is { } refused)
+                return await EndCopyAsync(definition, refused).ConfigureAwait(false);
+            // A stop may have been ordered while the storage hung.
+            cancellationToken.ThrowIfCancellationRequested();
+            catalog.NoteWriter(definition);
+            return gate.Begin(admission, _ => hypervisor.ContinueAsync(id, cancellationToken)) is { } running
+                ? await running.ConfigureAwait(false)
+                : ClosedMeanwhile(id);
+        }
+        catch (OperationCanceledException) when (admission.Closed.IsCancellationRequested)
+        {
+            return ClosedMeanwhile(id);
+        }
+    }
+
+    // Such a guest runs under its own name, so the driver and the watchdog must know its UUID before it has a process.
+    private void Recognize(VmDefinition guest)
+    {
+        if (guest.Driver is { IsFollowed: true })
+            catalog.KnowAlso(guest);
+    }
+
+    /// <summary>Makes a copy of a guest while its volumes are here; they are released again where nothing comes of it.</summary>
+    private async Task<T> WithVolumesAsync<T>(VmDefinition definition, Func<Task<T>> make, Func<StartOutcome, T> refuse, Func<T, StartOutcome> outcomeOf, CancellationToken cancellationToken)
+    {
+        if (volumes is null)
+            return await make().ConfigureAwait(false);
+        var mayLive = false;
+        try
+        {
+            if (await volumes.ActivateAsync(definition, cancellationToken).ConfigureAwait(false) is { } missing)
+                return refuse(new StartOutcome(StartVerdict.DiskMissing, $"{definition.Id} was not started: {missing}"));
+            var made = await make().ConfigureAwait(false);
+            mayLive = outcomeOf(made) is { Runs: true } or { Guest: not null };
+            return made;
+        }
+        finally
+        {
+            // Nobody waits for a release: a gate that closes least of all.
+            _ = volumes.StartedAsync(definition.Id, mayLive);
+        }
+    }
+
+    private async Task<StartOutcome?> NotOwnedAsync(VmDefinition definition, Token token, bool arrives, CancellationToken cancellationToken) =>
+        ownership is not null && await ownership.TakeAsync(definition, token, arrives, cancellationToken).ConfigureAwait(false) is { } refusal
+            ? new StartOutcome(StartVerdict.NotOwned, $"{definition.Id} does not run here: {refusal.Detail}")
+            {
+                HeldBy = refusal.Verdict == OwnershipVerdict.Held ? refusal.Found : null,
+            }
+            : null;
+
+    private async Task<StartOutcome> EndCopyAsync(VmDefinition definition, StartOutcome refused)
+    {
+        var guest = await LivingAsync(definition.Id).ConfigureAwait(false);
+        var killed = await hypervisor.KillAsync(definition.Id, CancellationToken.None).ConfigureAwait(false);
+        return killed.IsGone ? refused : refused with { Detail = $"{refused.Detail} {killed.Detail}", Guest = guest };
+    }
+
+    private async Task<RunningGuest?> LivingAsync(ResourceId id) =>
+        (await hypervisor.ListAsync(CancellationToken.None).ConfigureAwait(false)).FirstOrDefault(g => g.Id == id);
+
+    private async Task<StartOutcome> LetRunAsync(ResourceId id, HostGate.Admission admission, StartOutcome spawned, CancellationToken cancellationToken)
+    {
+        if (gate.Begin(admission, _ => hypervisor.ContinueAsync(id, cancellationToken)) is { } running)
+            return await running.ConfigureAwait(false);
+        var killed = await hypervisor.KillAsync(id, CancellationToken.None).ConfigureAwait(false);
+        return killed.IsGone ? ClosedMeanwhile(id) : new StartOutcome(StartVerdict.Failed, killed.Detail, spawned.Guest);
+    }
+
+    private static StartOutcome ClosedMeanwhile(ResourceId id) => new(
+        StartVerdict.GateClosed,
+        $"{id} never ran here: the gate of this node's VM host closed meanwhile, and what was spawned of it was killed.");
+}

@@ -1,0 +1,95 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Hypervisors.Volumes;
+
+namespace AkkaHa.Devices.Hypervisors;
+
+/// <summary>Stops and kills guests, whoever started them.</summary>
+internal sealed class GuestStopper(
+    IHypervisor hypervisor,
+    GuestCatalog catalog,
+    GuestInventory inventory,
+    Departures departures,
+    SharedVolumes? volumes,
+    TimeProvider time)
+{
+    private static readonly TimeSpan SweepPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan FailedKillPause = TimeSpan.FromMilliseconds(250);
+
+    public Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken) =>
+        EndAsync(id, () => hypervisor.StopAsync(id, timeout, cancellationToken), timeout, cancellationToken);
+
+    public async Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken)
+    {
+        var killed = await EndAsync(id, () => hypervisor.KillAsync(id, cancellationToken), TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
+        // One that was awaited and never came has no process whose end would tell.
+        if (killed.IsGone && volumes is not null)
+            _ = volumes.EndedAsync(id);
+        return killed;
+    }
+
+    public async Task<GateClosed> KillAllAsync(HostGate gate, string reason, TimeSpan timeout)
+    {
+        var started = time.GetTimestamp();
+        var killed = new SortedSet<string>(StringComparer.Ordinal);
+        while (true)
+        {
+            var guests = await inventory.ListAsync(CancellationToken.None).ConfigureAwait(false);
+            // A record may outlive its guest, as over a power cut. That is no copy whose disks somebody must check.
+            killed.UnionWith(guests.Where(guest => !guest.SeemsGone).Select(guest => guest.Name));
+            var outcomes = await Task.WhenAll(guests.Where(guest => guest.Id is not null)
+                .Select(guest => KillAsync(guest.Id!.Value, CancellationToken.None))).ConfigureAwait(false);
+            var starting = gate.Starting();
+            var haveEnded = guests.Count == 0 && starting.Length == 0;
+            if (haveEnded && LivingGuests.AreWritesOver(catalog.Traits()))
+                return new GateClosed(true, [.. killed], $"The gate is closed ({reason}); {Count(killed.Count)} killed, nothing runs here any more.");
+            if (time.GetElapsedTime(started) >= timeout)
+            {
+                var left = outcomes.Where(outcome => !outcome.IsGone).Select(outcome => outcome.Detail).ToList();
+                return new GateClosed(false, [.. killed], $"The gate is closed ({reason}), but not everything is dead after "
+                    + FormattableString.Invariant($"{timeout.TotalSeconds:0.#} s: ")
+                    + (left.Count > 0 ? string.Join(" ", left) : starting.Length > 0 ? "a start is still under way." : HeldWrites()))
+                {
+                    HaveGuestsEnded = haveEnded,
+                };
+            }
+            await Task.Delay(outcomes.All(outcome => outcome.IsGone) ? SweepPause : FailedKillPause, time).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<StopOutcome> EndAsync(ResourceId id, Func<Task<StopOutcome>> byDriver, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        if (inventory.PendingStarts is { } pending && pending.List().Any(start => start.Id == id))
+        {
+            // A process that exists already is killed at once, which also ends a start that hangs in it.
+            if (timeout == TimeSpan.Zero)
+                await byDriver().ConfigureAwait(false);
+            if (!await pending.WaitAsync(id, time, cancellationToken).ConfigureAwait(false))
+                return new StopOutcome(StopVerdict.Failed, $"The hypervisor has not finished a start of {id}.");
+        }
+
+        catalog.Strays.NoteEnding(id);
+        var outcome = await byDriver().ConfigureAwait(false) is { Verdict: not StopVerdict.NotRunning } ended ? ended : await EndStraysAsync(id, timeout, cancellationToken).ConfigureAwait(false);
+        await catalog.Strays.EndsToldAsync().ConfigureAwait(false);
+        // An operator may unmount the share right after a node is emptied, so its files are written out now. This is not awaited: a migrating guest would stand still for it.
+        if (outcome.IsGone)
+            _ = catalog.Shares.SettleAsync(id);
+        return departures.Note(id, outcome);
+    }
+
+    private async Task<StopOutcome> EndStraysAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        // What somebody has started with the administrator's own command is shut down by that command.
+        if (timeout > TimeSpan.Zero && hypervisor is IGuestSearch { HidesStrangers: true } search && catalog.Strays.Of(id) is { } copied
+            && await search.SearchAsync(GuestCatalog.DefinitionOf(copied), isPlaced: false, cancellationToken).ConfigureAwait(false) is not null)
+            return await hypervisor.StopAsync(id, timeout, cancellationToken).ConfigureAwait(false);
+        return await catalog.Strays.EndAsync(id, timeout, cancellationToken).ConfigureAwait(false) ?? new StopOutcome(StopVerdict.NotRunning, $"{id} does not live on this node.");
+    }
+
+    private string HeldWrites() => "the kernel still holds writes of a guest for its storage."
+        + (catalog.Traits().SelectMany(guest => guest.WrittenOnShares).Distinct().ToList() is { Count: > 0 } files
+            ? $" These files count as written until their share is mounted from the same server and answers, or the host has started anew: {string.Join(", ", files)}."
+            : "");
+
+    private static string Count(int guests) => guests == 1 ? "1 guest was" : FormattableString.Invariant($"{guests} guests were");
+}
