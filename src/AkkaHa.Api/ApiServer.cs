@@ -9,8 +9,8 @@ using AkkaHa.Node.Settings;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Cors.Infrastructure;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
@@ -48,10 +48,11 @@ internal sealed class ApiServer : IAsyncDisposable
         return Start(
             builder =>
             {
+                builder.Services.AddAccessPolicies(typeof(PeerHandler));
                 builder.Services.Configure<SocketTransportOptions>(o => o.CreateBoundListenSocket = _ => socket.Socket);
                 builder.WebHost.ConfigureKestrel(o => o.ListenUnixSocket(path, listen => listen.Use(next => connection => Recognise(connection, role, next))));
             },
-            http => Task.FromResult(http.Features.Get<Caller>()), socket, gateway, new Neighbours([]), time, stop);
+            socket, gateway, new Neighbours([]), time, stop);
     }
 
     /// <summary>Serves the network, over TLS.</summary>
@@ -69,10 +70,16 @@ internal sealed class ApiServer : IAsyncDisposable
     {
         var tls = new ServerTls(certificate.Files, gateway.Log.Warn);
         var passwords = users is null ? null : new Passwords(users, time, gateway.Log.Warn);
+        var https = new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(tls.Options()) };
         return Start(
-            builder => builder.WebHost.ConfigureKestrel(o =>
-                o.Listen(endpoint, listen => listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(tls.Options()) }))),
-            new Door(tls, passwords).SignIn, passwords, gateway, new Neighbours(nodes), time, stop);
+            builder =>
+            {
+                builder.Services.AddSingleton(tls).AddAccessPolicies(typeof(PasswordHandler), typeof(CertificateHandler));
+                if (passwords is not null)
+                    builder.Services.AddSingleton(passwords);
+                builder.WebHost.ConfigureKestrel(o => o.Listen(endpoint, listen => listen.UseHttps(https)));
+            },
+            passwords, gateway, new Neighbours(nodes), time, stop);
     }
 
     public async ValueTask DisposeAsync()
@@ -82,7 +89,7 @@ internal sealed class ApiServer : IAsyncDisposable
     }
 
     private static async Task<ApiServer> Start(
-        Action<WebApplicationBuilder> listen, Func<HttpContext, Task<Caller?>> signIn, IDisposable? resource,
+        Action<WebApplicationBuilder> listen, IDisposable? resource,
         Gateway gateway, Neighbours neighbours, TimeProvider time, CancellationToken stop)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -96,12 +103,12 @@ internal sealed class ApiServer : IAsyncDisposable
             o.Limits.MaxRequestBodySize = LargestRequest;
             o.Limits.MaxConcurrentConnections = MostConnections;
         });
+        var origins = new BrowserOrigins(neighbours);
+        builder.Services.AddSingleton<ICorsPolicyProvider>(origins).AddCors();
         listen(builder);
         var web = builder.Build();
-        var guarding = new Guarding(signIn, neighbours);
-        web.Use(next => http => guarding.Pass(http, next));
-        // Else it would be put before the guard.
-        web.UseRouting();
+        web.Use(ErrorResponses.InvokeAsync).UseRouting();
+        web.UseCors().Use(origins.RefuseOtherSites).UseAuthentication().UseAuthorization();
         AllEndpoints.Map(web, gateway, neighbours, time);
         var server = new ApiServer(web, resource);
         try

@@ -1,20 +1,36 @@
+using System.Net;
+using System.Security.Claims;
 using AkkaHa.Devices.Network;
 
 namespace AkkaHa.Api;
 
 /// <summary>Who makes a request.</summary>
-/// <param name="Name">Who it is, as USER@HOST: recorded with each change.</param>
+/// <param name="Name">USER@HOST, recorded with each change.</param>
 /// <param name="Role">What they may do.</param>
 internal sealed record Caller(string Name, Role Role)
 {
-    /// <summary>Whether they may speak for another: the commands of this host, and what root runs, say for whom they ask.</summary>
+    private const string DelegateClaim = "akkaha:delegate";
+
+    /// <summary>Whether the caller may name another user for the event log, as root's commands do.</summary>
     public bool SpeaksForOthers { get; init; }
 
-    /// <summary>Somebody on this host.</summary>
-    /// <param name="user">The user.</param>
-    /// <param name="others">The role of those who are neither root nor the daemon's own user.</param>
-    public static Caller Of(PeerUser user, Role others) => new($"{user.Name}@{Environment.MachineName}", user.IsTrusted ? Role.Admin : others)
-    {
-        SpeaksForOthers = user.IsTrusted,
-    };
+    /// <summary>A local user. Root and the daemon's own user are administrators; all others get this role.</summary>
+    public static Caller Of(PeerUser user, Role others) =>
+        new($"{user.Name}@{Environment.MachineName}", user.IsTrusted ? Role.Admin : others)
+        {
+            SpeaksForOthers = user.IsTrusted,
+        };
+
+    public static Caller Of(string name, IPAddress? from, Role role) =>
+        new($"{name}@{(from is { IsIPv4MappedToIPv6: true } ? from.MapToIPv4() : from)}", role);
+
+    public static Caller Of(ClaimsPrincipal user) =>
+        new(user.Identity!.Name!, Enum.Parse<Role>(user.FindFirstValue(ClaimTypes.Role)!))
+        {
+            SpeaksForOthers = user.HasClaim(DelegateClaim, bool.TrueString),
+        };
+
+    public ClaimsPrincipal ToPrincipal(string scheme) => new(new ClaimsIdentity(
+        [new(ClaimTypes.Name, Name), new(ClaimTypes.Role, $"{Role}"), new(DelegateClaim, $"{SpeaksForOthers}")],
+        scheme));
 }

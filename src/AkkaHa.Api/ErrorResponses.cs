@@ -6,73 +6,28 @@ using Microsoft.AspNetCore.Http;
 
 namespace AkkaHa.Api;
 
-/// <summary>What every request passes: nobody is told anything before they have signed in, and whoever is refused is told why.</summary>
-/// <param name="signIn">Tells who makes a request; null for nobody. Throws a <see cref="RefusedException"/>.</param>
-/// <param name="neighbours">The other nodes, whose pages may ask.</param>
-internal sealed partial class Guarding(Func<HttpContext, Task<Caller?>> signIn, Neighbours neighbours)
+/// <summary>Middleware that answers every failure with a status code and its reason as JSON.</summary>
+internal static partial class ErrorResponses
 {
-    /// <summary>Says only that the node's API answers.</summary>
-    public const string OpenPath = "/health";
-
-    private const string PageHeader = "X-AkkaHa-Page";
     private const string Unread = "a parameter cannot be read, or the body is missing; /v1/openapi.json says what is expected";
 
-    public async Task Pass(HttpContext http, RequestDelegate next)
+    public static async Task InvokeAsync(HttpContext http, RequestDelegate next)
     {
         http.Response.Headers.XContentTypeOptions = "nosniff";
         try
         {
-            if (neighbours.Contain(http.Request) && Welcome(http))
-                return;
-            if (http.Request.Path != OpenPath && !PageEndpoints.IsPage(http.Request))
-            {
-                if (!neighbours.Contain(http.Request))
-                    RefuseOtherSites(http.Request);
-                http.Features.Set(await signIn(http).ConfigureAwait(false) ?? throw new RefusedException(
-                    StatusCodes.Status401Unauthorized, "sign in with a certificate of the cluster's authority, or with name and password"));
-            }
-
             await next(http).ConfigureAwait(false);
             if (!http.Response.HasStarted && http.Response.StatusCode is >= 400 and var status && http.Response.ContentLength is null)
                 await Write(http, status, Text(status, http.Request)).ConfigureAwait(false);
         }
         catch (Exception e) when (Status(e) is { } status && !http.Response.HasStarted)
         {
-            // What is wrong with a change is told to those who may make one.
-            var onlooker = status == StatusCodes.Status400BadRequest && !HttpMethods.IsGet(http.Request.Method) && http.Request.Path != GatewayEndpoint.Path
-                && http.Features.Get<Caller>() is { Role: Role.Viewer } viewer ? viewer : null;
-            await (onlooker is null ? Write(http, status, Reason(e)) : Write(http, StatusCodes.Status403Forbidden, $"{onlooker.Name} is viewer here, and only looks")).ConfigureAwait(false);
+            await Write(http, status, Reason(e)).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {
             // Nobody is there to be told.
         }
-    }
-
-    /// <summary>
-    /// Lets a page of another node read the answer. Its browser shows no certificate then, so such a page signs in with name and password.
-    /// </summary>
-    /// <returns>Whether it was only the browser's question beforehand, which is answered.</returns>
-    private static bool Welcome(HttpContext http)
-    {
-        var headers = http.Response.Headers;
-        headers.AccessControlAllowOrigin = http.Request.Headers.Origin;
-        headers.Vary = "Origin";
-        if (!HttpMethods.IsOptions(http.Request.Method))
-            return false;
-        headers.AccessControlAllowMethods = "GET, POST, PUT, PATCH, DELETE";
-        headers.AccessControlAllowHeaders = $"authorization, content-type, {PageHeader}";
-        http.Response.StatusCode = StatusCodes.Status204NoContent;
-        return true;
-    }
-
-    /// <summary>A browser signs in by itself, also for a page of somebody else.</summary>
-    private static void RefuseOtherSites(HttpRequest request)
-    {
-        var (site, origin) = (request.Headers["Sec-Fetch-Site"].ToString(), request.Headers.Origin.ToString());
-        var isOther = site.Length > 0 ? site is not ("same-origin" or "none") : origin.Length > 0 && origin != $"{request.Scheme}://{request.Host}";
-        if (isOther)
-            throw new RefusedException(StatusCodes.Status403Forbidden, "a page of another site asks for this; only programs and pages of this node may");
     }
 
     private static int? Status(Exception e) => e switch
@@ -118,7 +73,7 @@ internal sealed partial class Guarding(Func<HttpContext, Task<Caller?>> signIn, 
         http.Response.Headers.ContentLength = null;
         http.Response.StatusCode = status;
         // The page asks for name and password itself; a browser would put up a window of its own.
-        if (status == StatusCodes.Status401Unauthorized && !http.Request.Headers.ContainsKey(PageHeader))
+        if (status == StatusCodes.Status401Unauthorized && !http.Request.Headers.ContainsKey(PageEndpoints.Header))
             http.Response.Headers.WWWAuthenticate = "Basic realm=\"AkkaHa\", charset=\"UTF-8\"";
         return http.Response.WriteAsJsonAsync(new Refusal(reason), ApiJson.Options, http.RequestAborted);
     }

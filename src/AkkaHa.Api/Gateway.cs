@@ -1,3 +1,4 @@
+using AkkaHa.Api.SignIn;
 using AkkaHa.Client;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Log;
@@ -36,10 +37,8 @@ internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<obj
 
     private async Task<object> Deliver(HttpContext http, object message, TimeSpan timeout)
     {
-        var caller = http.Features.Get<Caller>() ?? throw new RefusedException(StatusCodes.Status401Unauthorized, "nobody has signed in");
         var needed = Permissions.Needed(message) ?? throw new RefusedException(StatusCodes.Status403Forbidden, $"{message.GetType().Name} is nothing that operators send");
-        if (caller.Role < needed)
-            throw new RefusedException(StatusCodes.Status403Forbidden, $"{caller.Name} is {Word(caller.Role)} here, and this needs {Word(needed)}");
+        var caller = await http.RequireAsync(needed).ConfigureAwait(false);
         var answer = await ask(Signed(message, caller), timeout, http.RequestAborted).ConfigureAwait(false);
         // Orders about votes carry no name.
         if (answer is CommandAccepted && VoteText(message) is var (subject, text))
@@ -65,6 +64,4 @@ internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<obj
     };
 
     private static string By(string claimed, Caller caller) => caller.SpeaksForOthers && claimed.Length > 0 ? claimed : caller.Name;
-
-    private static string Word(Role role) => role.ToString().ToLowerInvariant();
 }

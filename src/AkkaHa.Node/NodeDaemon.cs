@@ -352,7 +352,7 @@ public sealed class NodeDaemon
                 guests,
                 lease.LeaseFreeSince is not null,
                 isLong ? ttl : _settings.Timing.RejoinGrace,
-                watchdog > TimeSpan.Zero ? ttl + watchdog : null));
+                watchdog > TimeSpan.Zero ? ttl + watchdog : null)!);
             return isLong;
         }
         catch (Exception e) when (e is IOException or InvalidOperationException)

@@ -1,5 +1,6 @@
 using AkkaHa.Client;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Embedding;
 using AkkaHa.Node.Settings;
 using Microsoft.Extensions.DependencyInjection;
@@ -49,6 +50,7 @@ public static class NodeServices
             return new NodeClient(requests, s.GetRequiredService<TimeProvider>());
         });
         services.AddHostedService<NodeService>();
+        services.AddHostedService<ClusterMeter>();
         return services;
     }
 }

@@ -49,7 +49,7 @@ public sealed class ClientTests
         Assert.Equal("pve1", (await alice.GetStatusAsync()).AnsweredBy);
         Assert.Equal("nfs", Assert.Single((await viewer.GetStoragesAsync()).Storages).Storage);
         var refused = await Assert.ThrowsAsync<AkkaHaException>(() => viewer.ClearAsync("vm:100"));
-        Assert.Equal((HttpStatusCode.Forbidden, "viewer@127.0.0.1 is viewer here, and this needs operator"), (refused.Status, refused.Message));
+        Assert.Equal((HttpStatusCode.Forbidden, "viewer@127.0.0.1 has the role viewer; that role is read-only"), (refused.Status, refused.Message));
     }
 
     [Fact]

@@ -80,7 +80,7 @@ public sealed class DescriptionTests
         using var refused = await viewer.PostAsync(path, content);
 
         Assert.Equal(HttpStatusCode.Forbidden, refused.StatusCode);
-        Assert.Equal("viewer@127.0.0.1 is viewer here, and only looks", (await refused.Content.ReadFromJsonAsync<Refusal>(ApiJson.Options))!.Reason);
+        Assert.Equal("viewer@127.0.0.1 has the role viewer; that role is read-only", (await refused.Content.ReadFromJsonAsync<Refusal>(ApiJson.Options))!.Reason);
     }
 
     [Fact]
@@ -103,6 +103,6 @@ public sealed class DescriptionTests
             ],
             refused.Order(StringComparer.Ordinal));
         using var told = await somebody.PutAsJsonAsync("/v1/armed", new Arming(true), ApiJson.Options);
-        Assert.Matches(@"^operator@127\.0\.0\.1 is operator here, and this needs admin$", (await told.Content.ReadFromJsonAsync<Refusal>(ApiJson.Options))!.Reason);
+        Assert.Matches(@"^operator@127\.0\.0\.1 has the role operator; this needs the role admin$", (await told.Content.ReadFromJsonAsync<Refusal>(ApiJson.Options))!.Reason);
     }
 }

@@ -47,7 +47,7 @@ internal static class DescriptionWriter
         });
         options.AddSchemaTransformer((schema, context, _) =>
         {
-            if (context.JsonTypeInfo.Type.IsEnum)
+            if ((Nullable.GetUnderlyingType(context.JsonTypeInfo.Type) ?? context.JsonTypeInfo.Type).IsEnum)
                 schema.Type = JsonSchemaType.String;
             return Task.CompletedTask;
         });

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Client;
@@ -6,6 +8,7 @@ using AkkaHa.Node;
 using AkkaHa.TestSupport;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace AkkaHa.Api.Tests;
 
@@ -35,7 +38,7 @@ public sealed class EmbeddedNodeTests : IDisposable
               host { boot-id-file = "{{_folder}}/boot-id", machine-id-file = "{{_folder}}/machine-id" }
               tls { certificate = "{{_folder}}/pve1.p12", authority = "{{authority.CertificateFile}}" }
               api { socket = "{{_folder}}/api.sock", listen = "{{other.LocalEndpoint}}" }
-              log-level = ERROR
+              log-level = INFO
             }
             """);
         await File.WriteAllTextAsync(Path.Combine(_folder, "boot-id"), "2f1a5c0e-0000-4000-8000-000000000001\n");
@@ -43,6 +46,17 @@ public sealed class EmbeddedNodeTests : IDisposable
 
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddAkkaHa(file).AddHostedService<ApiService>();
+        var log = new RecordedLog();
+        builder.Logging.AddProvider(log);
+        using var metrics = new MeterListener();
+        var votes = 0L;
+        metrics.InstrumentPublished = (instrument, listener) =>
+        {
+            if (instrument is { Meter.Name: "AkkaHa", Name: "akkaha_votes" })
+                listener.EnableMeasurementEvents(instrument);
+        };
+        metrics.SetMeasurementEventCallback<long>((_, value, _, _) => votes = value);
+        metrics.Start();
         using var host = builder.Build();
         await host.StartAsync();
         using var node = AkkaHaClient.Local(Path.Combine(_folder, "api.sock"));
@@ -59,7 +73,14 @@ public sealed class EmbeddedNodeTests : IDisposable
             break;
         }
 
+        await Eventually(host, node, _ =>
+        {
+            metrics.RecordObservableInstruments();
+            return votes == 1;
+        });
         await host.StopAsync();
+        Assert.Contains(log.Lines, line => line.Contains("Information pve1 leads as CRM", StringComparison.Ordinal));
+        Assert.Contains(log.Lines, line => line.Contains("Error pve1 cannot serve its API", StringComparison.Ordinal));
         Assert.False(File.Exists(Path.Combine(_folder, "api.sock")));
     }
 
@@ -69,7 +90,7 @@ public sealed class EmbeddedNodeTests : IDisposable
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(90));
         while (true)
         {
-            // The host has no logger, so nothing else tells why one of its services has ended.
+            // Rethrows the failure of a service.
             foreach (var ended in host.Services.GetServices<IHostedService>().OfType<BackgroundService>().Where(service => service.ExecuteTask!.IsCompleted))
                 await ended.ExecuteTask!;
             string answer;
@@ -87,6 +108,25 @@ public sealed class EmbeddedNodeTests : IDisposable
 
             await Task.Delay(100, patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             Assert.False(patience.IsCancellationRequested, $"The node's last answer: {answer}");
+        }
+    }
+
+    private sealed class RecordedLog : ILoggerProvider, ILogger
+    {
+        public ConcurrentQueue<string> Lines { get; } = [];
+
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public IDisposable? BeginScope<T>(T state)
+            where T : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<T>(LogLevel level, EventId id, T state, Exception? error, Func<T, Exception?, string> format) =>
+            Lines.Enqueue($"{level} {format(state, error)}");
+
+        public void Dispose()
+        {
         }
     }
 }

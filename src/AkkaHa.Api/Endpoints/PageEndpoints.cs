@@ -8,19 +8,21 @@ namespace AkkaHa.Api.Endpoints;
 /// <summary>The web page. Its files are the same for everybody and tell nothing; what it shows, it asks the API for.</summary>
 internal static class PageEndpoints
 {
+    /// <summary>Marks the requests of the web page.</summary>
+    public const string Header = "X-AkkaHa-Page";
+
     // Nothing from foreign hosts, no code but its own files, no frame around it. The other nodes of the cluster are asked when this one has died.
     private const string Policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' https:; frame-ancestors 'none'; base-uri 'none'; form-action 'none'";
 
-    public static bool IsPage(HttpRequest request) =>
-        HttpMethods.IsGet(request.Method) && (request.Path == "/" || request.Path.StartsWithSegments("/page", StringComparison.Ordinal));
-
     public static void Map(IEndpointRouteBuilder api, Neighbours neighbours)
     {
-        api.MapGet("/", (HttpContext http) => File(http, "index.html")).ExcludeFromDescription();
-        api.MapGet("/page/{file}", (HttpContext http, string file) => File(http, file)).ExcludeFromDescription();
+        api.MapGet("/", (HttpContext http) => File(http, "index.html")).ExcludeFromDescription()
+            .AllowAnonymous();
+        api.MapGet("/page/{file}", (HttpContext http, string file) => File(http, file)).ExcludeFromDescription()
+            .AllowAnonymous();
         api.MapGet("/v1/session", (HttpContext http) =>
         {
-            var caller = http.Features.Get<Caller>()!;
+            var caller = Caller.Of(http.User);
             return new Session(caller.Name, caller.Role.ToString().ToLowerInvariant(), neighbours.Of(http.Request));
         }).WithTags("cluster").WithName("getSession").WithSummary("Who asks, and what they may do.");
     }

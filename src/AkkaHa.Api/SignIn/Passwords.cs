@@ -16,7 +16,7 @@ internal sealed class Passwords(string file, TimeProvider time, Action<string> w
 
     private static readonly TimeSpan _turn = TimeSpan.FromSeconds(5);
 
-    private readonly Brake _brake = new(time);
+    private readonly SignInRateLimit _rateLimit = new(time);
     private readonly SemaphoreSlim _one = new(1);
     private readonly byte[] _key = RandomNumberGenerator.GetBytes(32);
     private readonly HashSet<string> _known = new(StringComparer.Ordinal);
@@ -30,18 +30,18 @@ internal sealed class Passwords(string file, TimeProvider time, Action<string> w
         var mark = Convert.ToBase64String(HMACSHA256.HashData(_key, Encoding.UTF8.GetBytes($"{user}\n{password}")));
         if (user is not null && IsKnown(mark))
             return user;
-        if (_brake.Pause(from) is { } pause)
+        if (_rateLimit.Pause(from) is { } pause)
             throw Later(pause);
         if (!await _one.WaitAsync(_turn, stop).ConfigureAwait(false))
             throw Later(_turn);
         try
         {
             // While this one waited, others from there may have failed.
-            if (_brake.Pause(from) is { } longer)
+            if (_rateLimit.Pause(from) is { } longer)
                 throw Later(longer);
             if (!PasswordHash.Fits(user?.Hash ?? PasswordHash.OfNobody, password) || user is null)
             {
-                _brake.Failed(from);
+                _rateLimit.Failed(from);
                 throw new RefusedException(StatusCodes.Status401Unauthorized, "nobody has that name and password here");
             }
         }
@@ -50,7 +50,7 @@ internal sealed class Passwords(string file, TimeProvider time, Action<string> w
             _one.Release();
         }
 
-        _brake.Passed(from);
+        _rateLimit.Passed(from);
         Remember(mark);
         return user;
     }

@@ -4,7 +4,7 @@ namespace AkkaHa.Api.SignIn;
 
 /// <summary>Slows down who guesses passwords: each failure doubles the pause before the next try from that place counts.</summary>
 /// <param name="time">The clock.</param>
-internal sealed class Brake(TimeProvider time)
+internal sealed class SignInRateLimit(TimeProvider time)
 {
     private const int MostPlaces = 10_000;
     private const int Ipv6SiteLength = 8;

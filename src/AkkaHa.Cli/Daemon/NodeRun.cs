@@ -2,6 +2,7 @@ using AkkaHa.Api;
 using AkkaHa.Cli.Commands;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node;
+using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 using Microsoft.Extensions.DependencyInjection;
@@ -47,6 +48,7 @@ internal static class NodeRun
         builder.Services.AddSingleton(new NodeService(daemon));
         builder.Services.AddHostedService(services => services.GetRequiredService<NodeService>());
         builder.Services.AddHostedService(_ => api);
+        builder.Services.AddHostedService(_ => new ClusterMeter(daemon.Gateway, SystemClock.Instance));
         builder.Services.Configure<HostOptions>(o =>
         {
             o.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.Ignore;

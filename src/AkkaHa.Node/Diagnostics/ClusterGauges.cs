@@ -1,0 +1,71 @@
+using System.Diagnostics.Metrics;
+using AkkaHa.Node.Embedding;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Node.Diagnostics;
+
+/// <summary>What the gauges are read from.</summary>
+internal sealed record ClusterSample(ClusterStatus Status, StorageStatusReport Storages)
+{
+    public static async Task<ClusterSample> TakeAsync(NodeRequests node, CancellationToken stop)
+    {
+        var status = node.AskAsync(() => StatusRequest.Instance, (ClusterStatus reply) => reply, stop);
+        var storages = node.AskAsync(() => StorageStatusRequest.Instance, (StorageStatusReport reply) => reply, stop);
+        await Task.WhenAll(status, storages).ConfigureAwait(false);
+        return new(status.Result, storages.Result);
+    }
+}
+
+internal sealed record ClusterGauge(string Name, string Help, Func<ClusterSample, IEnumerable<Measurement<long>>> Read);
+
+/// <summary>The metrics of a node, for <c>/metrics</c> and for <see cref="ClusterMeter"/>.</summary>
+internal static class ClusterGauges
+{
+    public static IReadOnlyList<ClusterGauge> All { get; } =
+    [
+        OfCluster("akkaha_status_stale", "Whether no CRM answers, so the values are the last known.", s => Bit(s.IsStale)),
+        OfCluster("akkaha_quorate", "Whether this node has quorum.", s => Bit(s.IsQuorate)),
+        OfCluster("akkaha_votes", "Votes present.", s => s.Votes),
+        OfCluster("akkaha_votes_expected", "Votes expected.", s => s.ExpectedVotes),
+        OfCluster("akkaha_committed_index", "The newest committed entry of the state log.", s => s.CommittedIndex),
+        OfCluster("akkaha_problems", "Problems listed in the status.", s => s.Problems.Count),
+        OfNodes("akkaha_node_online", "Whether a node may run guests.", n => n.Condition == "online"),
+        OfNodes("akkaha_node_reachable", "Whether a node is a reachable member.", n => n.IsMember && n.IsReachable),
+        OfResources("akkaha_resource_wanted", "Whether a resource should run.", r => r.Requested == "started"),
+        OfResources("akkaha_resource_running", "Whether a resource runs.", r => r.Actual is "started" or "migrating"),
+        new("akkaha_resource_info", "The name, node and states of a resource.", s => s.Status.Resources.Select(Info)),
+        OfStorages("akkaha_storage_available", "Whether a node reaches a storage.", s => Bit(s.IsAvailable == true)),
+        OfStorages("akkaha_storage_used_bytes", "Used space of a storage.", s => s.UsedBytes),
+        OfStorages("akkaha_storage_size_bytes", "Size of a storage.", s => s.TotalBytes),
+        OfCluster("akkaha_daemon_memory_bytes", "Resident memory of this daemon.", _ => Environment.WorkingSet),
+    ];
+
+    private static ClusterGauge OfCluster(string name, string help, Func<ClusterStatus, long> read) =>
+        new(name, help, sample => [Tagged(read(sample.Status))]);
+
+    private static ClusterGauge OfNodes(string name, string help, Func<NodeStatus, bool> read) =>
+        new(name, help, sample => sample.Status.Nodes.Select(n => Tagged(Bit(read(n)), ("node", n.Name.Value))));
+
+    private static ClusterGauge OfResources(string name, string help, Func<ResourceStatus, bool> read) =>
+        new(name, help, sample => sample.Status.Resources.Select(r => Tagged(Bit(read(r)), ("resource", $"{r.Id}"))));
+
+    private static ClusterGauge OfStorages(string name, string help, Func<StorageStatus, long?> read) =>
+        new(name, help, sample =>
+            from storage in sample.Storages.Storages
+            let value = read(storage)
+            where value is not null
+            select Tagged(value.Value, ("node", storage.Node.Value), ("storage", storage.Storage)));
+
+    private static Measurement<long> Info(ResourceStatus resource) => Tagged(
+        1,
+        ("resource", $"{resource.Id}"),
+        ("name", resource.Name),
+        ("node", resource.Node?.Value ?? ""),
+        ("requested", resource.Requested),
+        ("actual", resource.Actual));
+
+    private static Measurement<long> Tagged(long value, params (string Name, string Value)[] tags) =>
+        new(value, tags.Select(tag => new KeyValuePair<string, object?>(tag.Name, tag.Value)));
+
+    private static long Bit(bool value) => value ? 1 : 0;
+}
