@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Node.GuestProperties;
 
 namespace AkkaHa.Operator;
 
@@ -33,17 +34,8 @@ internal static class ResourceText
                 + " (what is set here holds from its next start on)");
         }
 
-        yield return ("group", d.Group?.Value ?? "-");
-        yield return ("failback", d.Failback is { } failback ? failback ? "on" : "off" : "as the group says");
-        yield return ("max-restart", Number(d.MaxRestart));
-        yield return ("max-relocate", Number(d.MaxRelocate));
-        yield return ("boot order", d.BootOrder is { } order ? Number(order) : "-");
-        yield return ("start delay", Time(d.StartDelay));
-        yield return ("after", d.After.IsEmpty ? "-" : $"{string.Join(", ", d.After)} (each for {Time(d.ReadinessTimeout)} at most)");
-        yield return ("rto", d.Rto is { } rto ? Time(rto) : "-");
-        yield return ("on stop failure", d.OnStopFailure.Word());
-        yield return ("on storage failure", d.OnStorageFailure.Word());
-        yield return ("on shutdown", d.OnShutdown.Word());
+        foreach (var line in GuestPropertyTable.Policies.SelectMany(property => property.Lines(d)))
+            yield return line;
         yield return ("health", d.Health is { } check
             ? FormattableString.Invariant($"{check.Describe()} every {Time(check.Interval)}, {Time(check.Timeout)} each, grace {Time(check.Grace)}; hung after {check.Failures} failures, at most {check.Resets} resets in {Time(check.Window)}")
             : "-");
@@ -61,20 +53,10 @@ internal static class ResourceText
             yield return ("card", Joined($"{nic.Bridge}, {nic.Mac}, {nic.Model}", nic.IsUnplugged ? "unplugged (no link)" : "", nic.Options));
         if (hardware.Firmware is { } firmware)
             yield return ("firmware", firmware.Code + (firmware.Variables is { } variables ? $", variables on {Disk(variables)}" : ""));
-        foreach (var (key, value) in new[] { ("machine", hardware.Machine), ("cpu", hardware.Cpu), ("sockets", hardware.Sockets is { } sockets ? Number(sockets) : null), ("scsi controller", hardware.ScsiController), ("display", hardware.Display) })
-        {
-            if (value is not null)
-                yield return (key, value);
-        }
-
+        foreach (var line in GuestPropertyTable.Hardware.SelectMany(property => property.Lines(definition)))
+            yield return line;
         if (hardware.AgentChannel is AgentChannel.FirstSlot or AgentChannel.SpareSlot)
             yield return ("guest agent", "virtio-serial channel");
-        if (hardware.HasLocalTime)
-            yield return ("clock", "local time");
-        if (hardware.GenerationId is { } generation)
-            yield return ("generation id", generation.ToString());
-        if (!hardware.ExtraArguments.IsEmpty)
-            yield return ("extra arguments", string.Join(' ', hardware.ExtraArguments.Select(a => a.Contains(' ', StringComparison.Ordinal) || a.Length == 0 ? $"'{a}'" : a)));
     }
 
     public static string Requested(ResourceRecord resource) => resource.Requested.Word()
@@ -87,5 +69,5 @@ internal static class ResourceText
 
     private static string Number(long value) => value.ToString(CultureInfo.InvariantCulture);
 
-    private static string Time(TimeSpan value) => FormattableString.Invariant($"{value.TotalSeconds:0.###} s");
+    private static string Time(TimeSpan value) => GuestPropertyTable.Seconds(value);
 }

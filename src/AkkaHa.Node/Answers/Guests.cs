@@ -3,6 +3,7 @@ using AkkaHa.Client;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Node.Embedding;
+using AkkaHa.Node.GuestProperties;
 using AkkaHa.Node.Settings;
 using AkkaHa.Protocol.Operator;
 using Model = AkkaHa.Core.Model;
@@ -25,37 +26,24 @@ internal static class Guests
                found.Name, node.Node.Value, found.HasId ? found.Definition.Id.ToString() : null, Shown(found.Definition), found.Losses, found.Obstacle ?? ""),
     ];
 
-    public static Guest Shown(ResourceDefinition d) => new()
+    public static Guest Shown(ResourceDefinition definition)
     {
-        Name = d.Name,
+        var guest = WithDevices(definition);
+        foreach (var property in GuestPropertyTable.All)
+            property.ToApi(definition, guest);
+        return guest;
+    }
+
+    /// <exception cref="FormatException">A value is invalid.</exception>
+    public static ResourceDefinition Taken(ResourceId id, Guest guest, DriverDefinition? driver = null) =>
+        GuestPropertyTable.All.Aggregate(WithDevices(id, guest, driver), (d, property) => property.FromApi(d, guest));
+
+    private static Guest WithDevices(ResourceDefinition d) => new()
+    {
         Uuid = d.Uuid,
-        MemoryMib = d.MemoryMib,
-        Cpus = d.Cpus,
         Disks = [.. d.Disks.Select(Shown)],
         Nics = [.. d.Hardware.Nics.Select(n => new Nic { Bridge = n.Bridge, Mac = n.Mac, Model = n.Model, Unplugged = n.IsUnplugged, Options = n.Options })],
         Firmware = d.Hardware.Firmware is { } firmware ? new Firmware { Code = firmware.Code, Variables = firmware.Variables is { } v ? Shown(v) : null } : null,
-        Machine = d.Hardware.Machine,
-        Cpu = d.Hardware.Cpu,
-        Sockets = d.Hardware.Sockets,
-        ScsiController = d.Hardware.ScsiController,
-        Display = d.Hardware.Display,
-        LocalTime = d.Hardware.HasLocalTime,
-        GenerationId = d.Hardware.GenerationId,
-        ExtraArguments = d.Hardware.ExtraArguments,
-        Group = d.Group?.Value,
-        Failback = d.Failback,
-        MaxRestart = d.MaxRestart,
-        MaxRelocate = d.MaxRelocate,
-        BootOrder = d.BootOrder,
-        StartDelaySeconds = d.StartDelay.TotalSeconds,
-        After = [.. d.After.Select(id => id.ToString())],
-        ReadinessTimeoutSeconds = d.ReadinessTimeout.TotalSeconds,
-        RtoSeconds = d.Rto?.TotalSeconds,
-        OnStopFailure = (Client.StopFailurePolicy)d.OnStopFailure,
-        OnStorageFailure = (Client.StorageFailurePolicy)d.OnStorageFailure,
-        // The client of 0.1.0 rejects a property that it does not know.
-        OnShutdown = d.OnShutdown == default ? null : (Client.GuestShutdownPolicy)d.OnShutdown,
-        Canary = d.IsCanary,
         Health = d.Health is { } h
             ? new Client.HealthCheck
             {
@@ -71,9 +59,7 @@ internal static class Guests
             : null,
     };
 
-    /// <summary>What a guest is to be.</summary>
-    /// <exception cref="FormatException">It says something that cannot be.</exception>
-    public static ResourceDefinition Taken(ResourceId id, Guest g, DriverDefinition? driver = null) => new(
+    private static ResourceDefinition WithDevices(ResourceId id, Guest g, DriverDefinition? driver) => new(
         id, g.Uuid ?? new Guid(RandomNumberGenerator.GetBytes(16)), g.Name, g.MemoryMib, g.Cpus,
         g.Disks.Count > 0 || driver is { IsFollowed: true } || Plugins.IsCustomDriver(driver?.Name)
             ? [.. g.Disks.Select(Taken)]
@@ -84,28 +70,7 @@ internal static class Guests
         {
             Nics = [.. g.Nics.Select((nic, number) => Taken(id, nic, number))],
             Firmware = g.Firmware is { } firmware ? new FirmwareDefinition(Given(firmware.Code, "firmware.code"), firmware.Variables is { } v ? Taken(v) : null) : null,
-            Machine = g.Machine,
-            Cpu = g.Cpu,
-            Sockets = g.Sockets is null or > 0 ? g.Sockets : throw new FormatException($"sockets is {g.Sockets}; expected 1 or more"),
-            ScsiController = g.ScsiController,
-            Display = g.Display,
-            HasLocalTime = g.LocalTime,
-            GenerationId = g.GenerationId,
-            ExtraArguments = [.. g.ExtraArguments],
         },
-        Group = g.Group is { } group ? new GroupName(group) : null,
-        Failback = g.Failback,
-        MaxRestart = g.MaxRestart,
-        MaxRelocate = g.MaxRelocate,
-        BootOrder = g.BootOrder,
-        StartDelay = Time.Taken(g.StartDelaySeconds, "startDelaySeconds"),
-        After = [.. g.After.Select(ResourceId.Parse)],
-        ReadinessTimeout = Time.Taken(g.ReadinessTimeoutSeconds, "readinessTimeoutSeconds"),
-        Rto = Time.Taken(g.RtoSeconds, "rtoSeconds"),
-        OnStopFailure = (Model.StopFailurePolicy)g.OnStopFailure,
-        OnStorageFailure = (Model.StorageFailurePolicy)g.OnStorageFailure,
-        OnShutdown = (Model.GuestShutdownPolicy)g.OnShutdown.GetValueOrDefault(),
-        IsCanary = g.Canary,
         Health = g.Health is { } h
             ? new Model.HealthCheck((Model.HealthKind)h.Kind, h.Target)
             {

@@ -1,19 +1,14 @@
 using System.Text.RegularExpressions;
 using AkkaHa.Core.Model;
+using AkkaHa.Node.GuestProperties;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Hocon.Syntax;
 
 namespace AkkaHa.Node.Settings;
 
-/// <summary>
-/// Reads what a guest is from a HOCON file: <c>name</c>, <c>uuid</c>, <c>memory</c>, <c>cpus</c>, <c>disks</c>, <c>nics</c>, <c>firmware</c>,
-/// <c>machine</c>, <c>cpu</c>, <c>sockets</c>, <c>scsi-controller</c>, <c>display</c>, <c>local-time</c>, <c>extra-arguments</c>. Disks and cards come in the order of their names.
-/// </summary>
+/// <summary>Reads a guest from a HOCON file. Disks and NICs are ordered by their names.</summary>
 public static partial class GuestReader
 {
-    private const long BytesPerMib = 1024 * 1024;
-    private const int MaxCpus = 4096;
-
     /// <summary>Reads a file once, since it may be a pipe.</summary>
     /// <returns>What puts the file's settings into a definition; what it does not name stays as it is.</returns>
     /// <exception cref="SettingsException">The file cannot be read, or says something that cannot be.</exception>
@@ -35,31 +30,18 @@ public static partial class GuestReader
         var guest = new SettingsFile(source, config, new HoconObject(SourcePosition.None, [])).Root;
         var read = into with
         {
-            Name = guest.Has("name") ? guest.Text("name") : into.Name,
             Uuid = guest.Has("uuid") ? Uuid(guest) : into.Uuid,
-            MemoryMib = guest.Has("memory") ? Memory(guest) : into.MemoryMib,
-            Cpus = guest.Has("cpus") ? guest.Number("cpus", 1, MaxCpus) : into.Cpus,
             Disks = guest.Has("disks") ? [.. Ordered(guest, "disks").Select(Disk)] : into.Disks,
             Hardware = into.Hardware with
             {
                 Nics = guest.Has("nics") ? [.. Ordered(guest, "nics").Select((nic, i) => Nic(nic, into.Id, i))] : into.Hardware.Nics,
                 Firmware = guest.Has("firmware") ? Firmware(guest.Child("firmware")) : into.Hardware.Firmware,
-                ExtraArguments = guest.Has("extra-arguments") ? guest.Texts("extra-arguments") : into.Hardware.ExtraArguments,
-                Machine = guest.Has("machine") ? guest.Text("machine") : into.Hardware.Machine,
-                Cpu = guest.Has("cpu") ? guest.Text("cpu") : into.Hardware.Cpu,
-                Sockets = guest.Has("sockets") ? guest.Number("sockets", 1, MaxCpus) : into.Hardware.Sockets,
-                ScsiController = guest.Has("scsi-controller") ? guest.Text("scsi-controller") : into.Hardware.ScsiController,
-                Display = guest.Has("display") ? guest.Text("display") : into.Hardware.Display,
-                HasLocalTime = guest.Has("local-time") ? guest.Flag("local-time") : into.Hardware.HasLocalTime,
             },
         };
+        read = GuestPropertyTable.All.Aggregate(read, (definition, property) => property.FromFile(definition, guest));
         guest.RefuseUnknown();
         return read;
     }
-
-    private static int Memory(Section guest) => guest.Bytes("memory") is >= BytesPerMib and var bytes
-        ? (int)Math.Min(bytes / BytesPerMib, int.MaxValue)
-        : throw guest.Wrong("memory", "is less than 1 MiB, which no guest runs in; expected a size with its unit, such as 512MiB or 4GiB");
 
     private static IEnumerable<Section> Ordered(Section guest, string key) =>
         guest.Children(key).OrderBy(child => child.Key, StringComparer.Ordinal).Select(child => child.Value);
