@@ -18,7 +18,7 @@ public enum Pulse
     /// <summary>Its watchdog feeder writes in place of its daemon.</summary>
     DaemonDown,
 
-    /// <summary>It has not written for longer than an extension lasts.</summary>
+    /// <summary>Its extension has expired: it says so, or has not written for that long.</summary>
     Stopped,
 }
 

@@ -15,7 +15,9 @@ public static class Restoration
     /// <param name="before">The one whose place it takes; null if there is none, or none that can be read.</param>
     /// <param name="mayOthersVote">Whether the settings let another node vote.</param>
     /// <param name="disarms">Whether a cluster that goes on with the backup begins disarmed.</param>
-    public static ImmutableArray<JournalEvent> Of(Replica backup, Replica? before, bool mayOthersVote = true, bool disarms = false)
+    /// <param name="now">The time of the restore.</param>
+    public static ImmutableArray<JournalEvent> Of(
+        Replica backup, Replica? before, bool mayOthersVote = true, bool disarms = false, DateTimeOffset now = default)
     {
         var events = ImmutableArray.CreateBuilder<JournalEvent>();
         var voters = backup.Configuration;
@@ -44,11 +46,14 @@ public static class Restoration
         // Only the journal that is replaced tells that nobody has got a vote since the backup, and not one that has forgotten something itself.
         var replaced = before?.Configuration?.ClusterId == voters.ClusterId ? before : null;
         if (hadOnlyVote && (replaced is { Learns: null } || !mayOthersVote))
-            events.AddRange(Marked(backup, replaced?.PromisedEpoch ?? Epoch.None, disarms));
+            events.AddRange(Marked(backup, replaced?.PromisedEpoch.Number ?? AboveLostEpochs(now), disarms));
         else
             events.Add(new ReplicaDemoted(new Acknowledgement(backup.Id, backup.AcceptedEpoch, backup.Log.LastIndex)) { Disarms = disarms });
         return events.ToImmutable();
     }
+
+    // The heartbeat areas and the nodes' freeze permits hold the epochs of the lost journal, and ignore lower ones.
+    private static long AboveLostEpochs(DateTimeOffset now) => now.ToUnixTimeSeconds() / TimeSpan.SecondsPerMinute;
 
     /// <summary>
     /// Writes down, in an epoch of its own, that entries are missing. The next CRM commits that before it decides anything. A new generation would do
@@ -57,9 +62,9 @@ public static class Restoration
     /// <param name="backup">The replica as the backup has it.</param>
     /// <param name="led">The last epoch that it has led since; the owner records beside the disks hold it.</param>
     /// <param name="disarms">Whether the cluster is disarmed with it.</param>
-    private static ImmutableArray<JournalEvent> Marked(Replica backup, Epoch led, bool disarms)
+    private static ImmutableArray<JournalEvent> Marked(Replica backup, long led, bool disarms)
     {
-        var epoch = new Epoch(Math.Max(backup.PromisedEpoch.Number, led.Number) + 1, backup.Node, ProcessUid: 0);
+        var epoch = new Epoch(Math.Max(backup.PromisedEpoch.Number, led) + 1, backup.Node, ProcessUid: 0);
         var mark = new LogEntry(backup.Log.LastIndex + 1, epoch, new MarkRestore { VoidsOrders = true, Disarms = disarms });
         return [new Promised(epoch), new EntriesAppended(epoch, [mark], backup.CommitIndex, backup.Remembered)];
     }

@@ -83,7 +83,7 @@ public static class StateStore
         var before = await ReadIfSound(journal, node).ConfigureAwait(false);
         return await StateFile.ReadCopyAsync(file, async copy =>
         {
-            var content = await Read(copy, file, node, backup => Restoration.Of(backup, before, mayOthersVote, disarms)).ConfigureAwait(false);
+            var content = await Read(copy, file, node, backup => Restoration.Of(backup, before, mayOthersVote, disarms, now)).ConfigureAwait(false);
             var kept = StateFile.PutAside(journal, string.Create(CultureInfo.InvariantCulture, $".before-{now:yyyyMMdd-HHmmss}"));
             StateFile.Copy(copy, journal);
             return (content, kept);

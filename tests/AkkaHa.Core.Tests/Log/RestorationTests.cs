@@ -90,6 +90,22 @@ public sealed class RestorationTests
         Assert.IsType<MarkRestore>(restored.Log.Entries.Last().Command);
     }
 
+    [Fact]
+    public void The_only_voter_continues_above_the_epochs_of_a_lost_journal()
+    {
+        var world = new LogWorld(LogSettings.Default, ["pve1"]);
+        var pve1 = world.Nodes[new NodeName("pve1")];
+        world.StartReplica(pve1);
+        Lead(world, pve1, epoch: 1);
+        var backup = Replica.Recover(pve1.Name, LogSettings.Default, pve1.Durable);
+        var now = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+        Assert.InRange(EpochAt(now), 1_000_000, EpochAt(now.AddDays(1)) - 1_000);
+
+        long EpochAt(DateTimeOffset time) =>
+            Restoration.Of(backup, before: null, mayOthersVote: false, now: time).OfType<Promised>().Single().Epoch.Number;
+    }
+
     [Theory]
     [InlineData(true, LearnerReason.RolledBack)]
     [InlineData(false, null)]

@@ -84,6 +84,21 @@ public sealed class HeartbeatFileTests : IDisposable
         Assert.Equal((survives, survives), (keeper.KeepsGuests, file.Load() is not null));
     }
 
+    [Fact]
+    public void A_new_daemon_gives_its_first_read_a_whole_ttl()
+    {
+        var (file, _) = Saved(needsStorage: true);
+        var settings = new FreezeSettings(_boot, LeaseSettings.Default, true, true, default, []);
+        var now = TimeSpan.Zero;
+        var keeper = new FreezeKeeper(settings, file, new StorageHeartbeat([], () => now, () => _id), () => now);
+
+        // Without areas, nothing is passed on to a guard.
+        for (; keeper.KeepsGuests && now < TimeSpan.FromMinutes(1); now += FreezeKeeper.Interval)
+            keeper.Tick(guard: null!);
+
+        Assert.Equal(LeaseSettings.Default.NodeTtl, now);
+    }
+
     private (FreezeFile File, FreezeState State) Saved(bool needsStorage)
     {
         var terms = new FreezeTerms(1, needsStorage, LeaseSettings.Default.NodeTtl, [_id]);

@@ -122,6 +122,19 @@ public sealed class FreezeTests
         cluster.Failover();
     }
 
+    [SimulatedTheory]
+    [InlineData("fence")]
+    [InlineData("alert")]
+    public void An_isolated_node_is_not_waited_for_once_a_lost_storage_has_cost_it_its_guests(string policy)
+    {
+        var cluster = new FreezeCluster(Fencing.Both, $"fencing.isolated-node = {policy}");
+
+        cluster.CutOff(cluster.Home);
+        cluster.Home.SecondStorage = StorageState.Hanging;
+
+        Assert.InRange(cluster.Failover(), 7, 20);
+    }
+
     [SimulatedFact]
     public void The_acknowledgement_of_an_earlier_denial_proves_nothing()
     {

@@ -44,6 +44,9 @@ public sealed class DaemonStandIn(
                     {
                         _reads[image.Id] = (image, now);
                         Extend(saved.State, now);
+                        // A running daemon that has lost a storage is silent too. The CRM must not wait for its return.
+                        if (!(saved.State.Extension(ReadAt, now) > now))
+                            return;
                     }
 
                     _ = channel.WriteAsync(permit, new(permit.Session.Boot, started.Ticks, Pulse.DaemonDown));
@@ -55,7 +58,9 @@ public sealed class DaemonStandIn(
     private void Extend(FreezeState state, TimeSpan loadedAt)
     {
         state = _reads.Values.Aggregate(state, (next, read) => next.Read(read.Image));
-        if (state.Extension(id => _reads.TryGetValue(id, out var read) ? read.At : null, loadedAt) is { } until)
+        if (state.Extension(ReadAt, loadedAt) is { } until)
             extend(until < loadedAt + state.Proposed.Ttl ? until : loadedAt + state.Proposed.Ttl);
     }
+
+    private TimeSpan? ReadAt(Guid area) => _reads.TryGetValue(area, out var read) ? read.At : null;
 }

@@ -21,7 +21,7 @@ public sealed record FreezeSettings(
 /// </summary>
 public sealed class FreezeKeeper
 {
-    // After a start or a stall of this process, the first read gets this long. The watchdog enforces the deadline.
+    // After a stall of this process, the first read gets this long. The watchdog enforces the deadline.
     private static readonly TimeSpan FirstReadTimeout = TimeSpan.FromSeconds(3);
 
     private readonly Lock _lock = new();
@@ -30,6 +30,7 @@ public sealed class FreezeKeeper
     private readonly Func<TimeSpan> _bootTime;
     private readonly Dictionary<Guid, TimeSpan> _readAt = [];
     private readonly HashSet<NodeName> _capableVoters = [];
+    private readonly TimeSpan _startedAt;
     private volatile FreezeState _state;
     private TimeSpan _leaseUntil;
     private TimeSpan _extendedUntil;
@@ -42,7 +43,7 @@ public sealed class FreezeKeeper
         FreezeSettings settings, IFreezeStore store, StorageHeartbeat heartbeat, Func<TimeSpan> bootTime)
     {
         (_settings, _store, Heartbeat, _bootTime) = (settings, store, heartbeat, bootTime);
-        _tickedAt = _awakeSince = bootTime();
+        _startedAt = _tickedAt = _awakeSince = bootTime();
         _state = Initial();
         var saved = store.Load()?.State;
         var isUsable = saved?.Permit?.Session.Boot == settings.Boot
@@ -88,7 +89,10 @@ public sealed class FreezeKeeper
         _ => string.Join("; ", Heartbeat.Problems().Prepend("it has no working storage heartbeat")),
     };
 
-    internal bool IsWakingUp => HasStalled || _bootTime() - _awakeSince < FirstReadTimeout;
+    internal bool IsWakingUp => HasStalled || IsStarting || _bootTime() - _awakeSince < FirstReadTimeout;
+
+    // The feeder's last extension lasts this long, and a new daemon first has to connect to the storages.
+    private bool IsStarting => _extendedUntil == TimeSpan.Zero && _bootTime() - _startedAt < _settings.Lease.NodeTtl;
 
     private bool HasStalled => _bootTime() - _tickedAt > FirstReadTimeout;
 
@@ -178,24 +182,28 @@ public sealed class FreezeKeeper
 
     private HeartbeatRecord OnRead(ILeaseGuard guard, FreezePermit permit, HeartbeatImage image, TimeSpan started)
     {
-        HeartbeatRecord record;
         var isDisarmed = guard.LeaseFreeSince is not null;
         lock (_lock)
         {
             if (_state.Permit?.Cluster == permit.Cluster)
                 Set(_state.Read(image));
             _readAt[image.Id] = started;
-            record = new(_settings.Boot, started.Ticks, IsLeaseLate ? Pulse.Isolated : Pulse.Leased)
-            {
-                // The node has taken no lease since, so the acknowledgement holds for later positions too.
-                EndedAsOf = _endedAsOf is null || isDisarmed ? null : _state.DeniedAsOf,
-            };
         }
 
         if (!_state.IsUnconditional)
             Extend(guard);
         ProposeTerms();
-        return record;
+        lock (_lock)
+        {
+            // A node that has lost another storage kills its guests, so the CRM must not wait for it.
+            var hasLostGuests = _state.IsPermitted && !isDisarmed && !KeepsGuests && _bootTime() >= _leaseUntil;
+            var pulse = hasLostGuests ? Pulse.Stopped : IsLeaseLate ? Pulse.Isolated : Pulse.Leased;
+            return new(_settings.Boot, started.Ticks, pulse)
+            {
+                // The node has taken no lease since, so the acknowledgement holds for later positions too.
+                EndedAsOf = _endedAsOf is null || isDisarmed ? null : _state.DeniedAsOf,
+            };
+        }
     }
 
     private void Extend(ILeaseGuard guard)
