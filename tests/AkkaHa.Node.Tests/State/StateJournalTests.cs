@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence;
 using AkkaHa.Core.Log;
+using AkkaHa.Devices.Host;
 using AkkaHa.Node.State;
 using Microsoft.Data.Sqlite;
 
@@ -167,6 +168,41 @@ public sealed class StateJournalTests : IDisposable
     [Fact]
     public async Task The_warm_up_completes_every_operation() =>
         Assert.True(await JournalWarmUp.Start().WaitAsync(_patience));
+
+    [Fact]
+    [Trait("Tier", "System")]
+    [Requires("root", "/dev/loop-control", "mkfs.ext4", "python3")]
+    public async Task Power_cuts_during_commits_lose_no_acknowledged_event()
+    {
+        await using var disk = await PowerCutDisk.MountAsync(_folder);
+        Assert.Null(StateFile.LogAhead(File));
+        List<long> acknowledged = [];
+        var next = 0L;
+        for (var cuts = 0; cuts < 5; cuts++)
+        {
+            await WithKeeper(async keeper =>
+            {
+                await Commit(keeper);
+                var (failed, cut) = (keeper.WatchAsync(), disk.CutPowerAsync());
+                while (!failed.IsCompleted)
+                    await await Task.WhenAny(Commit(keeper), failed);
+                await cut;
+                return true;
+            });
+            using (var connection = Connect())
+                SqliteConnection.ClearPool(connection);
+            await disk.RemountAsync();
+        }
+
+        Assert.Empty(acknowledged.Except((await WithKeeper(Read)).Split(", ").Select(long.Parse)));
+
+        async Task Commit(IActorRef keeper)
+        {
+            var number = ++next;
+            await keeper.Ask(new Keep(number), _patience);
+            acknowledged.Add(number);
+        }
+    }
 
     private static Task<string> Read(IActorRef keeper) => keeper.Ask<string>(new Recall(), _patience);
 

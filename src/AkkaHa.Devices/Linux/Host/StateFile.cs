@@ -19,7 +19,7 @@ public static class StateFile
     {
         try
         {
-            using var connection = new SqliteConnection($"Data Source={file};Pooling=False");
+            using var connection = Connect(file);
             connection.Open();
             using var mode = connection.CreateCommand();
             mode.CommandText = "PRAGMA journal_mode = WAL";
@@ -40,8 +40,8 @@ public static class StateFile
             throw new StateException($"{from} is not there.");
         try
         {
-            using var source = new SqliteConnection($"Data Source={from};Mode=ReadWrite;Pooling=False");
-            using var target = new SqliteConnection($"Data Source={to};Pooling=False");
+            using var source = Connect(from, SqliteOpenMode.ReadWrite);
+            using var target = Connect(to);
             source.Open();
             target.Open();
             // Commands wait where another process has the database for itself for a moment. A backup does so only if it is told to.
@@ -101,4 +101,7 @@ public static class StateFile
             File.Move(file + part, file + suffix + part);
         return file + suffix;
     }
+
+    private static SqliteConnection Connect(string file, SqliteOpenMode mode = SqliteOpenMode.ReadWriteCreate) =>
+        new(new SqliteConnectionStringBuilder { DataSource = file, Mode = mode, Pooling = false }.ConnectionString);
 }
