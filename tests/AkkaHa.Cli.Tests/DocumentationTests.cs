@@ -45,6 +45,27 @@ public sealed partial class DocumentationTests
         Assert.True(!errors.Any(), string.Join('\n', errors));
     }
 
+    [Fact]
+    public void The_command_reference_is_current() => AssertGenerated("commands.md", ReferencePages.Commands(_commands));
+
+    [Fact]
+    public void The_settings_reference_is_current() => AssertGenerated(
+        "settings.md",
+        ReferencePages.Settings(File.ReadAllText(Path.Combine(_repository, "src/AkkaHa.Node/reference.conf"))));
+
+    [Fact]
+    public void Every_cluster_command_is_in_a_task_group() => Assert.Equal(
+        ["completion", "shell"],
+        CommandGroups.Of(_commands).Single(group => group.Key == "Other").Select(command => command.Name));
+
+    private static void AssertGenerated(string page, string text)
+    {
+        var path = Path.Combine(_repository, "docs", page);
+        if (Environment.GetEnvironmentVariable("AKKAHA_DESCRIBE") == "1")
+            File.WriteAllText(path, text);
+        Assert.True(File.ReadAllText(path) == text, $"docs/{page} is outdated. Run this test with AKKAHA_DESCRIBE=1.");
+    }
+
     private static IReadOnlyList<ParseError> Errors(string arguments) =>
         CommandLineParser.SplitCommandLine(arguments.Replace('\'', '"')).ToArray() switch
         {

@@ -63,19 +63,22 @@ internal static class Examples
     {
         public override int Invoke(ParseResult parseResult)
         {
-            var code = help.Invoke(parseResult);
             var path = UsageError.PathOf(parseResult.CommandResult.Command);
             var output = parseResult.InvocationConfiguration.Output;
+            if (parseResult.CommandResult.Command is RootCommand root)
+                CommandGroups.WriteHelp(root, output);
+            else
+                help.Invoke(parseResult);
             Steps.Write(output, path);
             var examples = Of(path).ToList();
             if (examples.Count == 0)
-                return code;
+                return 0;
             output.WriteLine("To do this, type:");
             var width = examples.Max(example => example.What.Length);
             foreach (var example in examples)
                 output.WriteLine($"{Indent}{example.What.PadRight(width)}{Indent}{example.Line}");
             output.WriteLine();
-            return code;
+            return 0;
         }
     }
 }
