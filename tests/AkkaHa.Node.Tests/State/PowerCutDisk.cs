@@ -27,6 +27,9 @@ internal sealed class PowerCutDisk(string directory) : IAsyncDisposable
     public async Task RemountAsync()
     {
         await RunAsync("umount", directory);
+        // Another mount namespace can keep the dead file system, and mount would reuse it for the same file.
+        File.Copy(Image, Image + ".new");
+        File.Move(Image + ".new", Image, overwrite: true);
         await RunAsync("mount", "-o", "loop", Image, directory);
     }
 
