@@ -1,6 +1,7 @@
 using AkkaHa.Api.SignIn;
 using AkkaHa.Node;
 using AkkaHa.Node.Diagnostics;
+using AkkaHa.Node.Reload;
 using AkkaHa.Node.Settings;
 using AkkaHa.Protocol.Operator;
 using Microsoft.Extensions.Hosting;
@@ -29,6 +30,7 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         var (api, gateway) = (settings.Api, new Gateway(node.AskAsync, node.Record) { Log = _log });
+        var peers = new LiveList<PeerSettings>(() => (node.Reloaded ?? settings).Nodes.Values);
         if (api is { Socket: null, Listen: null })
             return;
         try
@@ -37,7 +39,7 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
             await using var local = api.Socket is not { } path ? null
                 : await Serve(path, "socket", () => ApiServer.OnSocket(path, api.Group, UserFile.RoleOf(api.GroupRole) ?? Role.Operator, gateway, time, stoppingToken)).ConfigureAwait(false);
             await using var network = api.Listen is not { } endpoint || settings.Tls is not { } certificate ? null
-                : await Serve(endpoint.ToString(), "listen", () => ApiServer.OnNetwork(endpoint, certificate, api.Users, [.. settings.Nodes.Values], gateway, time, stoppingToken)).ConfigureAwait(false);
+                : await Serve(endpoint.ToString(), "listen", () => ApiServer.OnNetwork(endpoint, certificate, api.Users, peers, gateway, time, stoppingToken)).ConfigureAwait(false);
             await Task.Delay(Timeout.InfiniteTimeSpan, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)

@@ -16,6 +16,7 @@ internal static class Permissions
         FenceTestRequest => Role.Operator,
         Submit submit when Submissions.MayBeGiven(submit.Command) => Needed(submit.Command),
         ConfirmOff or InitCluster or ChangeVoter or ForceExpected or ReadinessRequest => Role.Admin,
+        IConfigRequest or ChangeNode => Role.Admin,
         _ => null,
     };
 

@@ -51,6 +51,9 @@ public static class ActorNames
     /// <summary>Looks whether the node's services still take messages.</summary>
     public const string Services = "services";
 
+    /// <summary>Keeps the configuration files in step with the other nodes.</summary>
+    public const string Config = "config";
+
     /// <summary>Answers operators.</summary>
     public const string Gateway = "gateway";
 }

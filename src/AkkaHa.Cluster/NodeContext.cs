@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Failures;
@@ -23,17 +24,27 @@ namespace AkkaHa.Cluster;
 /// <summary>What a node gives to its actors: who it is, who the others are, and the devices at hand. One for each actor-system incarnation.</summary>
 public sealed record NodeContext
 {
+    /// <summary>Supplies the properties that can change while the node runs; null if none does.</summary>
+    public Func<NodeContext>? Reloaded { get; init; }
+
+    /// <summary>The node's configuration files; null if nothing manages them.</summary>
+    public IConfigStore? ConfigStore { get; init; }
+
     /// <summary>This node.</summary>
     public required NodeName Self { get; init; }
 
     /// <summary>The remoting address of every configured node.</summary>
-    public required ImmutableSortedDictionary<NodeName, Address> Nodes { get; init; }
+    public required ImmutableSortedDictionary<NodeName, Address> Nodes
+    {
+        get => Reloaded?.Invoke().Nodes ?? field;
+        init;
+    }
 
     /// <summary>The nodes that vote.</summary>
-    public required ImmutableSortedSet<NodeName> Voters { get; init; }
+    public required ImmutableSortedSet<NodeName> Voters { get => Reloaded?.Invoke().Voters ?? field; init; }
 
     /// <summary>The nodes that vote and keep a replica, but run neither guests nor the CRM.</summary>
-    public ImmutableSortedSet<NodeName> Arbiters { get; init; } = [];
+    public ImmutableSortedSet<NodeName> Arbiters { get => Reloaded?.Invoke().Arbiters ?? field; init; } = [];
 
     /// <summary>Whether this node is an arbiter.</summary>
     public bool IsArbiter => Arbiters.Contains(Self);
@@ -72,7 +83,7 @@ public sealed record NodeContext
     public MigrationDeadline MigrationDeadline { get; init; } = new();
 
     /// <summary>The probes of this node's storages; none where it looks at none.</summary>
-    public ImmutableList<IStorageProbe> Storages { get; init; } = [];
+    public ImmutableList<IStorageProbe> Storages { get => Reloaded?.Invoke().Storages ?? field; init; } = [];
 
     /// <summary>Asks guests of this node whether they are well; null where nobody does.</summary>
     public IGuestChecker? GuestChecker { get; init; }
@@ -93,7 +104,11 @@ public sealed record NodeContext
     public required string Hypervisor { get; init; }
 
     /// <summary>For each node its fence levels, in order; all devices of a level are required.</summary>
-    public required ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> FenceLevels { get; init; }
+    public required ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> FenceLevels
+    {
+        get => Reloaded?.Invoke().FenceLevels ?? field;
+        init;
+    }
 
     /// <summary>What this machine's firmware calls it; null where that is not known.</summary>
     public SystemUuid? SystemUuid { get; init; }
@@ -105,7 +120,7 @@ public sealed record NodeContext
     public ILinkWitness? Witness { get; init; }
 
     /// <summary>Finds out whether the host of another node is on the network though its daemon is not; null where nobody does.</summary>
-    public IHostProbe? HostProbe { get; init; }
+    public IHostProbe? HostProbe { get => Reloaded?.Invoke().HostProbe ?? field; init; }
 
     /// <summary>Watches this node's mailboxes on shared disks; null where it has none.</summary>
     public ISentry? Sentry { get; init; }
@@ -123,7 +138,7 @@ public sealed record NodeContext
     public IDiskSight? DiskSight { get; init; }
 
     /// <summary>Breaks something of this node for drills; null where nobody does.</summary>
-    public INodeFaults? Faults { get; init; }
+    public INodeFaults? Faults { get => Reloaded?.Invoke().Faults ?? field; init; }
 
     /// <summary>Reads what canaries have found on their disks; null where nobody does.</summary>
     public ICanaryReader? Canaries { get; init; }
@@ -157,7 +172,7 @@ public sealed record NodeContext
     public LogSettings Log { get; init; } = LogSettings.Default;
 
     /// <summary>What this node has set of that which all nodes must have alike.</summary>
-    public Agreement Agreement { get; init; } = Agreement.None;
+    public Agreement Agreement { get => Reloaded?.Invoke().Agreement ?? field; init; } = Agreement.None;
 
     /// <summary>Whether this node may join others that have it set differently.</summary>
     public bool SettingsMayDiffer { get; init; }
@@ -166,7 +181,7 @@ public sealed record NodeContext
     public LeaseSettings Lease { get; init; } = LeaseSettings.Default;
 
     /// <summary>What decisions depend on.</summary>
-    public ManagerSettings Manager { get; init; } = ManagerSettings.Default;
+    public ManagerSettings Manager { get => Reloaded?.Invoke().Manager ?? field; init; } = ManagerSettings.Default;
 
     /// <summary>The node behind a remoting address; null for a stranger.</summary>
     public NodeName? NodeAt(Address address)

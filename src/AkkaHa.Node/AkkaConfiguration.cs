@@ -57,7 +57,7 @@ internal static class AkkaConfiguration
                   heartbeat-interval = {{Time(settings.Timing.HeartbeatInterval)}}
                   acceptable-heartbeat-pause = {{Time(settings.Timing.AcceptablePause)}}
                   expected-response-after = {{Time(settings.Timing.HeartbeatInterval)}}
-                  monitored-by-nr-of-members = {{Number(Math.Max(settings.Nodes.Count, 2))}}
+                  monitored-by-nr-of-members = {{Number(ConnectedSet.MaxMembers)}}
                 }
                 downing-provider-class = {{Quoted(IsOwnResolver(settings) ? VoteMajorityProvider.ClassName : "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster")}}
                 split-brain-resolver {

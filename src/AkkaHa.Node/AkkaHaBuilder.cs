@@ -15,6 +15,7 @@ public sealed partial class AkkaHaBuilder
 {
     private readonly List<(string Name, Config Config)> _sources = [];
     private Plugins _plugins = Plugins.BuiltIn;
+    private string? _file;
 
     internal AkkaHaBuilder()
     {
@@ -25,6 +26,7 @@ public sealed partial class AkkaHaBuilder
     public AkkaHaBuilder AddHoconFile(string path)
     {
         _sources.Add((path, SettingsReader.Parse(path)));
+        _file = Path.GetFullPath(path);
         return this;
     }
 
@@ -83,7 +85,8 @@ public sealed partial class AkkaHaBuilder
             throw new SettingsException("The node has no configuration. Call AddHoconFile or AddHocon.");
         var merged = _sources.Select(source => source.Config)
             .Aggregate((earlier, later) => later.WithFallback(earlier));
-        return SettingsReader.Read(merged, string.Join(", ", _sources.Select(source => source.Name)), _plugins);
+        var settings = SettingsReader.Read(merged, string.Join(", ", _sources.Select(source => source.Name)), _plugins);
+        return settings with { File = _sources.Count == 1 ? _file : null };
     }
 
     private static void CheckName(string name, IEnumerable<string> taken)

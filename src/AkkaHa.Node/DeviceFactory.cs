@@ -15,6 +15,7 @@ using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Watchdog;
 using AkkaHa.Node.Diagnostics;
+using AkkaHa.Node.Drivers;
 using AkkaHa.Node.Settings;
 using Microsoft.Extensions.Logging;
 
@@ -33,6 +34,8 @@ public sealed class DeviceFactory(
 
     /// <summary>Where the devices report problems. The node sets it.</summary>
     internal ILogger Log { get; set; } = NodeLog.StandardError;
+
+    internal IToolRunner Tools => tools;
 
     /// <summary>Starts the node's watchdog feeder, unless it runs already.</summary>
     /// <returns>The feeder; null where no watchdog is configured.</returns>
@@ -92,7 +95,7 @@ public sealed class DeviceFactory(
     public NodeProbe Probe(NodeSettings settings) => NodeProbe.Start(
         new NodeProbeSettings(
             PlaceOf(settings.Self),
-            settings.Nodes.Values.Where(n => n.Name != settings.Node).ToDictionary(n => n.Name, PlaceOf),
+            PeersOf(settings),
             settings.Network.ProbeInterval,
             settings.Timing.AcceptablePause),
         time,
@@ -106,9 +109,16 @@ public sealed class DeviceFactory(
         time);
 
     /// <summary>The node's drivers, as one.</summary>
-    public IHypervisor Hypervisor(NodeSettings settings) => settings.Self.IsArbiter
-        ? new NoHypervisor(settings.Node)
-        : DriverSet.Of([.. settings.Hypervisor.Types.Select(name => Driver(name, settings))]);
+    public IHypervisor Hypervisor(NodeSettings settings) =>
+        Hypervisor(settings, [.. settings.Storages.Values.Select(storage => storage.Definition)]);
+
+    internal IHypervisor Hypervisor(NodeSettings settings, IReadOnlyList<StorageDefinition> storages)
+    {
+        var host = new DriverTools(tools, time, embeddedGuest) { Storages = storages };
+        return settings.Self.IsArbiter
+            ? new NoHypervisor(settings.Node)
+            : DriverSet.Of([.. settings.Hypervisor.Types.Select(name => Driver(name, settings, host))]);
+    }
 
     /// <summary>For each node its fence devices, level by level.</summary>
     public ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> FenceLevels(NodeSettings settings)
@@ -176,8 +186,8 @@ public sealed class DeviceFactory(
     /// <summary>The logical volumes that this node shares with others.</summary>
     public SharedVolumes SharedVolumes(NodeSettings settings) => new(settings.Storages.Values.Where(s => s.IsOn(settings.Node)).Select(s => s.Definition), tools);
 
-    private IHypervisor Driver(string name, NodeSettings settings) =>
-        settings.Plugins.Drivers.Find(type => type.Name == name)?.Create(settings, new(tools, time, embeddedGuest))
+    private static IHypervisor Driver(string name, NodeSettings settings, DriverTools host) =>
+        settings.Plugins.Drivers.Find(type => type.Name == name)?.Create(settings, host)
         ?? throw new InvalidOperationException($"There is no driver '{name}'.");
 
     private IFenceDevice Device(FenceDeviceSettings device, NodeSettings node) =>
@@ -185,6 +195,9 @@ public sealed class DeviceFactory(
         ?? throw new InvalidOperationException($"The fence device {device.Name} has an unknown type.");
 
     internal static string BootFolderOf(NodeSettings settings) => BootFolder.Of(settings.DataDirectory, HostFacts.ReadBootId(settings.BootIdFile));
+
+    internal static Dictionary<NodeName, ProbeAddress> PeersOf(NodeSettings settings) =>
+        settings.Nodes.Values.Where(n => n.Name != settings.Node).ToDictionary(n => n.Name, PlaceOf);
 
     private static ProbeAddress PlaceOf(PeerSettings node) => new(node.Host, node.Port);
 

@@ -18,6 +18,14 @@ internal static class FreezeSetup
             new StorageHeartbeat(areas, HostClock.BootTime, newId), HostClock.BootTime);
     }
 
+    public static void Reconfigure(ILeaseGuard guard, NodeSettings before, NodeSettings after, TimeProvider time)
+    {
+        var (old, now) = (SharedStorages(before).Where(HasArea).ToList(), SharedStorages(after).Where(HasArea).ToList());
+        var keeper = guard.Freeze!;
+        keeper.Heartbeat.Reconfigure([.. old.Except(now).Select(s => s.Name)], now.Except(old).Select(s => AreaOn(s, time)));
+        keeper.Reconfigure(Of(after, guard.Boot, guard.Terms));
+    }
+
     public static FreezeSettings Of(NodeSettings settings, Boot boot, LeaseTerms terms) => new(
         boot,
         settings.Lease,

@@ -4,6 +4,7 @@ using Akka.Cluster.Tools.Singleton;
 using Akka.Pattern;
 using AkkaHa.Cluster;
 using AkkaHa.Cluster.Bootstrap;
+using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Cluster.Crm;
 using AkkaHa.Cluster.Downing;
 using AkkaHa.Cluster.Events;
@@ -80,6 +81,8 @@ public static class NodeActors
         var gateway = system.ActorOf(Props.Create(() => new GatewayActor(node, commands, replica, bootstrap, membership, events, fenceTest)), ActorNames.Gateway);
         system.ActorOf(Props.Create(() => new QuorumActor(node, commands, membership)), ActorNames.Quorum);
         system.ActorOf(Props.Create(() => new DepartureActor(node, replica)), ActorNames.Departure);
+        if (node.ConfigStore is not null)
+            system.ActorOf(Props.Create(() => new ConfigActor(node, commands, replica, membership, events)), ActorNames.Config);
         ClusterClientReceptionist.Get(system).RegisterService(gateway);
     }
 

@@ -5,6 +5,7 @@ using Akka.Actor.Setup;
 using Akka.Event;
 using Akka.Persistence.Sql.Config;
 using AkkaHa.Cluster;
+using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Cluster.Drivers;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Lrm;
@@ -20,6 +21,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Hypervisors.Volumes;
 using AkkaHa.Devices.Network;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
@@ -28,6 +30,7 @@ using AkkaHa.Node.Checks;
 using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Drivers;
 using AkkaHa.Node.Guard;
+using AkkaHa.Node.Reload;
 using AkkaHa.Node.Remoting;
 using AkkaHa.Node.Settings;
 using AkkaHa.Node.State;
@@ -102,24 +105,21 @@ public sealed class NodeDaemon
         var unitIsChecked = TellUnitProblemsAsync(stop);
         var boot = new Boot(_settings.Node, HostFacts.ReadBootId(_settings.BootIdFile));
         var bootFolder = BootFolder.Enter(_settings.DataDirectory, boot.Id);
-        await using var hypervisor = _devices.Hypervisor(_settings);
-        var probes = _devices.StorageProbes(_settings);
-        var owners = new PowerOwners();
-        var fences = IdentifiedDevice.InLevels(_devices.FenceLevels(_settings), owners, _time);
+        var live = new LiveDevices(_settings, _devices, _time);
+        await using var hypervisor = _devices.Hypervisor(_settings, live.AllStorages);
         var place = new GuestPlace(_settings.DataDirectory);
         if (!_settings.Self.IsArbiter)
             place.Enter(boot.Id, string.Join('+', _settings.Hypervisor.Types), _settings.Hypervisor.RunDirectory, boot.Node);
         else if (place.ArbiterProblem(boot.Id, _settings.Hypervisor.RunDirectory, boot.Node) is { } guests)
             throw new InvalidOperationException(guests);
         var sight = _devices.DiskSight(_settings);
-        var faults = _devices.Faults(_settings);
-        var (storages, storageDeadline) = (probes.ConvertAll(p => p.Storage), _settings.StorageProbing.Deadline);
+        var (storages, storageDeadline) = (live.OwnStorages, _settings.StorageProbing.Deadline);
         var canaries = new CanaryReader(storageDeadline, _time) { Storages = storages };
         var ownership = new DiskOwnership(boot, storages, storageDeadline, _time)
         {
             StaleLocks = new StaleRbdLocks(storages, storageDeadline, _time, _log.Warn),
         };
-        var volumes = _devices.SharedVolumes(_settings);
+        var volumes = new SharedVolumes(storages, _devices.Tools);
         using var released = hypervisor.Watch(exit => _ = exit.Id is { } id ? volumes.EndedAsync(id) : Task.CompletedTask);
         var departures = DepartureFile.Open(_settings.Hypervisor.RunDirectory, (bootFolder, _time));
         var vmHost = new VmHost(hypervisor, _time, ownership: ownership, known: new TraitFile(_settings.Hypervisor.RunDirectory, (bootFolder, _time)), volumes: volumes, departures: departures)
@@ -159,7 +159,7 @@ public sealed class NodeDaemon
             : null;
         var systemUuid = HostFacts.ReadSystemUuid(_settings.SystemUuidFile);
         await using var drivers = new DriverServices(
-            new(_settings.Node, [.. probes.Select(p => p.Storage)], Gateway.AskAsync, Gateway.Record, _time)
+            new(_settings.Node, storages, Gateway.AskAsync, Gateway.Record, _time)
             {
                 IsArmed = () => guard.LeaseFreeSince is null,
             },
@@ -171,11 +171,16 @@ public sealed class NodeDaemon
             OfGuests = () => drivers.Warnings
                 .Concat(DriverSet.Find<CommandHypervisor>(hypervisor)?.Doubts(_settings.Node) ?? []),
         };
+        var reloadable = Reloadable();
+        var configHost = new DaemonConfigHost(_settings, _devices, _time, Reload);
+        var configStore = new ConfigStore(_settings, configHost);
         var isFirst = true;
-        while (!stop.IsCancellationRequested)
+        while (!stop.IsCancellationRequested && !File.Exists(configHost.RemovalMarker))
         {
-            var context = Context(boot, vmHost, guard, fences, capabilities.Description) with
+            var context = Reloadable() with
             {
+                Reloaded = () => reloadable,
+                ConfigStore = configStore,
                 MigratesLive = capabilities.LiveMigration,
                 HasManualTools = hypervisor is not QmpHypervisor && !CustomDriverType.AreAllInProcess(_settings),
                 GuestDefaults = () => (capabilities.Machine, capabilities.Cpu),
@@ -183,29 +188,46 @@ public sealed class NodeDaemon
                 DiskCheck = _devices.DiskCheck(),
                 DiskSight = sight,
                 Canaries = canaries,
-                Faults = faults,
                 DiskOwnership = ownership,
-                Alert = _devices.Alert(_settings),
                 SystemUuid = systemUuid,
-                PowerOwners = owners,
                 Migration = _settings.Hypervisor.Migration,
                 MigrationHost = migrationHost,
-                Storages = probes,
                 GuestChecker = checker,
                 Sentry = sentry,
                 Concerns = concerns,
                 CannotRun = () => drivers.CannotRun,
                 Witness = (ILinkWitness?)links ?? probe,
-                HostProbe = _devices.HostProbe(_settings),
             };
-            await RunIncarnation(context, isFirst, stop).ConfigureAwait(false);
+            await RunIncarnation(context, configHost, isFirst, stop).ConfigureAwait(false);
             isFirst = false;
             await Task.Delay(IncarnationPause, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         heartbeat.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         freeze.Heartbeat.Close();
+        if (!stop.IsCancellationRequested)
+        {
+            // If the process ended, systemd would start it again and again.
+            _log.Warn($"{_settings.Node} was removed from the cluster, and stays idle while {configHost.RemovalMarker} "
+                + "exists. Run: systemctl disable --now akkaha");
+            await Task.Delay(Timeout.InfiniteTimeSpan, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         await Task.WhenAll(unitIsChecked, learning).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        NodeContext Reloadable() => live.AddTo(Context(boot, vmHost, guard, live.Fences, capabilities.Description));
+
+        void Reload(NodeSettings next)
+        {
+            var hasNewFences = live.Reload(next);
+            ownership.Reconfigure(storages);
+            FreezeSetup.Reconfigure(guard, _settings, next, _time);
+            probe?.SetPeers(DeviceFactory.PeersOf(next));
+            links?.SetPeers(next.Network.Links(next.Self, next.Nodes.Values)!.Peers);
+            Gateway.Reloaded = _settings = next;
+            reloadable = Reloadable();
+            Gateway.Publish(new SettingsReloaded(hasNewFences));
+        }
 
         // A libvirt that comes up later than the daemon tells then what new guests get.
         async Task LearnAsync()
@@ -225,16 +247,17 @@ public sealed class NodeDaemon
     }
 
     /// <param name="context">What its actors get.</param>
+    /// <param name="config">Says when the node was removed.</param>
     /// <param name="isFirst">Whether it is the first of this process.</param>
     /// <param name="stop">Ends the node.</param>
-    private async Task RunIncarnation(NodeContext context, bool isFirst, CancellationToken stop)
+    private async Task RunIncarnation(NodeContext context, DaemonConfigHost config, bool isFirst, CancellationToken stop)
     {
         ActorSystem system;
         try
         {
-            var config = BootstrapSetup.Create().WithConfig(AkkaConfiguration.Of(_settings));
+            var bootstrap = BootstrapSetup.Create().WithConfig(AkkaConfiguration.Of(_settings));
             system = ActorSystem.Create(
-                AkkaConfiguration.SystemName, _logging.And(config).And(new NodeSetup(context)).And(_journal.Value));
+                AkkaConfiguration.SystemName, _logging.And(bootstrap).And(new NodeSetup(context)).And(_journal.Value));
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -262,7 +285,7 @@ public sealed class NodeDaemon
             var stuck = StuckServices.Watch(system, _settings.Node, _settings.Timing.FreezeTolerance);
             var stopping = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             await using var registration = stop.Register(() => stopping.TrySetResult());
-            await Task.WhenAny(system.WhenTerminated, stopping.Task, stuck).ConfigureAwait(false);
+            await Task.WhenAny(system.WhenTerminated, stopping.Task, stuck, config.Retired).ConfigureAwait(false);
             var hostGoes = stop.IsCancellationRequested ? await HostGoesAsync().ConfigureAwait(false) : null;
             if (hostGoes is { } kind && !system.WhenTerminated.IsCompleted && !_settings.Self.IsArbiter)
                 await EmptyHostAsync(context, kind).ConfigureAwait(false);
@@ -274,7 +297,14 @@ public sealed class NodeDaemon
                 return;
             }
 
-            if (stop.IsCancellationRequested)
+            if (config.Retired.IsCompleted)
+            {
+                await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance).ConfigureAwait(false);
+                if (await context.LeaseGuard.RetireAsync().ConfigureAwait(false))
+                    await context.LeaseGuard.DisarmAsync().ConfigureAwait(false);
+                config.Write(config.RemovalMarker, []);
+            }
+            else if (stop.IsCancellationRequested)
             {
                 await LeaveAsync(system, context.VmHost, context.LeaseGuard, isHostStopping: hostGoes is not null).ConfigureAwait(false);
                 await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance).ConfigureAwait(false);

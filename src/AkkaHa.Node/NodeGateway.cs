@@ -10,6 +10,9 @@ public sealed class NodeGateway
     private readonly Lock _lock = new();
     private TaskCompletionSource<ActorSystem> _system = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>The settings since the last reload; null before the first.</summary>
+    internal Settings.NodeSettings? Reloaded { get; set; }
+
     private Task<ActorSystem> Current
     {
         get
@@ -46,6 +49,12 @@ public sealed class NodeGateway
 
     /// <summary>Waits until the node has begun.</summary>
     public Task OpenAsync(CancellationToken cancellationToken) => Current.WaitAsync(cancellationToken);
+
+    internal void Publish(object message)
+    {
+        if (Current is { IsCompletedSuccessfully: true } open)
+            open.Result.EventStream.Publish(message);
+    }
 
     internal void Open(ActorSystem system)
     {

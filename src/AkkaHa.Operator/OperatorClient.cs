@@ -10,6 +10,7 @@ namespace AkkaHa.Operator;
 internal sealed class OperatorClient : IAsyncDisposable
 {
     private static readonly string Me = $"{Environment.UserName}@{Environment.MachineName}";
+    private static readonly TimeSpan ConfigTimeout = TimeSpan.FromMinutes(1);
 
     private readonly IGatewayConnection _connection;
 
@@ -62,6 +63,22 @@ internal sealed class OperatorClient : IAsyncDisposable
     /// <exception cref="OperatorException">The word was not taken, or nobody answered.</exception>
     public Task<CommandAccepted> ConfirmOff(NodeEndpoint endpoint, NodeName node, BootId boot, bool isForced, TimeSpan timeout) =>
         Order(endpoint, new ConfirmOff(node, boot) { By = Me, IsForced = isForced }, timeout);
+
+    public Task<ConfigText> ShowConfig(NodeEndpoint node) =>
+        AskOrRefused<ConfigText>(node, new ShowConfig(), ConfigTimeout);
+
+    public Task<ConfigReport> ChangeConfig(NodeEndpoint node, ChangeConfig change) =>
+        AskOrRefused<ConfigReport>(node, change with { By = Me }, ConfigTimeout);
+
+    public Task<ConfigReport> ReloadConfig(NodeEndpoint node) =>
+        AskOrRefused<ConfigReport>(node, new ReloadConfig(), ConfigTimeout);
+
+    public Task<CommandAccepted> AddNode(NodeEndpoint node, NodeName added) =>
+        Order(node, new ChangeNode(added, Removes: false) { By = Me }, ConfigTimeout);
+
+    /// <summary>Takes the next step of a removal.</summary>
+    public Task<NodeChangeProgress> RemoveNode(NodeEndpoint node, NodeName removed) =>
+        AskOrRefused<NodeChangeProgress>(node, new ChangeNode(removed, Removes: true) { By = Me }, ConfigTimeout);
 
     /// <summary>How votes, replicas and the resolver stand.</summary>
     public Task<QuorumStatus> Quorum(NodeEndpoint node, TimeSpan timeout) => Ask<QuorumStatus>(node, QuorumRequest.Instance, timeout);

@@ -51,6 +51,7 @@ internal static class CommandLine
             SetupCommand.Create(NodeCommand.Check),
             NodeCommand.Create(runNode),
             DoctorCommand.Create(),
+            ConfigCommand.Create(),
             DrillCommand.Create(),
             StatusCommand.Create(),
             EventsCommand.Create(),

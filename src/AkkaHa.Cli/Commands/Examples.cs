@@ -43,6 +43,8 @@ internal static class Examples
         new("test the fence devices", "akkaha fence test") { AlsoAt = ["drill"] },
         new("say that a dead node is off", "akkaha fence confirm pve3 --i-know-it-is-off") { IsEveryday = false },
         new("replace a broken node", "akkaha node replace pve3") { AlsoAt = ["quorum", "voter", "fence", "cluster", "setup"] },
+        new("change a setting on all nodes", "akkaha config edit") { IsEveryday = false },
+        new("change the BMC password", "akkaha config apply --secret power-switches=FILE") { IsEveryday = false },
         new("let a colleague only look", "akkaha api user anna --role viewer --file") { AlsoAt = ["certificate"] },
         new("back up the state", "akkaha state backup /backup/"),
     ];

@@ -33,24 +33,33 @@ internal static class SetupCommand
         var user = new Option<string>("--bmc-user") { Description = "Who signs in to the BMCs.", DefaultValueFactory = _ => "fence" };
         var password = new Option<FileInfo?>("--bmc-password-file") { Description = "A file with that user's password." };
         var folder = new Option<DirectoryInfo>("--folder") { Description = "Where the configuration goes.", DefaultValueFactory = _ => new DirectoryInfo("/etc/akkaha") };
-        var join = new Option<string?>("--join") { Description = "Join the cluster of this node: it is asked over ssh as root. '-' reads its invitation from standard input." };
+        var join = new Option<string?>("--join") { Description = "Join the cluster of this node, also as an additional node: it is asked over ssh as root. '-' reads its invitation from standard input." };
         var invite = new Option<string?>("--invite") { Description = "Write an invitation for this node, for 'akkaha setup --join -' there. It holds secrets." };
+        var address = new Option<string?>("--address")
+        {
+            Description = "The address of a node that the cluster does not list yet. Default with --join: the one that reaches that node.",
+        };
+        var fqdn = new Option<string?>("--fqdn") { Description = "The node's full name, for its certificate. Default: that of this host." };
         var start = new Option<bool?>("--start") { Description = "Start the daemon, now and at each boot, without asking; --start false leaves it.", Arity = ArgumentArity.ZeroOrOne };
         var command = new Command("setup", "Write the first configuration of a cluster, or join one, and say what the cluster lacks. Asks for what is not given.")
         {
-            nodes, arbiter, name, hypervisor, storages, switches, user, password, folder, join, invite, start,
+            nodes, arbiter, name, hypervisor, storages, switches, user, password, folder, join, invite, start, address, fqdn,
         };
         command.SetAction((parsed, stop) => CommandRunner.Run(async () =>
         {
             var files = new SetupFiles(parsed.GetValue(folder)!.FullName);
+            var fullName = JoinRequest.HostName(parsed.GetValue(fqdn), fqdn.Name);
             if (parsed.GetValue(invite) is { } guest)
-                return await Invite(files, Commands.Words.Node(guest)).ConfigureAwait(false);
+                return await Invite(files, Request(guest)).ConfigureAwait(false);
             if (File.Exists(files.Node))
                 throw new InvalidOperationException($"{files.Node} is there already, and was not changed. Edit it, or remove it to begin anew.");
             var own = parsed.GetValue(name) ?? Environment.MachineName.Split('.')[0].ToLowerInvariant();
+            fullName ??= JoinRequest.LocalFqdn();
             if (parsed.GetValue(join) is { } from)
             {
-                Accept(files, Invitation.Read(from == "-" ? await Console.In.ReadToEndAsync(stop).ConfigureAwait(false) : await Ask(from, own, stop).ConfigureAwait(false)));
+                if (from == "-" && new Option[] { address, fqdn }.Any(option => parsed.GetResult(option) is not null))
+                    throw new FormatException("With '--join -', give --address and --fqdn to 'akkaha setup --invite'.");
+                Accept(files, Invitation.Read(from == "-" ? await Console.In.ReadToEndAsync(stop).ConfigureAwait(false) : await Ask(from, Request(own), stop).ConfigureAwait(false)));
                 return await End(parsed.GetValue(start), [], stop).ConfigureAwait(false);
             }
 
@@ -65,8 +74,19 @@ internal static class SetupCommand
             };
             var secret = answers.Bmcs.IsEmpty ? null : parsed.GetValue(password) is { } file ? SecretFile.Read(file.FullName) : Secret($"Password of {answers.PowerUser} at the BMCs:", password.Name);
             var founder = Commands.Words.Node(own);
-            await Found(files, answers, founder, secret).ConfigureAwait(false);
+            await Found(files, answers, founder, secret, fullName).ConfigureAwait(false);
             return await End(parsed.GetValue(start), answers.Nodes.Keys.Where(n => n != founder).Select(n => $"on {n}:  akkaha setup --join {founder}"), stop).ConfigureAwait(false);
+
+            JoinRequest Request(string typed)
+            {
+                var node = Commands.Words.Node(typed);
+                var given = (parsed.GetValue(switches) ?? []).Select(bmc => bmc.Length == 0 || bmc.Contains('=', StringComparison.Ordinal) ? bmc : $"{node}={bmc}");
+                var bmcs = SetupAnswers.Addresses(given, switches.Name);
+                if (!bmcs.IsEmpty && !bmcs.ContainsKey(node))
+                    throw new FormatException($"--bmc does not name {node}, the node that joins.");
+                var host = JoinRequest.HostName(parsed.GetValue(address), address.Name);
+                return new(node, host, fullName, bmcs.GetValueOrDefault(node), parsed.GetValue(arbiter) == node.Value);
+            }
 
             async Task<int> End(bool? starts, IEnumerable<string> next, CancellationToken stopping)
             {
@@ -75,6 +95,8 @@ internal static class SetupCommand
                 // A configuration in another directory is not the one that this host's service runs.
                 if (files.Node == NodeOption.DefaultFile)
                     await LibvirtSetup.Run(Node.Settings.SettingsReader.ReadFile(files.Node), stopping).ConfigureAwait(false);
+                foreach (var line in Commands.ToleranceCheck.TradeOff(Node.Settings.SettingsReader.ReadFile(files.Node)))
+                    Console.WriteLine(line);
                 await new FirstStart(files.Node, SystemClock.Instance).Run(starts, next, stopping).ConfigureAwait(false);
                 return ExitCodes.Ok;
             }
@@ -83,7 +105,7 @@ internal static class SetupCommand
     }
 
     /// <summary>The first node: it makes the certificates of all.</summary>
-    private static async Task Found(SetupFiles files, SetupAnswers answers, NodeName own, string? powerPassword)
+    private static async Task Found(SetupFiles files, SetupAnswers answers, NodeName own, string? powerPassword, string? fqdn)
     {
         if (!answers.Nodes.TryGetValue(own, out var address))
             throw new FormatException($"Which node is this host? {own} is not among {string.Join(", ", answers.Nodes.Keys)}. Give --name.");
@@ -95,7 +117,7 @@ internal static class SetupCommand
         var authority = Authority(files);
         authority.Create("AkkaHa cluster", AuthorityValidity);
         File.Copy(authority.CertificateFile, files.Authority);
-        authority.Issue(own.Value, [own.Value, address], files.Certificate(own), null, NodeValidity);
+        authority.Issue(own.Value, Names(own.Value, address, fqdn), files.Certificate(own), null, NodeValidity);
         if (powerPassword is not null)
             SecretFile.Write(files.PowerPassword, Encoding.UTF8.GetBytes(powerPassword));
         var page = RandomNumberGenerator.GetHexString(16, lowercase: true);
@@ -108,15 +130,24 @@ internal static class SetupCommand
             await Console.Out.WriteLineAsync($"!!  {doubt}").ConfigureAwait(false);
     }
 
-    private static async Task<int> Invite(SetupFiles files, NodeName guest)
+    private static async Task<int> Invite(SetupFiles files, JoinRequest request)
     {
         var settings = Node.Settings.SettingsReader.ReadFile(files.Node);
-        if (!settings.Nodes.TryGetValue(guest, out var peer))
-            throw new FormatException($"{files.Cluster} knows no node {guest}: expected {string.Join(", ", settings.Nodes.Keys)}. Add it there, on every node, first.");
+        var guest = request.Node;
         if (!Authority(files).IsThere)
         {
             throw new InvalidOperationException($"The key of the cluster's certificate authority is not on this node. It is where 'akkaha setup' made the cluster, or where you have moved it: ask that node, or put the folder back to {AuthorityFolder(files)}. "
                 + "If it is lost, make another authority (certificates.md, 'Replacing the authority').");
+        }
+
+        if (!settings.Nodes.TryGetValue(guest, out var peer))
+        {
+            await request.AddTo(settings).ConfigureAwait(false);
+            peer = Node.Settings.SettingsReader.ReadFile(files.Node).Nodes[guest];
+        }
+        else if (request.Bmc is not null)
+        {
+            await Console.Error.WriteLineAsync($"{guest} is configured already, so --bmc is not used. See: akkaha config edit").ConfigureAwait(false);
         }
 
         // Issued in a place of its own: a machine that is replaced has a certificate among the secrets here, and so has this node.
@@ -124,8 +155,8 @@ internal static class SetupCommand
         try
         {
             var issued = Path.Combine(scratch.FullName, "certificate.p12");
-            Authority(files).Issue(guest.Value, [guest.Value, peer.Host], issued, null, NodeValidity);
-            string[] shared = [files.Cluster, files.Authority, .. Directory.GetFiles(files.Secrets).Where(file => Path.GetExtension(file) != ".p12")];
+            Authority(files).Issue(guest.Value, Names(guest.Value, peer.Host, request.Fqdn), issued, null, NodeValidity);
+            string[] shared = [files.Cluster, files.Authority, .. Directory.GetFiles(files.Secrets).Where(file => Path.GetExtension(file) is not (".p12" or Node.Reload.ConfigFiles.BackupSuffix))];
             var folder = Path.GetDirectoryName(files.Node)!;
             var all = shared.ToImmutableSortedDictionary(file => Path.GetRelativePath(folder, file), File.ReadAllBytes).Add(Path.GetRelativePath(folder, files.Certificate(guest)), await File.ReadAllBytesAsync(issued).ConfigureAwait(false));
             await Console.Out.WriteLineAsync(new Invitation(guest, peer.Host, all).Write()).ConfigureAwait(false);
@@ -147,12 +178,15 @@ internal static class SetupCommand
     }
 
     /// <summary>ssh asks for a password by itself, on the terminal.</summary>
-    private static async Task<string> Ask(string host, string own, CancellationToken stop)
+    private static async Task<string> Ask(string host, JoinRequest request, CancellationToken stop)
     {
-        string[] arguments = ["--", $"root@{host}", "akkaha", "setup", "--invite", own];
+        var invite = string.Join(' ', (request with { Address = request.Address ?? JoinRequest.LocalAddressToward(host) }).RemoteArguments());
+        string[] arguments = ["--", $"root@{host}", "akkaha", "setup", invite];
         return await TerminalTool.OutputAsync("ssh", arguments, stop).ConfigureAwait(false) ?? throw new InvalidOperationException(
-            $"{host} gave no invitation; what it said stands above. Mend that there, and type the same again. Where ssh is the trouble, type on {host}: akkaha setup --invite {own} > FILE; bring the file here, and type: akkaha setup --join - < FILE");
+            $"{host} gave no invitation; what it said stands above. Mend that there, and type the same again. Where ssh is the trouble, type on {host}: akkaha setup {invite} > FILE; bring the file here, and type: akkaha setup --join - < FILE");
     }
+
+    private static string[] Names(params string?[] names) => [.. names.OfType<string>().Distinct()];
 
     private static string AuthorityFolder(SetupFiles files) => Path.Combine(Path.GetDirectoryName(files.Node)!, "authority");
 

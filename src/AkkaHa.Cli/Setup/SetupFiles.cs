@@ -34,7 +34,7 @@ internal sealed class SetupFiles(string folder)
     /// <summary>What all nodes share.</summary>
     public string ClusterText(SetupAnswers answers)
     {
-        var text = new StringBuilder("# What all nodes of the cluster share. Change it on every node, then restart the daemons one after the other.\nakkaha {\n  nodes {\n");
+        var text = new StringBuilder("# What all nodes of the cluster share. Change it with 'akkaha config edit'.\nakkaha {\n  nodes {\n");
         foreach (var (name, address) in answers.Nodes)
             text.Append(CultureInfo.InvariantCulture, $"    {name} {{ address = {Quoted($"{address}:{SetupAnswers.Port}")}, {(name == answers.Arbiter ? "role = arbiter" : "votes = 1")} }}\n");
         text.Append(CultureInfo.InvariantCulture, $"  }}\n  hypervisor.type = {answers.Hypervisor}\n");

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using Akka.Remote;
+using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.Membership;
@@ -118,6 +119,11 @@ public sealed class BootstrapActor : ReceiveActor, IWithTimers
             (_formation, var steps) = _formation.Answered(answer.Node, answer.Round, answer.Granted, Now);
             Do(steps);
         });
+        Receive<SettingsReloaded>(_ =>
+        {
+            _node.PowerOwners.Know(_node.Self, _node.Agreement);
+            _formation = _formation with { Agreement = _node.Agreement };
+        });
         Receive<MembershipView>(view => _view = view);
         Receive<ThisActorSystemQuarantinedEvent>(OnQuarantined);
         Receive<BootstrapStatusRequest>(_ => Sender.Tell(Status()));
@@ -139,6 +145,7 @@ public sealed class BootstrapActor : ReceiveActor, IWithTimers
     {
         _membership.Tell(WatchMembership.Instance, Self);
         Context.System.EventStream.Subscribe(Self, typeof(ReplicaConfiguration));
+        Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
         Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
         Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(ReplicaConfigurationRequest.Instance);
         Timers.StartPeriodicTimer("tick", new Step(OnTick), TimeSpan.Zero, _node.Formation.AskInterval);

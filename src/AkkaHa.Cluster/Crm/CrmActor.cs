@@ -1,4 +1,5 @@
 using Akka.Actor;
+using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.Leases;
 using AkkaHa.Cluster.Membership;
@@ -12,6 +13,7 @@ using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Protocol.ConfigSync;
 using AkkaHa.Protocol.Lrm;
 using AkkaHa.Protocol.Operator;
 
@@ -33,6 +35,7 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
     private readonly FenceConfirmations _confirmations;
     private readonly PowerProbes _power;
     private readonly VoterChanges _voters;
+    private readonly RosterChanges _roster;
     private readonly DrillEffects _drills;
     private readonly Recheck _recheck;
     private MembershipView _view = MembershipView.Empty;
@@ -51,6 +54,7 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
         _confirmations = new FenceConfirmations(crm, _log, _observer, this);
         _power = new PowerProbes(crm, _log, _observer);
         _voters = new VoterChanges(crm, _log, _observer);
+        _roster = new RosterChanges(crm, _log, _observer, _voters);
         _drills = new DrillEffects(crm, _log, _observer, Advance);
         _recheck = new Recheck(node.Times.OrderRetry);
         Context.ActorOf(Props.Create(() => new LifeSignActor(node, replica, membership)), "life-signs");
@@ -88,6 +92,7 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
             _observer.Seen = Seen with { AreAllUpgraded = view.Upgraded.IsSupersetOf(_node.Nodes.Keys) };
             _observer.See(Seen.WithMembers(view.Members, view.Unreachable, view.Absences, Now));
         });
+        Receive<SettingsReloaded>(_ => _observer.OnReloaded());
         Receive<NodeReport>(m => _observer.See(Seen.WithReport(m, Now, _observer.Auditor.IsSuspicious)));
         Receive<LifeSignsSeen>(m => _observer.See(Seen with { LifeSigns = m.Signs }));
         Receive<FenceProven>(m => _observer.See(_observer.WithProvenOff(m.Proof.Boot.Node).WithProof(m.Proof)));
@@ -102,6 +107,8 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
 
     private void ReceiveCommands(CommandIntake intake)
     {
+        Receive<ChangeNode>(m => _roster.OnChangeNode(m, _view, Sender));
+        Receive<Submit>(m => m.Command is CommitConfig, m => _roster.OnCommit(m, _view, Sender));
         Receive<Submit>(m => intake.OnSubmit(m, Sender));
         Receive<GuardReport>(m => intake.OnGuardReport(m, Sender));
         Receive<PermitRequest>(m => intake.OnPermitRequest(m, Sender));
@@ -117,6 +124,7 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
     {
         Receive<StatusRequest>(_ => Sender.Tell(Status()));
         Receive<VotersRequest>(_ => Sender.Tell(_voters.Describe()));
+        Answer<CommittedConfigRequest>((_, state) => RosterChanges.Describe(state));
         Answer<DrillQuery>((_, state) => new DrillReply(state.Drills, state.DrillSchedules));
         Answer<ResourceQuery>((m, state) => PlacementAnswers.Of(m, state));
         Answer<ExplainRequest>((m, s) => PlacementAnswers.Of(m, s, _observer.Current(), _node.Manager.Placement));
@@ -140,6 +148,7 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
     private void StartTicking()
     {
         _membership.Tell(WatchMembership.Instance, Self);
+        Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
         Timers.StartPeriodicTimer("tick", new Step(OnTick), _node.Times.CrmTick);
     }
 
@@ -148,6 +157,7 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
         _observer.Seen = Seen.LookAgain(_node.Manager, Now);
         _log.OnTick(_view.Reachable);
         _voters.OnTick();
+        _roster.OnTick();
         if (_log.IsLeading)
         {
             _events.ReportSlowCommit();

@@ -45,14 +45,18 @@ internal sealed class CrmObserver(CrmContext crm, CrmLog log, Action onChange)
     public Observations WithProvenOff(NodeName node) =>
         Seen.WithOffHost(node, log.Committed.AppliedIndex, onBy: null, crm.Now);
 
+    public void OnReloaded() => See(Seen with { Hosts = WithConfiguredHosts(Seen.Hosts, crm.Node) });
+
+    private static HostEvidence WithConfiguredHosts(HostEvidence hosts, NodeContext node) => hosts with
+    {
+        Readable = [.. (node.HostProbe is null ? node.FenceLevels.Keys : node.Nodes.Keys).Except(node.Arbiters)],
+        Addressable = node.HostProbe is null ? [] : [.. node.Nodes.Keys.Except(node.Arbiters)],
+    };
+
     private static Observations Initial(NodeContext node, TimeSpan now) =>
         new Observations { Now = TimeSpan.Zero, LeadingSince = TimeSpan.Zero }.LookAgain(node.Manager, now) with
         {
-            Hosts = new HostEvidence
-            {
-                Readable = [.. (node.HostProbe is null ? node.FenceLevels.Keys : node.Nodes.Keys).Except(node.Arbiters)],
-                Addressable = node.HostProbe is null ? [] : [.. node.Nodes.Keys.Except(node.Arbiters)],
-            },
+            Hosts = WithConfiguredHosts(HostEvidence.None, node),
             CanaryWrites = node.Canaries is null ? null : [],
         };
 }

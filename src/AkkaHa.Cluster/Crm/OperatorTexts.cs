@@ -82,6 +82,8 @@ internal static class OperatorTexts
         CancelLeave c => c.Node.Value,
         ReleaseNode c => c.Node.Value,
         ReplaceMachine c => c.Node.Value,
+        AddNode c => c.Node.Value,
+        RemoveNode c => c.Node.Value,
         ApproveFencing c => c.Node.Value,
         JudgeDevice c => c.Node.Value,
         SwitchPower c => c.Node.Value,

@@ -42,7 +42,7 @@ internal static class StatusReport
             CrmNode = crm,
             CommittedIndex = state.AppliedIndex,
             Hypervisor = context.Hypervisor,
-            Nodes = [.. context.Nodes.Keys.Union(state.Nodes.Keys).Order().Select(n => Node(context, state, view, crm, seen, fencing, n))],
+            Nodes = [.. context.Nodes.Keys.Union(state.Nodes.Keys).Except(state.Roster.Removed).Order().Select(n => Node(context, state, view, crm, seen, fencing, n))],
             Resources =
             [
                 .. state.Resources.Values.Where(r => !r.Removed)
@@ -50,7 +50,7 @@ internal static class StatusReport
             ],
             Problems =
             [
-                .. FalseProofs.Problems(state), .. DeviceDoubts.Problems(state), .. SilentVotes.Problems(silent ?? []), .. VoteProblems.Unaware(state.LeftOut.Except(view.Members)), .. seen is null ? [] : VoteProblems.Of(voters.Voters, context.Voters, heard), .. Disarming.Problems(state, seen),
+                .. FalseProofs.Problems(state), .. DeviceDoubts.Problems(state), .. SilentVotes.Problems(silent ?? []), .. VoteProblems.Unaware(state.LeftOut.Except(view.Members)), .. seen is null ? [] : VoteProblems.Of(voters.Voters, context.Voters.Except(state.Roster.Removed), heard), .. Disarming.Problems(state, seen),
                 .. seen is null ? [] : Strangers.Problems(state, seen).Concat(Copies.Problems(state, seen)).Concat(MigrationsByHand.Problems(state, seen)),
                 .. RecoveryPromises.Problems(state, seen?.Clock), .. Unguarded(context, state), .. FormerHosts(context, state), .. RuleProblems.Of(state), .. seen is null ? [] : StorageFailures.Problems(state, seen),
                 .. seen is null ? [] : DriverFit.WithoutFailover(state, seen).Values,

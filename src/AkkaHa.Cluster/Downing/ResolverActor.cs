@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using Akka.Remote;
+using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Cluster.StateLog;
@@ -35,7 +36,6 @@ public sealed class ResolverActor : ReceiveActor, IWithTimers
     private readonly NodeContext _node;
     private readonly AkkaCluster _cluster = AkkaCluster.Get(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly Dictionary<Address, NodeName> _names;
     private readonly Dictionary<Address, Hearing> _hearing = [];
     private readonly Dictionary<NodeName, ActorSelection> _doors = [];
     private readonly Peer _self;
@@ -54,7 +54,6 @@ public sealed class ResolverActor : ReceiveActor, IWithTimers
     public ResolverActor(NodeContext node)
     {
         _node = node;
-        _names = node.Nodes.ToDictionary(n => n.Value, n => n.Key);
         _self = new Peer(node.Self, _cluster.SelfUniqueAddress.Uid);
         _resolver = new VoteMajority(_self, node.Resolver, Now);
         Receive<LookAgain>(_ =>
@@ -68,8 +67,13 @@ public sealed class ResolverActor : ReceiveActor, IWithTimers
             var before = _resolver.News;
             _resolver = _resolver.Heard(m.Reports, Now);
             // Whoever is off need not be waited for. But each look sends reports, and members that disagree on who is one take each other's for news without end.
-            if (!ReferenceEquals(_resolver.News, before) && !_resolver.Off.IsEmpty && ++_earlyLooks <= EarlyLooksPerNode * _names.Count)
+            if (!ReferenceEquals(_resolver.News, before) && !_resolver.Off.IsEmpty && ++_earlyLooks <= EarlyLooksPerNode * _node.Nodes.Count)
                 Look();
+        });
+        Receive<SettingsReloaded>(_ =>
+        {
+            _sight = null;
+            _doors.Clear();
         });
         Receive<PowerLossFound>(OnPowerLoss);
         Receive<SetProposal>(OnProposed);
@@ -86,6 +90,7 @@ public sealed class ResolverActor : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(ReplicaConfiguration));
+        Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
         Local(ActorNames.Replica).Tell(ReplicaConfigurationRequest.Instance);
         Timers.StartPeriodicTimer("look", LookAgain.Instance, ResolverSettings.TickInterval);
     }
@@ -243,7 +248,7 @@ public sealed class ResolverActor : ReceiveActor, IWithTimers
             _log.Warning("{0}: {1} ({2})", _node.Self, verdict.Why, verdict.GetType().Name.ToLowerInvariant());
     }
 
-    private Peer? PeerOf(Member member) => _names.TryGetValue(member.Address, out var name) ? new Peer(name, member.UniqueAddress.Uid) : null;
+    private Peer? PeerOf(Member member) => _node.NodeAt(member.Address) is { } name ? new Peer(name, member.UniqueAddress.Uid) : null;
 
     private ActorSelection Door(NodeName node)
     {

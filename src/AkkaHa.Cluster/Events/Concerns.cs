@@ -12,13 +12,16 @@ public sealed class Concerns(Func<IReadOnlyList<string>> look)
     private volatile ImmutableList<string> _devices = [];
 
     /// <summary>What the last look and the last test of the fence devices found.</summary>
-    public ImmutableList<string> Now => [.. _now, .. _devices, .. OfGuests(), .. OfGuard()];
+    public ImmutableList<string> Now => [.. _now, .. _devices, .. OfGuests(), .. OfGuard(), .. OfConfig];
 
     /// <summary>What the hypervisor has to say; it answers at once.</summary>
     public Func<IEnumerable<string>> OfGuests { get; init; } = () => [];
 
     /// <summary>What is wrong with the start guard; it answers at once.</summary>
     public Func<IEnumerable<string>> OfGuard { get; init; } = () => [];
+
+    /// <summary>Where the configuration has drifted.</summary>
+    internal ImmutableList<string> OfConfig { get; set; } = [];
 
     /// <summary>The fence devices were tested.</summary>
     /// <param name="failing">A sentence for each that failed, the same on every node.</param>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Cluster.StateLog;
@@ -55,6 +56,7 @@ public sealed partial class FenceTestActor : ReceiveActor, IWithTimers
         _last = new FenceTestReport(node.Self, []);
         Receive<LastFenceTestRequest>(_ => Sender.Tell(_last));
         Receive<TestAll>(_ => Check(new FenceTestRequest(null, null), Self));
+        Receive<SettingsReloaded>(_ => Self.Tell(TestAll.Instance));
         Receive<FenceTestRequest>(request => request == FenceTestRequest.WhoAreYou, _ => Introduce());
         Receive<FenceTestRequest>(request => Check(request, Sender));
         Receive<FenceTestReport>(OnIntroduced);
@@ -76,6 +78,7 @@ public sealed partial class FenceTestActor : ReceiveActor, IWithTimers
             _node.PowerOwners.Know(_node.Self, own);
         Context.ActorSelection($"/user/{ActorNames.Membership}").Tell(WatchMembership.Instance, Self);
         Self.Tell(TestAll.Instance);
+        Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
         Timers.StartPeriodicTimer("test", TestAll.Instance, _node.Times.FenceTestInterval);
     }
 
@@ -185,6 +188,8 @@ public sealed partial class FenceTestActor : ReceiveActor, IWithTimers
 
         foreach (var use in mended)
             _events.Tell(new RecordEvent(EventKinds.FenceTestPassed, use.Node.Value, $"fence device {use.Device} works again: {results[use].Detail}"));
+        _tested = _tested.Keep(use =>
+            _node.FenceLevels.GetValueOrDefault(use.Node, []).Exists(level => level.Exists(d => d.Name == use.Device)));
         _node.Concerns?.Tested(_tested.Failing.Select(use => $"fence device {use.Device} would not work if {use.Node} had to be fenced now; akkaha fence test {use.Node} says why"));
         if (_tested.Again(_node.Times.FenceTestRepeat, isAnyAway: !_away.IsEmpty) is { } soon)
             Timers.StartSingleTimer("again", TestAll.Instance, soon);

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Cluster.Fencing;
@@ -23,11 +24,20 @@ public sealed class FencingSupervisor : ReceiveActor
         Receive<FenceProven>(m => Context.Parent.Tell(m));
         Receive<PowerEnded>(m => Context.Parent.Tell(m));
         Receive<FenceProgress>(m => Context.Parent.Tell(m));
+        Receive<SettingsReloaded>(m => m.HasNewFenceDevices, _ => RestartAttempts());
+        Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
     }
 
     /// <inheritdoc />
     protected override SupervisorStrategy SupervisorStrategy() =>
         new OneForOneStrategy(maxNrOfRetries: -1, withinTimeMilliseconds: -1, localOnlyDecider: _ => Directive.Restart);
+
+    // A corrected device must help the attempt that is failing now.
+    private void RestartAttempts()
+    {
+        foreach (var name in _attempts)
+            Context.Child(name).Tell(Kill.Instance);
+    }
 
     private void Pursue(PursueFences message)
     {

@@ -66,6 +66,8 @@ public sealed class GatewayActor : ReceiveActor
             Context.ActorOf(Props.Create(() => new MemberInquiry<EventsReply>(_node, members, ActorNames.Events, question, end)));
         });
         Receive<IQuorumRequest>(request => Context.ActorSelection($"/user/{ActorNames.Quorum}").Tell(request, Sender));
+        Receive<IConfigRequest>(request => Context.ActorSelection($"/user/{ActorNames.Config}").Tell(request, Sender));
+        Receive<ChangeNode>(Order);
         Receive<StorageStatusRequest>(request => Context.ActorSelection($"/user/{ActorNames.Storage}").Tell(request, Sender));
         Receive<FenceTestRequest>(fenceTest.Forward);
         Receive<LastFenceTestRequest>(fenceTest.Forward);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
+using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Cluster.Downing;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Decisions;
@@ -33,6 +34,7 @@ public sealed class MembershipObserver : ReceiveActor, IWithTimers
     private readonly HashSet<IActorRef> _subscribers = [];
     private readonly Dictionary<NodeName, int> _incarnations = [];
     private readonly Dictionary<NodeName, TimeSpan> _missedSince = [];
+    private readonly Dictionary<UniqueAddress, Member> _unnamed = [];
 
     // The members that somebody does not hear, and whether this node does.
     private readonly SortedDictionary<NodeName, Hearing> _suspected = [];
@@ -57,6 +59,7 @@ public sealed class MembershipObserver : ReceiveActor, IWithTimers
             Sender.Tell(_view);
         });
         Receive<Legacy>(Inherit);
+        Receive<SettingsReloaded>(_ => OnReloaded());
         Receive<Terminated>(t => _subscribers.Remove(t.ActorRef));
         Receive<LookAgain>(_ => Look());
         Receive<MembersWithoutPower>(m => _withoutPower = (m.Members, Now));
@@ -69,6 +72,7 @@ public sealed class MembershipObserver : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(MembersWithoutPower));
+        Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
         AkkaCluster.Get(Context.System).Subscribe(
             Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
     }
@@ -96,10 +100,33 @@ public sealed class MembershipObserver : ReceiveActor, IWithTimers
         Publish(_view with { Absences = legacy.Absences.RemoveRange(_view.Members).SetItems(_view.Absences) });
     }
 
+    // A node can join before this one has learned its name.
+    private void OnReloaded()
+    {
+        foreach (var name in _view.Members.Union(_suspected.Keys).Except(_node.Nodes.Keys))
+        {
+            _suspected.Remove(name);
+            _incarnations.Remove(name);
+            Publish(Without(name));
+        }
+
+        foreach (var member in _unnamed.Values.Where(member => Name(member) is not null).ToList())
+        {
+            _unnamed.Remove(member.UniqueAddress);
+            Up(member);
+            if (AkkaCluster.Get(Context.System).State.Unreachable.Contains(member))
+                Unreachable(member);
+        }
+    }
+
     private void Up(Member member)
     {
         if (Name(member) is not { } name)
+        {
+            _unnamed[member.UniqueAddress] = member;
             return;
+        }
+
         _incarnations[name] = member.UniqueAddress.Uid;
         _missedSince.Remove(name);
         Publish(_view with
@@ -122,6 +149,7 @@ public sealed class MembershipObserver : ReceiveActor, IWithTimers
 
     private void Remove(Member member, MemberStatus previous)
     {
+        _unnamed.Remove(member.UniqueAddress);
         if (Name(member) is not { } name || !IsCurrent(name, member))
             return;
         _incarnations.Remove(name);
@@ -154,9 +182,9 @@ public sealed class MembershipObserver : ReceiveActor, IWithTimers
     private void Look()
     {
         foreach (var (name, before) in _suspected.ToList())
-            _suspected[name] = before.Look(AkkaCluster.Get(Context.System), _node, _node.Nodes[name], Now);
+            _suspected[name] = before.Look(AkkaCluster.Get(Context.System), _node, _node.PathOn(name, ActorNames.Membership).Address, Now);
         foreach (var (name, _) in _suspected.Where(s => s.Value.IsStalled))
-            Context.System.EventStream.Publish(new MemberStalled(_node.Nodes[name]));
+            Context.System.EventStream.Publish(new MemberStalled(_node.PathOn(name, ActorNames.Membership).Address));
         var silent = Hearing.Silent(_view.Members, _suspected);
         if (!silent.SetEquals(_view.Unreachable))
             Publish(_view with { Unreachable = silent });

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Core.Decisions.Drills;
@@ -17,18 +18,18 @@ namespace AkkaHa.Cluster.Storage;
 /// </summary>
 public sealed class StorageActor : ReceiveActor, IWithTimers
 {
-    private sealed record Due(int Index);
+    private sealed record Due(IStorageProbe Probe);
 
-    private sealed record Probed(int Index, ProbeResult Result);
+    private sealed record Probed(IStorageProbe Probe, ProbeResult Result);
 
-    private sealed record NotProbed(int Index, string Why);
+    private sealed record NotProbed(IStorageProbe Probe, string Why);
 
     private readonly NodeContext _node;
     private readonly IActorRef _events;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly CancellationTokenSource _stopped = new();
     private readonly HashSet<IActorRef> _watchers = [];
-    private ImmutableArray<StorageHealth> _storages;
+    private readonly OrderedDictionary<IStorageProbe, StorageHealth> _storages = [];
     private TakenStorages _taken;
     private MembershipView _view = MembershipView.Empty;
 
@@ -40,21 +41,21 @@ public sealed class StorageActor : ReceiveActor, IWithTimers
     {
         _node = node;
         _events = events;
-        _storages = [.. node.Storages.Select(probe => new StorageHealth(node.Self, probe.Storage.Name, probe.Storage.IsShared))];
         membership.Tell(WatchMembership.Instance, Self);
         Receive<MembershipView>(view => _view = view);
-        Receive<Due>(m => Probe(m.Index));
-        Receive<Probed>(OnProbed);
-        Receive<NotProbed>(OnNotProbed);
+        Receive<Due>(m => _storages.ContainsKey(m.Probe), m => Probe(m.Probe));
+        Receive<Probed>(m => _storages.ContainsKey(m.Probe), OnProbed);
+        Receive<NotProbed>(m => _storages.ContainsKey(m.Probe), OnNotProbed);
         Receive<WatchStorages>(_ =>
         {
             if (_watchers.Add(Sender))
                 Context.Watch(Sender);
             Sender.Tell(Seen());
         });
+        Receive<SettingsReloaded>(_ => FollowSettings());
         Receive<TakeStorages>(m => _taken = _taken.Take(m.Lasts, Now));
         Receive<Terminated>(m => _watchers.Remove(m.ActorRef));
-        Receive<OwnStoragesRequest>(_ => Sender.Tell(new OwnStorages(_node.Self, [.. _storages.Zip(_node.Storages, (health, probe) => Status(health, probe.Storage))])));
+        Receive<OwnStoragesRequest>(_ => Sender.Tell(new OwnStorages(_node.Self, [.. _storages.Select(s => Status(s.Value, s.Key.Storage))])));
         Receive<StorageStatusRequest>(_ =>
         {
             var (asker, members) = (Sender, _view.Members.Add(_node.Self));
@@ -72,8 +73,8 @@ public sealed class StorageActor : ReceiveActor, IWithTimers
     /// <inheritdoc />
     protected override void PreStart()
     {
-        for (var i = 0; i < _storages.Length; i++)
-            Probe(i);
+        Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
+        FollowSettings();
     }
 
     /// <inheritdoc />
@@ -83,26 +84,44 @@ public sealed class StorageActor : ReceiveActor, IWithTimers
         _stopped.Dispose();
     }
 
-    private void Probe(int index) => _node.Storages[index].ProbeAsync(_node.StorageProbing.Deadline, _stopped.Token).PipeTo(
-        Self, Self, result => new Probed(index, result), cause => new NotProbed(index, cause.Message));
+    private void FollowSettings()
+    {
+        var (before, probes) = (_storages.ToDictionary(), _node.Storages);
+        _storages.Clear();
+        foreach (var probe in probes)
+        {
+            // A storage whose login has changed stays available to its guests until a probe fails.
+            var (name, isShared) = (probe.Storage.Name, probe.Storage.IsShared);
+            _storages[probe] = before.Values.FirstOrDefault(known => known.Storage == name && known.IsShared == isShared)
+                ?? new StorageHealth(_node.Self, name, isShared);
+            if (!before.ContainsKey(probe))
+                Probe(probe);
+        }
+
+        foreach (var watcher in _watchers)
+            watcher.Tell(Seen());
+    }
+
+    private void Probe(IStorageProbe probe) => probe.ProbeAsync(_node.StorageProbing.Deadline, _stopped.Token).PipeTo(
+        Self, Self, result => new Probed(probe, result), cause => new NotProbed(probe, cause.Message));
 
     private void OnProbed(Probed m)
     {
-        var before = _storages[m.Index];
+        var before = _storages[m.Probe];
         var (health, news) = before.After(_taken.Read(m.Result, before.IsShared, Now), _node.StorageProbing, Now);
-        Take(m.Index, health, news);
+        Take(m.Probe, health, news);
     }
 
     private void OnNotProbed(NotProbed m)
     {
-        var (health, news) = _storages[m.Index].NotProbed(m.Why);
-        Take(m.Index, health, news);
+        var (health, news) = _storages[m.Probe].NotProbed(m.Why);
+        Take(m.Probe, health, news);
     }
 
-    private void Take(int index, StorageHealth health, ImmutableList<StorageNews> news)
+    private void Take(IStorageProbe probe, StorageHealth health, ImmutableList<StorageNews> news)
     {
-        var before = _storages[index];
-        _storages = _storages.SetItem(index, health);
+        var before = _storages[probe];
+        _storages[probe] = health;
         foreach (var told in news)
         {
             _log.Log(told.IsGood ? LogLevel.InfoLevel : LogLevel.WarningLevel, null, "{0}", told.Text);
@@ -115,10 +134,10 @@ public sealed class StorageActor : ReceiveActor, IWithTimers
                 watcher.Tell(Seen());
         }
 
-        Timers.StartSingleTimer(health.Storage, new Due(index), _node.StorageProbing.Interval);
+        Timers.StartSingleTimer(health.Storage, new Due(probe), _node.StorageProbing.Interval);
     }
 
-    private StoragesSeen Seen() => new(_storages.ToImmutableSortedDictionary(s => s.Storage, s => s.Sight, StringComparer.Ordinal));
+    private StoragesSeen Seen() => new(_storages.Values.ToImmutableSortedDictionary(s => s.Storage, s => s.Sight, StringComparer.Ordinal));
 
     private StorageStatus Status(StorageHealth health, StorageDefinition storage) => new(_node.Self, storage.Name, storage.Type.Word(), storage.IsShared)
     {

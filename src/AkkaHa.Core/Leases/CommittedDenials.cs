@@ -23,7 +23,8 @@ internal sealed record CommittedDenials(
         if (committed.ClusterId == Guid.Empty || (committed.ClusterId == Cluster && !position.IsAfter(AsOf)))
             return this;
 
-        var denied = committed.Nodes.Values.Where(IsDenied).Select(node => node.Name).Union(committed.LeftOut);
+        var denied = committed.Nodes.Values.Where(IsDenied).Select(node => node.Name)
+            .Union(committed.LeftOut).Union(committed.Roster.Removed);
         return new(committed.ClusterId, position, denied.ToImmutableSortedDictionary(name => name, Of));
 
         Denial Of(NodeName name)

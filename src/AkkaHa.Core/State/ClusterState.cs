@@ -37,6 +37,12 @@ public sealed record ClusterState : IStateSnapshot
     /// <summary>Whether the only voter was ever restored from a backup, so that the log may lack entries though it is of one generation.</summary>
     public bool WasRestored { get; init; }
 
+    /// <summary>The newest committed version of the shared configuration files.</summary>
+    public ConfigRevision ConfigRevision { get; init; }
+
+    /// <summary>The nodes that were added and removed.</summary>
+    public Roster Roster { get; init; } = Roster.Empty;
+
     /// <summary>Whether <see cref="EnableExemptions"/> is committed.</summary>
     public bool ExemptsHosts { get; init; }
 

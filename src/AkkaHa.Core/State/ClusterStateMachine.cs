@@ -45,6 +45,9 @@ public static class ClusterStateMachine
             PardonNode c => NodeTransitions.Apply(state, c),
             RearmBoot c => NodeTransitions.Apply(state, entry, c),
             SetFreezeTerms c => c.Apply(state, entry),
+            CommitConfig c => c.Apply(state),
+            AddNode c => c.Apply(state),
+            RemoveNode c => c.Apply(state),
             AddResource c => OperatorTransitions.Apply(state, entry, c),
             RemoveResource c => OperatorTransitions.Apply(state, c),
             SetRequested c => OperatorTransitions.Apply(state, entry, c),
@@ -118,6 +121,7 @@ public static class ClusterStateMachine
         {
             Configuration = new Configuration(command.Generation, entry.Index, command.Voters) { ClusterId = state.ClusterId },
             LeftOut = state.LeftOut.Except(command.Voters.Keys),
+            Roster = state.Roster with { Joining = state.Roster.Joining.Except(command.Voters.Keys) },
         };
         if (before is null || command.Generation == before.Generation)
             return next;
@@ -129,6 +133,8 @@ public static class ClusterStateMachine
     {
         // The missing entries may have withdrawn acknowledgements.
         state = GuardedHosts.Reset(state);
+        // They may also have added a removed node again.
+        state = state with { Roster = state.Roster with { Removed = [], Joining = [] } };
         var doubted = MayRunTransitions.Doubt(voidsOrders ? StaleOrders.Void(state, entry, off) : state, entry.Index, off);
         return disarms ? MaintenanceTransitions.Apply(doubted, entry, new SetArmed(false, "--disarm was given, since the state log may lack later commands")).State : doubted;
     }

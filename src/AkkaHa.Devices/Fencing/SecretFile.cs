@@ -31,6 +31,17 @@ public static class SecretFile
             ? throw new InvalidOperationException(char.ToUpperInvariant(problem[0]) + problem[1..] + ".")
             : File.ReadLines(path).First();
 
+    /// <summary>Creates or replaces a file atomically and durably. A symbolic link is followed.</summary>
+    public static void Replace(string path, ReadOnlySpan<byte> content)
+    {
+        var target = File.Exists(path) ? File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path : path;
+        var next = target + ".new";
+        File.Delete(next);
+        Write(next, content);
+        File.Move(next, target, overwrite: true);
+        Processes.DurableFile.SyncFolderOf(target);
+    }
+
     /// <summary>Writes a new one.</summary>
     /// <exception cref="IOException">There is a file of that name, or it cannot be written.</exception>
     public static void Write(string path, ReadOnlySpan<byte> content)
@@ -41,5 +52,6 @@ public static class SecretFile
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         using var file = new FileStream(path, options);
         file.Write(content);
+        file.Flush(flushToDisk: true);
     }
 }

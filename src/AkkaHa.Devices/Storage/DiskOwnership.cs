@@ -40,7 +40,7 @@ public interface IDiskOwnership
 /// <param name="time">The clock.</param>
 public sealed class DiskOwnership(Boot self, IEnumerable<StorageDefinition> storages, TimeSpan timeout, TimeProvider time) : IDiskOwnership
 {
-    private readonly ImmutableSortedDictionary<string, OwnershipFile> _records = Records([.. storages], timeout, time);
+    private volatile ImmutableSortedDictionary<string, OwnershipFile> _records = Records([.. storages], timeout, time);
 
     private readonly ConcurrentDictionary<OwnershipRecord, bool> _forgotten = new();
     private volatile StrongBox<Guid> _cluster = new();
@@ -57,6 +57,9 @@ public sealed class DiskOwnership(Boot self, IEnumerable<StorageDefinition> stor
             where storage is { HasFiles: false, IsShared: true, RecordsIn: not null } && files.ContainsKey(storage.RecordsIn)
             select KeyValuePair.Create(storage.Name, files[storage.RecordsIn!]));
     }
+
+    /// <summary>Follows a change of the storages.</summary>
+    public void Reconfigure(IEnumerable<StorageDefinition> current) => _records = Records([.. current], timeout, time);
 
     /// <inheritdoc />
     public void Forget(OwnershipRecord holder) => _forgotten[holder] = true;

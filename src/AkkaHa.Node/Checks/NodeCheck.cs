@@ -47,6 +47,15 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
         return [.. problems.OfType<string>()];
     }
 
+    /// <summary>The checks that are safe inside the running daemon: they touch no lock, journal or watchdog.</summary>
+    internal IEnumerable<string> HostProblems()
+    {
+        IEnumerable<string?> ofHypervisor = RunsGuests
+            ? [Memory(), Accelerator(), Refusal(() => settings.Network.MigrationHost(settings.Self)), .. Programs()]
+            : [];
+        return ofHypervisor.Append(Guests()).Append(MissingWatchdog()).OfType<string>().Concat(CertificateProblems());
+    }
+
     /// <summary>Which nodes fencing was left out for; null if none.</summary>
     public string? Fencing() => FenceGapCheck.Problem(settings, devices.FenceLevels(settings));
 
@@ -75,10 +84,15 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
         ? FormattableString.Invariant($"akkaha.host.guest-memory is {settings.GuestMemoryMib} MiB, but this host has {host} MiB: guests would be placed here that do not fit.")
         : null;
 
+    private string? MissingWatchdog() =>
+        settings.Watchdog.Device is { } device && !device.StartsWith(Watchdogs.EmulatedPrefix, StringComparison.Ordinal) && !File.Exists(device)
+            ? $"akkaha.watchdog.device is {device}, which this host does not have. Load the driver of its hardware, or 'modprobe softdog'."
+            : null;
+
     private async Task<string?> WatchdogAsync()
     {
-        if (settings.Watchdog.Device is { } device && !device.StartsWith(Watchdogs.EmulatedPrefix, StringComparison.Ordinal) && !File.Exists(device))
-            return $"akkaha.watchdog.device is {device}, which this host does not have. Load the driver of its hardware, or 'modprobe softdog'.";
+        if (MissingWatchdog() is { } missing)
+            return missing;
         if (settings.Watchdog.Device is { } own)
         {
             return await devices.HasFeederAsync(settings).ConfigureAwait(false) || WatchdogFacts.HolderOf(own) is not { } holder ? null

@@ -11,6 +11,24 @@ internal sealed class CommandDriverType(string name) : DriverType(name)
 
     public static CommandDriverType Ocf { get; } = new("ocf");
 
+    public override HypervisorSettings Read(Section section, HypervisorSettings settings)
+    {
+        var (exec, ocf, hour) = (section.Child("exec"), section.Child("ocf"), TimeSpan.FromHours(1));
+        ocf.Allow("agent");
+        settings = settings with
+        {
+            Parameters = ocf.TextsByKey("parameters"),
+            StartTimeout = section.Duration("start-timeout", TimeSpan.FromSeconds(1), hour),
+            MonitorInterval = section.Duration("monitor-interval", TimeSpan.FromMilliseconds(100), hour),
+        };
+        if (!settings.Has(Name))
+            return settings;
+        var command = this == Ocf ? [ocf.Text("agent")] : exec.Texts("command");
+        return command.IsEmpty
+            ? throw exec.Wrong("command", "is empty; expected a program and its arguments")
+            : settings with { Command = command };
+    }
+
     public override IHypervisor Create(NodeSettings settings, DriverTools host)
     {
         var hypervisor = settings.Hypervisor;

@@ -14,6 +14,11 @@ internal sealed class CustomDriverType(string name, Type implementation) : Drive
 
     private bool IsInProcess => implementation.IsSubclassOf(typeof(ServiceDriver));
 
+    public override HypervisorSettings Read(Section section, HypervisorSettings settings) => settings with
+    {
+        DriverSections = settings.DriverSections.Add(Name, section.Child("drivers").ChildOrEmpty(Name).Defer()),
+    };
+
     public override IHypervisor Create(NodeSettings settings, DriverTools host)
     {
         var context = new DriverContext(Name, settings.Node, settings.Hypervisor.RunDirectory, host.Time);

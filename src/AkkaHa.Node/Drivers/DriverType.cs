@@ -1,13 +1,17 @@
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Storage;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Drivers;
 
-/// <summary>A value of <c>akkaha.hypervisor.type</c>: creates that driver.</summary>
+/// <summary>A value of <c>akkaha.hypervisor.type</c>: reads the settings of that driver, and creates it.</summary>
 internal abstract class DriverType(string name)
 {
     public string Name => name;
+
+    /// <summary>Adds its keys below <c>akkaha.hypervisor</c>. Unused drivers are asked too, so typos are found.</summary>
+    public virtual HypervisorSettings Read(Section section, HypervisorSettings settings) => settings;
 
     public abstract IHypervisor Create(NodeSettings settings, DriverTools host);
 }
@@ -16,4 +20,8 @@ internal abstract class DriverType(string name)
 /// <param name="Tools">Runs external programs.</param>
 /// <param name="Time">The clock.</param>
 /// <param name="EmbeddedGuest">The command that runs a guest of the embedded driver; null if there is none.</param>
-internal sealed record DriverTools(IToolRunner Tools, TimeProvider Time, IReadOnlyList<string>? EmbeddedGuest);
+internal sealed record DriverTools(IToolRunner Tools, TimeProvider Time, IReadOnlyList<string>? EmbeddedGuest)
+{
+    /// <summary>The cluster's storages. They change with a reload, so a driver must not copy them.</summary>
+    public IReadOnlyList<StorageDefinition> Storages { get; init; } = [];
+}

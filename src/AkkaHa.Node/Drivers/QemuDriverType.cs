@@ -8,6 +8,22 @@ namespace AkkaHa.Node.Drivers;
 /// <summary>QEMU without a management layer.</summary>
 internal sealed class QemuDriverType() : DriverType("qemu")
 {
+    public override HypervisorSettings Read(Section section, HypervisorSettings settings)
+    {
+        var qemu = section.Child("qemu");
+        return settings with
+        {
+            Program = qemu.Text("program"),
+            Accelerator = qemu.Choice("accelerator", "tcg", "kvm"),
+            Machine = qemu.Text("machine"),
+            AllowHostCache = qemu.Flag("allow-host-cache"),
+            Cpu = qemu.Text("cpu") is var cpu and not "auto" ? cpu : null,
+            QemuUser = qemu.Text("user") is var user and not "root" ? user : null,
+            QemuSandbox = qemu.Flag("sandbox"),
+            MemoryOverheadBytes = qemu.Choice("cgroup", "auto", "off") == "auto" ? qemu.Bytes("memory-overhead") : null,
+        };
+    }
+
     public override IHypervisor Create(NodeSettings settings, DriverTools host)
     {
         var hypervisor = settings.Hypervisor;
@@ -20,7 +36,7 @@ internal sealed class QemuDriverType() : DriverType("qemu")
                 Cpu = hypervisor.Cpu,
                 User = hypervisor.QemuUser,
                 Sandbox = hypervisor.QemuSandbox,
-                Storages = [.. settings.Storages.Values.Select(storage => storage.Definition)],
+                Storages = host.Storages,
                 AllowHostCache = hypervisor.AllowHostCache,
                 MigrationTlsFolder = hypervisor.MigrationTlsFolder,
                 Cgroup = hypervisor.MemoryOverheadBytes is { } overhead

@@ -13,12 +13,14 @@ public static class HoconConfigurationFactory
 
     /// <summary>Reads a file in UTF-8. Includes are looked for beside the file that has them.</summary>
     /// <exception cref="HoconParserException">The file cannot be read, is not HOCON, or something in it has no value.</exception>
-    public static Config FromFile(string filePath)
+    public static Config FromFile(string filePath) => FromFile(filePath, SourceFile.ReadIfThere);
+
+    internal static Config FromFile(string filePath, Func<string, string?> readFile)
     {
         try
         {
-            return SourceFile.ReadIfThere(filePath) is { } text
-                ? Read(text, new IncludeScope(filePath, Path.GetDirectoryName(Path.GetFullPath(filePath)), null, []))
+            return readFile(filePath) is { } text
+                ? Read(text, new IncludeScope(filePath, Path.GetDirectoryName(Path.GetFullPath(filePath)), null, []) { ReadFile = readFile })
                 : throw new HoconParserException($"There is no configuration file {filePath}. Name the right one with --config FILE.");
         }
         catch (IOException e)

@@ -38,7 +38,7 @@ internal static class SourceFile
         }
     }
 
-    private static string Decode(byte[] bytes)
+    public static string Decode(byte[] bytes)
     {
         try
         {

@@ -304,6 +304,12 @@ public sealed record NodeSettings
     /// <summary>What the file most likely does not mean as it says it. A node runs with it.</summary>
     public ImmutableList<string> Doubts { get; init; } = [];
 
+    /// <summary>What these settings were read from, without the defaults.</summary>
+    internal Hocon.Config? Source { get; init; }
+
+    /// <summary>The file that a reload reads; null if the settings came from several sources or from text.</summary>
+    internal string? File { get; init; }
+
     /// <summary>The drivers and fence devices that these settings were read with.</summary>
     internal Plugins Plugins { get; init; } = Plugins.BuiltIn;
 

@@ -5,7 +5,6 @@ using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Libvirt;
 using AkkaHa.Node.Embedding;
 using AkkaHa.Node.Hocon;
 
@@ -21,7 +20,7 @@ public static class SettingsReader
 
     /// <summary>Reads a HOCON file over the defaults of <c>reference.conf</c>.</summary>
     /// <exception cref="SettingsException">The file cannot be read, is no HOCON, or says something that cannot be.</exception>
-    public static NodeSettings ReadFile(string path) => Read(Parse(path), path);
+    public static NodeSettings ReadFile(string path) => Read(Parse(path), path) with { File = Path.GetFullPath(path) };
 
     /// <summary>Reads settings that are at hand as HOCON, over the defaults of <c>reference.conf</c>.</summary>
     /// <param name="hocon">The node's own settings.</param>
@@ -101,6 +100,7 @@ public static class SettingsReader
             LogLevel = root.Choice("log-level", "DEBUG", "INFO", "WARNING", "ERROR"),
             SettingsMayDiffer = root.Flag("settings-may-differ"),
             OwnAkka = akka,
+            Source = own,
             Warnings = warnings,
         };
         root.RefuseUnknown();
@@ -173,32 +173,17 @@ public static class SettingsReader
 
     private static HypervisorSettings Hypervisor(Section section, Plugins plugins)
     {
-        var qemu = section.Child("qemu");
-        section.Child("ocf").Allow("agent");
         var type = section.Choice("type", [.. plugins.Drivers.Select(driver => driver.Name)]);
         var custom = plugins.CustomDrivers.Select(driver => driver.Name).ToList();
         var additional = AdditionalTypes(section, type, plugins);
-        var commandType = additional.Add(type).Find(each => each is "exec" or "ocf");
-        return new HypervisorSettings(
-            type, RunDirectory(section), qemu.Text("program"),
-            qemu.Choice("accelerator", "tcg", "kvm"), qemu.Text("machine"), qemu.Flag("allow-host-cache"))
+        var migration = section.Child("migration");
+        var common = new HypervisorSettings(type, RunDirectory(section), "", "", "", AllowHostCache: false)
         {
-            Cpu = qemu.Text("cpu") is var cpu and not "auto" ? cpu : null,
             AdditionalTypes = [.. additional.Union(custom).Except([type])],
-            DriverSections = custom.ToImmutableDictionary(
-                name => name, name => section.Child("drivers").ChildOrEmpty(name).Defer()),
-            Command = commandType switch { "exec" => Command(section.Child("exec")), "ocf" => [section.Child("ocf").Text("agent")], _ => [] },
-            LibvirtUri = LibvirtUri(section.Child("libvirt")),
-            LibvirtMigrationUri = LibvirtMigrationUri(section.Child("libvirt")),
-            Parameters = section.Child("ocf").TextsByKey("parameters"),
-            StartTimeout = section.Duration("start-timeout", TimeSpan.FromSeconds(1), Hour),
-            Migration = Migration(section.Child("migration")),
-            MigrationTlsFolder = section.Child("migration") is var migration && migration.IsOff("tls") ? null : migration.Text("tls"),
-            QemuUser = qemu.Text("user") is var user and not "root" ? user : null,
-            QemuSandbox = qemu.Flag("sandbox"),
-            MemoryOverheadBytes = qemu.Choice("cgroup", "auto", "off") == "auto" ? qemu.Bytes("memory-overhead") : null,
-            MonitorInterval = section.Duration("monitor-interval", TimeSpan.FromMilliseconds(100), Hour),
+            Migration = Migration(migration),
+            MigrationTlsFolder = migration.IsOff("tls") ? null : migration.Text("tls"),
         };
+        return plugins.Drivers.Aggregate(common, (settings, driver) => driver.Read(section, settings));
     }
 
     private static ImmutableList<string> AdditionalTypes(Section section, string type, Plugins plugins)
@@ -215,21 +200,6 @@ public static class SettingsReader
         return clash is null
             ? types
             : throw section.Wrong(Key, $"gives this node {string.Join(" and ", clash)}; expected only one of them");
-    }
-
-    private static string LibvirtUri(Section section)
-    {
-        var uri = section.Text("uri");
-        return LibvirtSettings.Problem(uri) is { } problem ? throw section.Wrong("uri", $"is '{uri}', which {problem}") : uri;
-    }
-
-    private static string? LibvirtMigrationUri(Section section)
-    {
-        const string Key = "migration-uri";
-        if (section.IsOff(Key))
-            return null;
-        var uri = section.Text(Key);
-        return LibvirtSettings.MigrationProblem(uri) is { } problem ? throw section.Wrong(Key, $"is '{uri}', which {problem}") : uri;
     }
 
     // A later daemon finds the guests of an earlier one there, wherever it is started from.
@@ -252,12 +222,6 @@ public static class SettingsReader
         var downtime = section.Duration("downtime", TimeSpan.FromMilliseconds(1), Hour);
         return section.DurationOrAuto("max-downtime", downtime, TimeSpan.FromMinutes(30))
             ?? (downtime == new MigrationLimits().Downtime ? TimeSpan.FromSeconds(3) : null);
-    }
-
-    private static ImmutableList<string> Command(Section exec)
-    {
-        var command = exec.Texts("command");
-        return command.IsEmpty ? throw exec.Wrong("command", "is empty; expected a program and its arguments") : command;
     }
 
     private static ImmutableSortedDictionary<string, ImmutableList<string>> HealthCommands(Section health)

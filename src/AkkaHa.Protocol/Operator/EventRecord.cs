@@ -117,6 +117,9 @@ public static class EventKinds
     /// <summary>The disks of a guest that two nodes had run were looked at.</summary>
     public const string DisksChecked = "disks-checked";
 
+    /// <summary>A node runs other settings than its files have, or than other nodes do.</summary>
+    public const string ConfigDrift = "config-drift";
+
     /// <summary>An operator gave a command.</summary>
     public const string OperatorCommand = "operator-command";
 
@@ -243,6 +246,7 @@ public static class EventKinds
             SplitBrain,
             DisksChecked,
             OperatorCommand,
+            ConfigDrift,
             ResourceThawed,
             GuestHealthy,
             GuestUnhealthy,

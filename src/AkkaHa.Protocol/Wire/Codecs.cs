@@ -17,6 +17,7 @@ internal static class Codecs
         .. StateLogCodecs.All,
         ReplicaImageCodec.Codec,
         .. QuorumCodecs.All,
+        .. ConfigMapping.Codecs,
         .. LeaseMapping.Codecs,
         .. StorageMapping.Codecs,
         .. HealthMapping.Codecs,

@@ -86,7 +86,12 @@ internal static class QuorumCommands
             var made = make(parsed);
             return async (client, endpoint, _) =>
             {
+                var warning = made is ChangeVoter { Change: VoterChange.Remove, Node: var leaving }
+                    ? RosterCommands.SpareVoteWarning(await client.Quorum(endpoint, StatusCommand.Timeout).ConfigureAwait(false), leaving)
+                    : null;
                 await OperatorCommand.Tell(client.Change(endpoint, made, StatusCommand.Timeout)).ConfigureAwait(false);
+                if (warning is not null)
+                    await Console.Error.WriteLineAsync(warning).ConfigureAwait(false);
                 return ExitCodes.Ok;
             };
         });

@@ -17,10 +17,10 @@ internal static class ToleranceCheck
     /// <param name="state">What its daemon has saved; null if it has no permit.</param>
     public static IEnumerable<Finding> Of(NodeSettings settings, FreezeState? state)
     {
-        var (timing, ttl, watchdog) = (settings.Timing, settings.Lease.NodeTtl, settings.Watchdog);
+        var (timing, watchdog) = (settings.Timing, settings.Watchdog);
         var hasWatchdog = watchdog.Device is not null;
         var freezes = state is { IsPermitted: true };
-        var detected = timing.HeartbeatInterval + timing.AcceptablePause + timing.StableAfter;
+        var detected = Detection(timing);
         var silent = freezes ? Longer(timing.SilentGrace, detected) : detected;
         var daemon = freezes ? Longer(settings.ReturnGrace, silent) : detected;
 
@@ -41,8 +41,7 @@ internal static class ToleranceCheck
 
         if (hasWatchdog && state is not { IsUnconditional: true })
         {
-            var bound = settings.Lease.Bound(new LeaseTerms(ttl, watchdog.Timeout, IsArmed: true));
-            var took = freezes ? Longer(ttl, detected) + (2 * FreezeKeeper.Interval) + bound : bound;
+            var took = WatchdogFailover(settings, freezes);
             yield return new(false, $"Failover by watchdog starts about {Text(took)} after a power cut or a hang.");
         }
 
@@ -50,6 +49,30 @@ internal static class ToleranceCheck
             ? $"A node is declared lost after {Text(silent)} if cut off, and {Text(daemon)} if its daemon is down."
             : "A node that is alive but cut off is reported, and not fenced (akkaha.fencing.isolated-node).");
     }
+
+    /// <summary>What <c>akkaha.lease.node-ttl</c> trades, for a node that has not run yet.</summary>
+    public static IEnumerable<string> TradeOff(NodeSettings settings)
+    {
+        if (settings.Self.IsArbiter)
+            yield break;
+        var (ttl, freezes) = (Text(settings.Lease.NodeTtl), settings.Lease.Freezes);
+        yield return freezes
+            ? "Without quorum, guests keep running. The exception is a node with a watchdog (akkaha.watchdog.device): "
+                + $"if it loses its shared storages too, it kills its guests after {ttl}."
+            : $"Without quorum, this node kills its guests after {ttl} (akkaha.lease.on-quorum-loss).";
+        yield return $"Failover by watchdog starts about {Text(WatchdogFailover(settings, freezes))} after a power cut or "
+            + "a hang. A longer akkaha.lease.node-ttl rides out longer outages, and delays that failover.";
+    }
+
+    private static TimeSpan WatchdogFailover(NodeSettings settings, bool freezes)
+    {
+        var ttl = settings.Lease.NodeTtl;
+        var bound = settings.Lease.Bound(new LeaseTerms(ttl, settings.Watchdog.Timeout, IsArmed: true));
+        return freezes ? Longer(ttl, Detection(settings.Timing)) + (2 * FreezeKeeper.Interval) + bound : bound;
+    }
+
+    private static TimeSpan Detection(TimingSettings timing) =>
+        timing.HeartbeatInterval + timing.AcceptablePause + timing.StableAfter;
 
     private static Finding QuorumLoss(NodeSettings settings, FreezeState? state)
     {

@@ -21,7 +21,7 @@ internal static class NodeCommand
         var looked = ConfigOption.Create();
         var check = new Command("check", "Read a node's configuration, look at its fence devices and at what it names on this host, and say what is wrong; start and switch nothing.") { looked };
         check.SetAction((parsed, _) => CommandRunner.Run(() => Check(parsed.GetValue(looked)!)));
-        return new Command("node", "Check a node, announce its reboot, or replace its machine by a new one; and its daemon.") { run, check, MaintenanceCommands.Leave(), MaintenanceCommands.Stay(), MaintenanceCommands.Release(), MaintenanceCommands.Replace() };
+        return new Command("node", "Check, add or remove a node, announce its reboot, or replace its machine by a new one; and its daemon.") { run, check, MaintenanceCommands.Leave(), MaintenanceCommands.Stay(), MaintenanceCommands.Release(), MaintenanceCommands.Replace(), RosterCommands.Add(), RosterCommands.Remove() };
     }
 
     /// <summary>Says what is wrong with a configuration.</summary>

@@ -32,6 +32,10 @@ public sealed record TestedDevices
 
     private ImmutableSortedSet<DeviceUse> Suspected { get; init; } = [];
 
+    /// <summary>Forgets the devices that are no longer configured.</summary>
+    internal TestedDevices Keep(Func<DeviceUse, bool> isConfigured) =>
+        new() { Failing = [.. Failing.Where(isConfigured)], Suspected = [.. Suspected.Where(isConfigured)] };
+
     /// <summary>When they are tested again; null where the next regular test will do.</summary>
     /// <param name="afterDoubt">After how long one that has failed once is.</param>
     /// <param name="isAnyAway">Whether a node is away: only then crossed devices show.</param>

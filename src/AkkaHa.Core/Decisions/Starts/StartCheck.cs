@@ -58,7 +58,7 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
             !host.IsOnline ? OfOfflineHost(host, guest)
             : seen.Members.Contains(host.Name) ? OfMember(host, guest)
             : OfAbsentHost(host, guest));
-        var neverJoined = seen.Hosts.Addressable
+        var neverJoined = seen.Hosts.Addressable.Except(state.Roster.Removed)
             .Where(host => !state.Nodes.ContainsKey(host) && MayRunOnUnknownHost(guest))
             .SelectMany(host => WhileAnswering(host, guest, BlockerKind.HostNeverJoined));
         return known.Concat(neverJoined);

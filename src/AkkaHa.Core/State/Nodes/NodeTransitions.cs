@@ -213,7 +213,7 @@ internal static class NodeTransitions
     {
         var boot = report.Session.Boot;
         if (known is null)
-            return null;
+            return state.Roster.Removed.Contains(boot.Node) ? $"{boot.Node} was removed from the cluster." : null;
         if (!known.IsMachine(report.Identity))
             return $"{boot.Node}: its identity is not the pinned one; a clone of the node is not admitted.";
         if (known.HasMoved(report))

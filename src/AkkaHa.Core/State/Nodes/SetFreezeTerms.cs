@@ -18,7 +18,7 @@ public sealed record SetFreezeTerms(Session Session, FreezeTerms Terms) : LogCom
         if (node.Freeze?.Revision >= Terms.Revision)
             return new Applied(state, $"{Session.Node}: these or newer freeze terms are already committed.");
 
-        var slot = node.HeartbeatSlot > 0 ? node.HeartbeatSlot : state.Nodes.Values.Max(n => n.HeartbeatSlot) + 1;
+        var slot = node.HeartbeatSlot > 0 ? node.HeartbeatSlot : state.Roster.SlotFor(node.Name, state.Nodes.Values);
         // Voters count the bound again from here, which covers the last extension under the previous terms.
         return state.With(node with { Freeze = Terms, HeartbeatSlot = slot, TermsIndex = entry.Index });
     }

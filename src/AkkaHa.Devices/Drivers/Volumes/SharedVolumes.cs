@@ -22,7 +22,6 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
     private static readonly Dictionary<string, string?> Environment = new() { ["LC_ALL"] = "C", ["LANGUAGE"] = null, ["LVM_SUPPRESS_FD_WARNINGS"] = "1" };
 
-    private readonly string[] _groups = [.. storages.Where(s => s is { Type: StorageType.Lvm, IsShared: true }).Select(s => Path.TrimEndingDirectorySeparator(s.Path) + "/")];
     private readonly Lock _changing = new();
     private readonly Dictionary<ResourceId, string[]> _volumes = [];
     private readonly HashSet<ResourceId> _starting = [];
@@ -99,9 +98,12 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
         }
     }
 
+    private IEnumerable<string> Groups() => storages.Where(s => s is { Type: StorageType.Lvm, IsShared: true })
+        .Select(s => Path.TrimEndingDirectorySeparator(s.Path) + "/");
+
     private SemaphoreSlim TurnOf(ResourceId id) => _turns.GetOrAdd(id, _ => new SemaphoreSlim(1));
 
-    private string[] VolumesOf(IEnumerable<string> disks) => [.. disks.Where(disk => _groups.Any(group => disk.StartsWith(group, StringComparison.Ordinal))).Distinct()];
+    private string[] VolumesOf(IEnumerable<string> disks) => [.. disks.Where(disk => Groups().Any(group => disk.StartsWith(group, StringComparison.Ordinal))).Distinct()];
 
     private async Task<string?> ChangeAsync(string activation, string volume, CancellationToken cancellationToken)
     {

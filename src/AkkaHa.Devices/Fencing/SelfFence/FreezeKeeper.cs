@@ -25,12 +25,12 @@ public sealed class FreezeKeeper
     private static readonly TimeSpan FirstReadTimeout = TimeSpan.FromSeconds(3);
 
     private readonly Lock _lock = new();
-    private readonly FreezeSettings _settings;
     private readonly IFreezeStore _store;
     private readonly Func<TimeSpan> _bootTime;
     private readonly Dictionary<Guid, TimeSpan> _readAt = [];
     private readonly HashSet<NodeName> _capableVoters = [];
     private readonly TimeSpan _startedAt;
+    private volatile FreezeSettings _settings;
     private volatile FreezeState _state;
     private TimeSpan _leaseUntil;
     private TimeSpan _extendedUntil;
@@ -98,6 +98,16 @@ public sealed class FreezeKeeper
 
     private bool IsLeaseLate =>
         _leaseUntil - _bootTime() < _settings.Lease.NodeTtl - _settings.Lease.Renew - _settings.Lease.RoundTimeout;
+
+    /// <summary>Follows a change of the storages or fence devices. The next heartbeat proposes the new terms.</summary>
+    public void Reconfigure(FreezeSettings settings)
+    {
+        lock (_lock)
+        {
+            _settings = settings;
+            Save(_state);
+        }
+    }
 
     /// <summary>The CRM has sent a permit.</summary>
     public void Accept(FreezePermit permit)

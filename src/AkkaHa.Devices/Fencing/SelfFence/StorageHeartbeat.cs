@@ -14,7 +14,7 @@ public sealed class StorageHeartbeat(IEnumerable<IHeartbeatArea> areas, Func<Tim
     // A storage that stays down leaves the terms, or it would stop the guests of all others at the next loss of quorum.
     private static readonly TimeSpan DropAfter = TimeSpan.FromSeconds(30);
 
-    private readonly ImmutableArray<AreaChannel> _channels = [.. areas.Select(area => new AreaChannel(area, bootTime))];
+    private ImmutableArray<AreaChannel> _channels = [.. areas.Select(area => new AreaChannel(area, bootTime))];
     private readonly TimeSpan _startedAt = bootTime();
     private ImmutableDictionary<string, AreaHistory> _histories = ImmutableDictionary<string, AreaHistory>.Empty;
     private volatile CommittedDenials _denials = CommittedDenials.None;
@@ -66,6 +66,16 @@ public sealed class StorageHeartbeat(IEnumerable<IHeartbeatArea> areas, Func<Tim
             StorageRemaining = remaining < TimeSpan.Zero ? TimeSpan.Zero : remaining,
             HasEnded = In(terms).Any(area => area.HasEnded(boot, denial)),
         };
+    }
+
+    /// <summary>Follows a change of the storages.</summary>
+    public void Reconfigure(IReadOnlyCollection<string> removed, IEnumerable<IHeartbeatArea> added)
+    {
+        var isRemoved = _channels.ToLookup(channel => removed.Contains(channel.Area.Storage));
+        _channels = [.. isRemoved[false], .. added.Select(area => new AreaChannel(area, bootTime))];
+        ImmutableInterlocked.Update(ref _histories, all => all.RemoveRange(removed));
+        foreach (var channel in isRemoved[true])
+            channel.Area.Close();
     }
 
     /// <summary>Releases the storages.</summary>

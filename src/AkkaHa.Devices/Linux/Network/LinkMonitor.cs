@@ -14,7 +14,6 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
 {
     private static readonly TimeSpan RepairInterval = TimeSpan.FromSeconds(1);
 
-    private readonly LinkSettings _settings;
     private readonly HostRoutes _routes;
     private readonly TimeProvider _time;
     private readonly Action<string> _tell;
@@ -25,6 +24,8 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly long _origin;
     private readonly ProbePace _pace;
+    private volatile LinkSettings _settings;
+    private IReadOnlyDictionary<NodeName, LinkPair>? _nextPeers;
     private string? _lastProblem;
     private Task _running = Task.CompletedTask;
 
@@ -68,6 +69,9 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
         return monitor;
     }
 
+    /// <summary>Probes these nodes from the next round on.</summary>
+    public void SetPeers(IReadOnlyDictionary<NodeName, LinkPair> peers) => Volatile.Write(ref _nextPeers, peers);
+
     /// <inheritdoc />
     public bool Answers(NodeName node)
     {
@@ -100,7 +104,11 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
             if (!(isFirst ? pair.First : pair.Second).Equals(from))
                 continue;
             lock (_state)
-                _health[peer] = _health[peer].Heard(isFirst, Now, _settings.LinkTimeout);
+            {
+                if (_health.TryGetValue(peer, out var health))
+                    _health[peer] = health.Heard(isFirst, Now, _settings.LinkTimeout);
+            }
+
             return;
         }
     }
@@ -112,6 +120,8 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
         {
             while (true)
             {
+                if (Interlocked.Exchange(ref _nextPeers, null) is { } peers)
+                    await ChangePeersAsync(peers).ConfigureAwait(false);
                 if (opened is not { } last || Now - last >= RepairInterval)
                 {
                     Open();
@@ -134,6 +144,21 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
         {
             // Told to end.
         }
+    }
+
+    private async Task ChangePeersAsync(IReadOnlyDictionary<NodeName, LinkPair> peers)
+    {
+        var removed = _settings.Peers.Except(peers).ToList();
+        lock (_state)
+        {
+            removed.ForEach(peer => _health.Remove(peer.Key));
+            foreach (var peer in peers.Keys)
+                _health.TryAdd(peer, new LinkHealth(Now, LinkChoice.First));
+            _settings = _settings with { Peers = peers };
+        }
+
+        foreach (var (_, pair) in removed)
+            await _routes.LeadOverFirstAsync(pair, _stop.Token).ConfigureAwait(false);
     }
 
     private TimeSpan NextPause()

@@ -23,7 +23,6 @@ public sealed class NodeProbe : ILinkWitness, IAsyncDisposable
     // Names are looked up, and a lost socket is made anew, no more often than this.
     private static readonly TimeSpan RepairInterval = TimeSpan.FromSeconds(1);
 
-    private readonly NodeProbeSettings _settings;
     private readonly TimeProvider _time;
     private readonly ulong _nonce;
     private readonly ConcurrentDictionary<NodeName, IPEndPoint> _places = new();
@@ -31,6 +30,7 @@ public sealed class NodeProbe : ILinkWitness, IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly ProbePace _pace;
     private readonly long _started;
+    private volatile NodeProbeSettings _settings;
     private LinkProbe? _probe;
     private Task _running = Task.CompletedTask;
 
@@ -52,6 +52,14 @@ public sealed class NodeProbe : ILinkWitness, IAsyncDisposable
         var probe = new NodeProbe(settings, time, nonce);
         probe._running = probe.RunAsync();
         return probe;
+    }
+
+    /// <summary>Probes these nodes from now on.</summary>
+    public void SetPeers(IReadOnlyDictionary<NodeName, ProbeAddress> peers)
+    {
+        _settings = _settings with { Peers = peers };
+        foreach (var removed in _places.Keys.Except(peers.Keys))
+            _places.TryRemove(removed, out _);
     }
 
     /// <inheritdoc />

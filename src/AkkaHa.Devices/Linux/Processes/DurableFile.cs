@@ -36,7 +36,7 @@ internal static class DurableFile
     }
 
     // A rename or removal is on the disk only when its folder is.
-    private static void SyncFolderOf(string path)
+    public static void SyncFolderOf(string path)
     {
         var folder = Path.GetDirectoryName(path)!;
         var descriptor = LibC.Open(folder, LibC.OReadOnly | LibC.OCloseOnExec, 0);

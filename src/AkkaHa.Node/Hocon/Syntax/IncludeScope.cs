@@ -7,6 +7,9 @@ namespace AkkaHa.Node.Hocon.Syntax;
 /// <param name="Place">The path of the include within the including text; null if it stands in a list, whose items have no path.</param>
 internal sealed record IncludeScope(string? Source, string? Directory, IncludeScope? Including, IReadOnlyList<string>? Place)
 {
+    /// <summary>Reads an included file; null if it does not exist.</summary>
+    public Func<string, string?> ReadFile { get; init; } = Including?.ReadFile ?? SourceFile.ReadIfThere;
+
     /// <summary>What this text and its includes include, and is not there.</summary>
     public List<(SourcePosition Position, string File)> Missing { get; } = Including?.Missing ?? [];
 

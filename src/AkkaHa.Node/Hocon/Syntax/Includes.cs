@@ -32,7 +32,7 @@ internal static class Includes
             throw HoconParserException.At(statement.Position, $"\"{statement.Name}\" includes itself: {Chain(scope)} -> {file}.");
         try
         {
-            return SourceFile.ReadIfThere(file) is { } text
+            return scope.ReadFile(file) is { } text
                 ? DocumentParser.Parse(text, new IncludeScope(file, Path.GetDirectoryName(file), scope, path)).Assignments
                 : null;
         }

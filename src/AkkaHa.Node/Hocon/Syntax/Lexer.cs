@@ -70,6 +70,8 @@ internal sealed class Lexer
             ReadFixed(kind, 1);
         else
             ReadUnquoted();
+        if (_tokens is [.., { End: 0 } token])
+            token.End = _offset;
         return true;
     }
 

@@ -21,6 +21,9 @@ internal enum TokenKind
 /// <summary>A word of the grammar. For a quoted string and a substitution <paramref name="Text"/> is the content without quotes or braces.</summary>
 internal sealed record Token(TokenKind Kind, SourcePosition Position, string Text, bool IsOptional = false)
 {
+    /// <summary>The offset in the text that follows its last character.</summary>
+    public int End { get; set; }
+
     /// <summary>The token as an error message shows it.</summary>
     public string Describe() => Kind switch
     {

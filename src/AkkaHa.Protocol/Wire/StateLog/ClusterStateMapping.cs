@@ -14,6 +14,8 @@ internal static class ClusterStateMapping
             ClusterId = state.ClusterId.ToWire(),
             Configuration = state.Configuration?.ToWire(),
             AppliedIndex = state.AppliedIndex,
+            ConfigRevision = state.ConfigRevision == default ? null : ConfigMapping.Write(state.ConfigRevision),
+            Roster = ConfigMapping.Write(state.Roster),
             Restored = state.WasRestored,
             ExemptsHosts = state.ExemptsHosts,
         };
@@ -39,6 +41,8 @@ internal static class ClusterStateMapping
             ClusterId = ModelMapping.Uuid(wire.ClusterId),
             Configuration = wire.Configuration?.FromWire(),
             AppliedIndex = wire.AppliedIndex,
+            ConfigRevision = ConfigMapping.Read(wire.ConfigRevision),
+            Roster = ConfigMapping.Read(wire.Roster),
             WasRestored = wire.Restored,
             ExemptsHosts = wire.ExemptsHosts,
             Nodes = wire.Nodes.Select(FromWire).ToImmutableSortedDictionary(n => n.Name, n => n),

@@ -1,0 +1,99 @@
+using System.Net;
+using System.Net.Sockets;
+using AkkaHa.Cli.Commands;
+using AkkaHa.Core.Membership;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Host;
+using AkkaHa.Node.Hocon;
+using AkkaHa.Node.Reload;
+using AkkaHa.Node.Settings;
+using AkkaHa.Operator;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Cli.Setup;
+
+/// <summary>What a joining host says about itself, so that a running cluster can add it.</summary>
+internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn, string? Bmc, bool IsArbiter)
+{
+    /// <summary>This host's fully qualified name; null if it has none.</summary>
+    public static string? LocalFqdn()
+    {
+        try
+        {
+            var name = Dns.GetHostEntry(Dns.GetHostName()).HostName;
+            return name.Contains('.', StringComparison.Ordinal) && Uri.CheckHostName(name) == UriHostNameType.Dns
+                ? name
+                : null;
+        }
+        catch (SocketException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Null if only ssh knows the host by that name.</summary>
+    public static string? LocalAddressToward(string host)
+    {
+        try
+        {
+            return LocalAddress.Toward(host, SetupAnswers.Port);
+        }
+        catch (InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    public static string? HostName(string? text, string option) =>
+        text is null || Uri.CheckHostName(text) != UriHostNameType.Unknown
+            ? text
+            : throw new FormatException($"{option}: '{text}' is not a host name or an IP address.");
+
+    /// <summary>The options for the inviting node, quoted for its shell.</summary>
+    public IEnumerable<string> RemoteArguments()
+    {
+        (string Option, string? Value)[] options =
+        [
+            ("--invite", Node.Value), ("--address", Address), ("--fqdn", Fqdn),
+            ("--bmc", Bmc is null ? null : $"{Node}={Bmc}"), ("--arbiter", IsArbiter ? Node.Value : null),
+        ];
+        return options.Where(each => each.Value is not null)
+            .Select(each => $"{each.Option} '{each.Value!.Replace("'", "'\\''", StringComparison.Ordinal)}'");
+    }
+
+    /// <summary>Adds the node on all nodes. Standard output is left to the invitation.</summary>
+    public async Task AddTo(NodeSettings cluster)
+    {
+        var entries = string.Join('\n', Entries(cluster));
+        var endpoint = NodeEndpoint.Of(cluster);
+        await using var client = OperatorClient.Start(endpoint);
+        var shown = await client.ShowConfig(endpoint).ConfigureAwait(false);
+        var change = new ChangeConfig { Text = $"{shown.Text.TrimEnd()}\n{entries}\n", BasedOn = shown.Revision };
+        if (ConfigCommand.Print(await client.ChangeConfig(endpoint, change).ConfigureAwait(false), Console.Error) != 0)
+            throw new OperatorException($"Not all nodes know {Node} yet. Fix that, and run the same command again.");
+        if (Bmc is null && !IsArbiter)
+            await Console.Error.WriteLineAsync($"!!  {Node} has no fence device. Add one: akkaha config edit").ConfigureAwait(false);
+    }
+
+    private IEnumerable<string> Entries(NodeSettings cluster)
+    {
+        if (Address is null)
+            throw new FormatException($"{Node} is not one of {string.Join(", ", cluster.Nodes.Keys)}. To add it, give --address.");
+        var role = IsArbiter ? "role = arbiter" : cluster.Voters.Count < Configuration.MaxVoters ? "votes = 1" : "votes = 0";
+        var address = Conversions.Quoted(FormattableString.Invariant($"{Address}:{cluster.Self.Port}"));
+        yield return $"akkaha.nodes.{Node} {{ address = {address}, {role} }}";
+        if (Bmc is null)
+            yield break;
+        var model = cluster.FenceDevices.Values.OfType<FenceDeviceSettings.Ipmi>().FirstOrDefault()
+            ?? throw new FormatException("--bmc copies the login of another BMC, and the cluster has none. "
+                + "Join without it, then add the device with 'akkaha config edit'.");
+        var values = SettingsDiff.Values(cluster);
+        var login =
+            from key in (string[])["user", "password-file", "privilege"]
+            let value = values.GetValueOrDefault($"akkaha.fencing.devices.{model.Name}.{key}")
+            where value is not null
+            select $", {key} = {Conversions.Quoted(value.GetString())}";
+        yield return $"akkaha.fencing.devices.bmc-{Node} {{ type = ipmi, host = {Conversions.Quoted(Bmc)}{string.Concat(login)} }}";
+        yield return $"akkaha.fencing.nodes.{Node} = [[bmc-{Node}]]";
+    }
+}

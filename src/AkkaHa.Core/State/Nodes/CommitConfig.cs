@@ -1,0 +1,53 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Log;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Core.State;
+
+/// <summary>Names one version of the shared configuration files. The default value precedes the first one.</summary>
+/// <param name="Generation">The generation of the votes, so that the side that an operator kept wins.</param>
+/// <param name="Number">Counts the changes.</param>
+/// <param name="Id">Tells concurrent proposals apart. It is random, because a hash would reveal weak secrets.</param>
+public readonly record struct ConfigRevision(long Generation, long Number, Guid Id)
+{
+    /// <summary>Whether it replaces the other one.</summary>
+    public bool IsAfter(ConfigRevision other) =>
+        (Generation, Number, Id).CompareTo((other.Generation, other.Number, other.Id)) > 0;
+}
+
+/// <summary>The part of a configuration change that concerns the cluster's state.</summary>
+public sealed record ConfigChange(
+    ImmutableList<AddNode> AddedNodes, ImmutableList<NodeName> RemovedNodes, ImmutableList<string> RemovedStorages)
+{
+    /// <summary>Why the cluster cannot do without something that is removed; null if it can.</summary>
+    public string? Refusal(ClusterState state)
+    {
+        if (RemovedNodes.FindAll(state.KnowsNode) is [var node, ..])
+            return $"{node} is still part of the cluster. Remove it with: akkaha node remove {node}";
+        var inUse =
+            from guest in state.Resources.Values
+            where !guest.Removed
+            from disk in guest.Definition.Disks.Concat(guest.Running.Disks)
+            where RemovedStorages.Contains(disk.Storage)
+            select $"Storage {disk.Storage} holds a disk of {guest.Id}, so it cannot be removed or get another path. "
+                + "Move the disk or remove the guest first.";
+        return inUse.FirstOrDefault();
+    }
+}
+
+/// <summary>Makes staged configuration files current. They hold secrets, so they stay out of the log.</summary>
+public sealed record CommitConfig(ConfigRevision Revision, ConfigChange Change) : LogCommand
+{
+    /// <inheritdoc />
+    public override string Describe() =>
+        FormattableString.Invariant($"configuration revision {Revision.Number} is applied");
+
+    internal Applied Apply(ClusterState state)
+    {
+        if (Revision.Number <= state.ConfigRevision.Number)
+            return new(state, "The configuration was changed in the meantime. Check 'akkaha config diff' and retry.");
+        return Change.Refusal(state) is { } refusal
+            ? new Applied(state, refusal)
+            : Change.AddedNodes.Aggregate(state with { ConfigRevision = Revision }, (next, add) => add.Apply(next));
+    }
+}

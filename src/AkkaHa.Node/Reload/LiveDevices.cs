@@ -1,0 +1,62 @@
+using System.Collections.Immutable;
+using AkkaHa.Cluster;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Events;
+using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Storage;
+using AkkaHa.Node.Settings;
+
+namespace AkkaHa.Node.Reload;
+
+/// <summary>The devices that follow a reload. Those whose settings stay the same are kept, with what they know.</summary>
+internal sealed class LiveDevices : IAlert
+{
+    private readonly DeviceFactory _devices;
+    private readonly TimeProvider _time;
+    private volatile IAlert? _alert;
+
+    public LiveDevices(NodeSettings settings, DeviceFactory devices, TimeProvider time)
+    {
+        (Settings, _devices, _time, _alert) = (settings, devices, time, devices.Alert(settings));
+        Probes = devices.StorageProbes(settings);
+        Fences = IdentifiedDevice.InLevels(devices.FenceLevels(settings), Owners, time);
+    }
+
+    public NodeSettings Settings { get; private set; }
+
+    public PowerOwners Owners { get; } = new();
+
+    public ImmutableList<IStorageProbe> Probes { get; private set; }
+
+    public ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> Fences { get; private set; }
+
+    public LiveList<StorageDefinition> OwnStorages => new(() => Probes.Select(probe => probe.Storage));
+
+    public LiveList<StorageDefinition> AllStorages => new(() => Settings.Storages.Values.Select(s => s.Definition));
+
+    public bool Tells(string kind) => _alert?.Tells(kind) == true;
+
+    public Task<string?> RaiseAsync(NodeName node, StoredEvent happened) =>
+        _alert?.RaiseAsync(node, happened) ?? Task.FromResult<string?>(null);
+
+    /// <summary>Creates all devices before it replaces any, so that a failure changes nothing.</summary>
+    /// <returns>Whether the fence devices are new.</returns>
+    public bool Reload(NodeSettings next)
+    {
+        var hasNewFences = SettingsDiff.Section(Settings, "akkaha.fencing") != SettingsDiff.Section(next, "akkaha.fencing");
+        var fences = hasNewFences ? IdentifiedDevice.InLevels(_devices.FenceLevels(next), Owners, _time) : Fences;
+        var probes = _devices.StorageProbes(next).ConvertAll(probe => Probes.Find(p => p.Storage == probe.Storage) ?? probe);
+        _alert = _devices.Alert(next);
+        (Settings, Fences, Probes) = (next, fences, probes);
+        return hasNewFences;
+    }
+
+    public NodeContext AddTo(NodeContext context) => context with
+    {
+        Alert = this,
+        Storages = Probes,
+        PowerOwners = Owners,
+        Faults = _devices.Faults(Settings),
+        HostProbe = _devices.HostProbe(Settings),
+    };
+}
