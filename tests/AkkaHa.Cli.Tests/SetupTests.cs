@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Cli.Setup;
 using AkkaHa.Node.Settings;
 
@@ -23,7 +24,8 @@ public sealed class SetupTests : IDisposable
         Assert.Contains("on pve2:  akkaha setup --join pve1", made.Output, StringComparison.Ordinal);
         Assert.Contains("shared storage: The storage nfs-vm is not there: /mnt/vm is not mounted", made.Output, StringComparison.Ordinal);
         Assert.Contains("akkaha drill run power-off pve3", made.Output, StringComparison.Ordinal);
-        var invitation = await Akkaha.Run(_scratch.Folder, "setup", "--folder", first, "--invite", "pve2");
+        Assert.Contains("it kills its guests after 7 s", made.Output, StringComparison.Ordinal);
+        var invitation = await Akkaha.Run(_scratch.Folder, "setup", "--folder", first, "--invite", "pve2", "--fqdn", "pve2.example.org");
         Assert.True(invitation.ExitCode == 0, invitation.Error);
         // Also for a node whose certificate lies here, as that of the node that is asked.
         Assert.True((await Akkaha.Run(_scratch.Folder, "setup", "--folder", first, "--invite", "pve1")).ExitCode == 0);
@@ -43,6 +45,8 @@ public sealed class SetupTests : IDisposable
         Assert.Equal("/mnt/vm", node.Storages["nfs-vm"].Definition.MountPoint);
         Assert.Equal("it's \"secret\"", File.ReadAllText(Path.Combine(second, "secrets", "power-switches")));
         Assert.True(File.Exists(node.Tls!.Certificate));
+        using var certificate = X509CertificateLoader.LoadPkcs12FromFile(node.Tls.Certificate, null);
+        Assert.True(certificate.MatchesHostname("pve2.example.org"));
         Assert.False(Directory.Exists(Path.Combine(second, "authority")), "the key of the authority stays on the first node");
     }
 

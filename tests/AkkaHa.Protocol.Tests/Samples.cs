@@ -183,6 +183,8 @@ internal static class Samples
         LeftOut = [_pve1],
         WasRestored = true,
         Guards = ImmutableSortedDictionary<NodeName, GuardRecord>.Empty.Add(_pve1, new GuardRecord("machine-1", [-1, 2])),
+        ConfigRevision = ConfigSamples.Revision,
+        Roster = ConfigSamples.Roster,
         ExemptsHosts = true,
         Nodes = ImmutableSortedDictionary<NodeName, NodeRecord>.Empty.Add(_pve1, new NodeRecord(_pve1, "machine-1", NodeCondition.Lost)
         {
@@ -335,6 +337,7 @@ internal static class Samples
         new ForgetReturn(_vm),
         new ReleaseNode(_pve1),
         new ReplaceMachine(_pve1),
+        .. ConfigSamples.Commands,
         new SetArmed(false, "a switch is replaced"),
         new SetArmed(true, "the switch is replaced") { Unwatched = [_vm], AsksTwice = true },
         new DeclareSplit(_vm, [_session, _session]) { EndsMigration = true },
@@ -441,6 +444,7 @@ internal static class Samples
         },
         new PromiseRequest(_pve1, 77, 3, new ConfigurationVersion(2, 11)),
         InitCluster.Instance,
+        .. ConfigSamples.Messages,
         new ChangeVoter(VoterChange.Replace, _pve2),
         new ForceExpected(1, [_pve2], true) { IsForced = true, Disarms = true },
         QuorumRequest.Instance,

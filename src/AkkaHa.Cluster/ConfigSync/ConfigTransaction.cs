@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Cluster.Membership;
+using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.ConfigSync;
@@ -59,7 +60,9 @@ internal sealed class ConfigTransaction : UntypedActor
             var commit = new Submit(new CommitConfig(revision, proposal.Change)) { By = _request.By };
             if (Refusal(staged, proposal.Base) is { } refusal)
                 Finish(refusal with { Reason = $"{refusal.Reason}\nNothing was changed." });
-            else if (_request.IsDryRun || staged.TrueForAll(result => result.Changes.IsEmpty))
+            else if (_request.IsDryRun)
+                Preview(proposal.Change, new ConfigReport(null, staged, _absent));
+            else if (staged.TrueForAll(result => result.Changes.IsEmpty))
                 Finish(new ConfigReport(null, staged, _absent));
             else
                 AskCrm<CommandAccepted>(commit, _ => Install(revision, staged));
@@ -77,6 +80,15 @@ internal sealed class ConfigTransaction : UntypedActor
         return staged.Exists(result => result.Revision.IsAfter(basis))
             ? new($"{_node.Self} is catching up with a newer configuration. Try again in a few seconds.")
             : null;
+    }
+
+    private void Preview(ConfigChange change, ConfigReport report)
+    {
+        SetReceiveTimeout(_node.Times.StatusTimeout);
+        Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(ReplicaStatusRequest.Instance);
+        Become(answer => Finish(answer is ReplicaStatus replica && change.Refusal(replica.Committed) is { } reason
+            ? new CommandRefused(reason) { IsInputWrong = true }
+            : report));
     }
 
     private void Install(ConfigRevision revision, ImmutableList<NodeConfigResult> staged) =>

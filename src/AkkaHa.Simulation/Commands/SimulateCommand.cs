@@ -114,6 +114,7 @@ internal static class SimulateCommand
             Vms = parsed.GetValue(_vms) is { } vms ? InRange(vms, "--vms", 1, 1000) : null,
             SafetySeconds = parsed.GetValue(_hours) is { } hours ? hours * 3600 : (parsed.GetValue(_minutes) ?? 5) * 60,
             Faults = Kinds(parsed.GetValue(_faults)),
+            ChangesConfig = true,
         };
         if (parsed.GetValue(_seed) is { } seed)
         {

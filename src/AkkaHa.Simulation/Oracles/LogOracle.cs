@@ -47,6 +47,8 @@ internal sealed class LogOracle(OracleBoard board)
     /// </summary>
     public NodeName? LosesVote { get; set; }
 
+    private NodeName? Leaving => LosesVote ?? board.State.Roster.Removed.Select(node => (NodeName?)node).FirstOrDefault();
+
     public int Proofs { get; private set; }
 
     public int Epochs => _epochs.Count;
@@ -165,7 +167,7 @@ internal sealed class LogOracle(OracleBoard board)
         {
             if (mirror[index] is not { } entry || entry.Epoch != epoch)
                 return;
-            if (!HasMajority(voters, index, epoch) && !(LosesVote is { } leaving && HasMajority(voters.Remove(leaving), index, epoch)))
+            if (!HasMajority(voters, index, epoch) && !(Leaving is { } leaving && HasMajority(voters.Remove(leaving), index, epoch)))
                 continue;
             for (var next = _committed.Count; next <= index; next++)
                 Commit(mirror[next] ?? throw new InvalidOperationException(FormattableString.Invariant($"the journal of a voter has a gap at {next}")));

@@ -42,6 +42,7 @@ public sealed class Run
     private readonly MajorityLoss _majorityLoss;
     private readonly DiskRestore _diskRestore;
     private readonly Rollback _rollback;
+    private readonly ConfigChanges _config;
     private readonly Chance _chance;
     private string _missing = "";
     private bool _isHealed;
@@ -62,6 +63,7 @@ public sealed class Run
                 HasPdus = plan.HasPdus,
                 HasSbd = plan.HasSbd,
                 HasStorage = plan.HasStorage,
+                SharesConfig = plan.Operator.Any(ConfigChanges.IsStep),
                 SourcesEndEarly = plan.SourcesEndEarly,
                 StartsByCommand = plan.StartsByCommand,
                 HasManualTools = plan.HasManualTools,
@@ -81,6 +83,7 @@ public sealed class Run
         _diskRestore = new DiskRestore(_world, new Chance(plan.Seed, "restore")) { Disarms = plan.RestoresDisarmed };
         _majorityLoss = new MajorityLoss(_world, _operator, new Chance(plan.Seed, "majority loss"));
         _rollback = new Rollback(_world, _operator, _diskRestore, _majorityLoss, new Chance(plan.Seed, "rollback"));
+        _config = new ConfigChanges(_world, new Chance(plan.Seed, "configuration changes"));
     }
 
     /// <summary>Carries a plan out.</summary>
@@ -151,6 +154,12 @@ public sealed class Run
             return false;
         }
 
+        if (_config.Unsettled() is { } unsettled)
+        {
+            _missing = unsettled;
+            return false;
+        }
+
         // Looked at ten times a second: with hundreds of VMs on dozens of nodes, nothing may be searched for each of them.
         var resources = status.Resources.ToDictionary(r => r.Id);
         var running = _world.Machines.Values.SelectMany(m => m.Guests.Values.Where(g => g.State == RunState.Running), (m, g) => (g.Id, m.Name)).ToLookup(g => g.Id, g => g.Name);
@@ -199,6 +208,9 @@ public sealed class Run
             "only-vote" => () => _rollback.TakeVotes(node),
             "backup" => () => _rollback.BackUp(node),
             "roll-back" => () => _rollback.Begin(node),
+            "config" => () => _config.Apply(node, rejectedBy: null),
+            "bad-config" => () => _config.Apply(node, To()),
+            "remove-node" => () => _config.Remove(To()),
             "by-hand" => () => _byHand.Move(Id(), To()),
             "by-hand-ignored" => () => _byHand.MoveIgnored(node, Id(), To()),
             "start-by-hand" => () => _byHand.Start(node, Id(), To()),

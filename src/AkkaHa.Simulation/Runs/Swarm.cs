@@ -16,6 +16,9 @@ public sealed record SwarmOptions
     /// <summary>How many VMs.</summary>
     public int? Vms { get; init; }
 
+    /// <summary>Whether some runs also change the configuration and the set of nodes.</summary>
+    public bool ChangesConfig { get; init; }
+
     /// <summary>How long faults happen.</summary>
     public double SafetySeconds { get; init; } = 300;
 
@@ -80,6 +83,8 @@ public static class Swarm
     /// <summary>The plan of a seed.</summary>
     public static RunPlan Draw(long seed, SwarmOptions options)
     {
+        if (options.ChangesConfig)
+            return ConfigChanges.AddTo(Draw(seed, options with { ChangesConfig = false }));
         var chance = new Chance(seed, "swarm");
         var isLarge = new Chance(seed, "size").Is(ShareOfLarge);
         var nodes = options.Nodes ?? (isLarge ? LargeNodes : chance.Of([2, 3, 3, 3, 5, 5, 7]));

@@ -1,10 +1,13 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Cluster;
+using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Node;
+using AkkaHa.Node.Reload;
+using AkkaHa.Node.Settings;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.Engine;
 using AkkaHa.Simulation.Network;
@@ -24,6 +27,8 @@ internal sealed class Daemon
     private readonly SimulatedProcess _process;
     private readonly Coroutines _devices;
     private readonly SimulatedLeaseGuard _leaseGuard;
+    private readonly ConfigStore? _store;
+    private NodeContext? _context;
     private ActorSystem? _system;
     private IActorRef? _operator;
     private bool _stopping;
@@ -35,12 +40,16 @@ internal sealed class Daemon
         _devices = new Coroutines(_process);
         VmHost = new SimulatedVmHost(machine, _devices);
         var settings = machine.World.Configuration.SettingsOf(machine.Name);
+        Settings = machine.World.Settings.SharesConfig ? machine.Config.Load() : settings;
+        _store = machine.World.Settings.SharesConfig ? new ConfigStore(Settings, machine.Config) : null;
         var hasWatchdog = settings.Watchdog.Device is not null && !settings.Self.IsArbiter;
         if (hasWatchdog)
             machine.Watchdog.Arm(settings.Watchdog.Timeout);
         _leaseGuard = new SimulatedLeaseGuard(
             machine, VmHost, _devices, new LeaseTerms(settings.Lease.NodeTtl, hasWatchdog ? settings.Watchdog.Timeout : TimeSpan.Zero, hasWatchdog));
     }
+
+    public NodeSettings Settings { get; private set; }
 
     public SimulatedVmHost VmHost { get; }
 
@@ -59,6 +68,14 @@ internal sealed class Daemon
 
     /// <summary>Something that this process does later, if it lives then.</summary>
     public void After(TimeSpan delay, Action<Coroutines> action) => _devices.After(delay, () => action(_devices));
+
+    public void Reload(NodeSettings settings)
+    {
+        (Settings, _context) = (settings, Context(settings));
+        _system?.EventStream.Publish(new SettingsReloaded(HasNewFenceDevices: true));
+    }
+
+    public void EndIncarnation() => CoordinatedShutdown.Get(_system!).Run(CoordinatedShutdown.ClrExitReason.Instance);
 
     public void Kill() => _process.Kill();
 
@@ -123,26 +140,15 @@ internal sealed class Daemon
         if (_stopping)
             return;
         var world = _machine.World;
-        var settings = world.Configuration.SettingsOf(_machine.Name);
-        var node = NodeContexts.Of(settings, new NodeMachine(
-            _machine.Boot, _machine.BoottimeNanos, _machine.Identity, VmHost, _leaseGuard, "simulated", FenceLevels(),
-            _machine.Chance.NextGuid, () => (long)(_machine.Chance.NextBits() >> 1))) with
+        if (_store is not null && _machine.Config.IsRetired)
         {
-            MigratesLive = true,
-            Migration = settings.Hypervisor.Migration,
-            MigrationDeadline = MigrationDeadline,
-            SystemUuid = _machine.SystemUuid,
-            HasManualTools = world.Settings.HasManualTools,
-            Witness = new SimulatedLinkWitness(_machine, settings.Timing.AcceptablePause),
-            HostProbe = new SimulatedHostProbe(_machine, _devices),
-            DiskSight = new SimulatedDiskSight(_machine, _devices),
-            Faults = new SimulatedNodeFaults(_machine),
-            Alert = new SimulatedAlert(world, settings.Alerts!.Events),
-        };
-        if (world.Settings.HasStorage)
-            node = node with { Storages = [new SimulatedStorageProbe(_machine, _devices)] };
-        if (world.Settings.EntriesPerMessage is { } entries)
-            node = node with { Log = node.Log with { MaxEntriesPerMessage = entries } };
+            _devices.After(IncarnationPause, StartIncarnation);
+            return;
+        }
+
+        var node = _context = Context(Settings);
+        if (_store is not null)
+            node = node with { ConfigStore = _store, Reloaded = () => _context };
         try
         {
             var setup = BootstrapSetup.Create().WithConfig(world.Configuration.Of(_machine.Name))
@@ -166,6 +172,31 @@ internal sealed class Daemon
         _operator = system.ActorOf(Props.Create(() => new OperatorEndpoint()), "operator");
         system.WhenTerminated.ContinueWith(
             _ => Ended(system), CancellationToken.None, TaskContinuationOptions.None, _process.TaskScheduler);
+    }
+
+    private NodeContext Context(NodeSettings settings)
+    {
+        var world = _machine.World;
+        var node = NodeContexts.Of(settings, new NodeMachine(
+            _machine.Boot, _machine.BoottimeNanos, _machine.Identity, VmHost, _leaseGuard, "simulated", FenceLevels().RemoveRange(world.Machines.Keys.Except(settings.Nodes.Keys)),
+            _machine.Chance.NextGuid, () => (long)(_machine.Chance.NextBits() >> 1))) with
+        {
+            MigratesLive = true,
+            Migration = settings.Hypervisor.Migration,
+            MigrationDeadline = MigrationDeadline,
+            SystemUuid = _machine.SystemUuid,
+            HasManualTools = world.Settings.HasManualTools,
+            Witness = new SimulatedLinkWitness(_machine, settings.Timing.AcceptablePause),
+            HostProbe = new SimulatedHostProbe(_machine, _devices),
+            DiskSight = new SimulatedDiskSight(_machine, _devices),
+            Faults = new SimulatedNodeFaults(_machine),
+            Alert = new SimulatedAlert(world, settings.Alerts!.Events),
+        };
+        if (world.Settings.HasStorage)
+            node = node with { Storages = [new SimulatedStorageProbe(_machine, _devices)] };
+        if (world.Settings.EntriesPerMessage is { } entries)
+            node = node with { Log = node.Log with { MaxEntriesPerMessage = entries } };
+        return node;
     }
 
     private void Ended(ActorSystem system)

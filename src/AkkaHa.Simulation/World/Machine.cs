@@ -114,6 +114,8 @@ internal sealed class Machine
 
     public SimulatedFreezeStore FreezeStore { get; } = new();
 
+    public SimulatedConfigHost Config => field ??= new(this);
+
     public bool StartsFail { get; set; }
 
     public bool StopsHang { get; set; }

@@ -22,6 +22,7 @@ internal sealed class WorldConfiguration
     private const int Port = 4400;
 
     private readonly SortedDictionary<NodeName, (NodeSettings Settings, Config Akka)> _nodes = [];
+    private readonly WorldSettings _world;
     private ImmutableSortedSet<NodeName> _withoutCrm = [];
 
     public WorldConfiguration(WorldSettings world)
@@ -30,22 +31,11 @@ internal sealed class WorldConfiguration
         var voters = world.Nodes.OrderByDescending(world.Arbiters.Contains).ThenBy(n => n.Value.Length).ThenBy(n => n).Take(Configuration.MaxVoters).ToHashSet();
         var nodes = string.Join('\n', world.Nodes.Select(n => string.Create(
             CultureInfo.InvariantCulture, $"{n} {{ address = \"{n}:{Port}\"{(world.Live is null ? $", votes = {(voters.Contains(n) ? 1 : 0)}{(world.Arbiters.Contains(n) ? ", role = arbiter" : "")}" : "")} }}")));
+        (_world, SharedText) = (world, $"akkaha.nodes {{\n{nodes}\n}}\n");
         var plugins = Plugins(world);
         foreach (var name in world.Nodes)
         {
-            var own = HoconConfigurationFactory.ParseString($$"""
-                {{world.OwnFile}}
-                akkaha {
-                  node = {{name}}
-                  data-directory = /nowhere
-                  alerts.command = ["/bin/true"]
-                  nodes { {{nodes}} }
-                  # Hosts boot within some seconds here.
-                  timing.boot-grace = 20s
-                  host.guest-memory = {{world.MemoryOf.GetValueOrDefault(name, world.MemoryMib).ToString(CultureInfo.InvariantCulture)}}MiB
-                  {{world.NodeConfiguration}}
-                }
-                """);
+            var own = HoconConfigurationFactory.ParseString(NodeText(name, SharedText));
             var settings = SettingsReader.Read(world.Live is null ? own : own.WithFallback(world.Live), "the simulation");
             _nodes[name] = (settings, plugins.WithFallback(Engine).WithFallback(AkkaConfiguration.Of(settings)).WithFallback(References));
         }
@@ -86,6 +76,22 @@ internal sealed class WorldConfiguration
         .WithFallback(Akka.Persistence.Persistence.DefaultConfig())
         .WithFallback(ConfigurationFactory.FromResource<Akka.Cluster.Cluster>("Akka.Cluster.Configuration.Cluster.conf"))
         .WithFallback(ConfigurationFactory.FromResource<Akka.Remote.RemoteSettings>("Akka.Remote.Configuration.Remote.conf"));
+
+    public string SharedText { get; }
+
+    public string NodeText(NodeName name, string shared) => $$"""
+        {{_world.OwnFile}}
+        {{shared}}
+        akkaha {
+          node = {{name}}
+          data-directory = /nowhere
+          alerts.command = ["/bin/true"]
+          # Hosts boot within some seconds here.
+          timing.boot-grace = 20s
+          host.guest-memory = {{_world.MemoryOf.GetValueOrDefault(name, _world.MemoryMib).ToString(CultureInfo.InvariantCulture)}}MiB
+          {{_world.NodeConfiguration}}
+        }
+        """;
 
     public NodeSettings SettingsOf(NodeName node) => _nodes[node].Settings;
 

@@ -31,6 +31,9 @@ internal sealed record WorldSettings
     /// <summary>Whether machines have mailboxes on SBD disks, through which they can be told to end themselves, as the last level.</summary>
     public bool HasSbd { get; init; }
 
+    /// <summary>Whether the nodes manage their configuration files.</summary>
+    public bool SharesConfig { get; init; }
+
     /// <summary>Whether the machines look at the storage that the disks are on.</summary>
     public bool HasStorage { get; init; }
 
