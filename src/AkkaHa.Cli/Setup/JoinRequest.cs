@@ -72,14 +72,17 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
         if (ConfigCommand.Print(await client.ChangeConfig(endpoint, change).ConfigureAwait(false), Console.Error) != 0)
             throw new OperatorException($"Not all nodes know {Node} yet. Fix that, and run the same command again.");
         if (Bmc is null && !IsArbiter)
-            await Console.Error.WriteLineAsync($"!!  {Node} has no fence device. Add one: akkaha config edit").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"!!  {Node} has no fence device. Add one: akkaha config edit")
+                .ConfigureAwait(false);
     }
 
     private IEnumerable<string> Entries(NodeSettings cluster)
     {
         if (Address is null)
-            throw new FormatException($"{Node} is not one of {string.Join(", ", cluster.Nodes.Keys)}. To add it, give --address.");
-        var role = IsArbiter ? "role = arbiter" : cluster.Voters.Count < Configuration.MaxVoters ? "votes = 1" : "votes = 0";
+            throw new FormatException(
+                $"{Node} is not one of {string.Join(", ", cluster.Nodes.Keys)}. To add it, give --address.");
+        var role =
+            IsArbiter ? "role = arbiter" : cluster.Voters.Count < Configuration.MaxVoters ? "votes = 1" : "votes = 0";
         var address = Conversions.Quoted(FormattableString.Invariant($"{Address}:{cluster.Self.Port}"));
         yield return $"akkaha.nodes.{Node} {{ address = {address}, {role} }}";
         if (Bmc is null)

@@ -146,7 +146,8 @@ public sealed class ConfigActor : ReceiveActor, IWithTimers
             Report();
         }));
 
-    private void Answer<T>(IActorRef asker, Func<T> work) => _store.RunAsync(work).PipeTo(asker, Self, failure: Refused);
+    private void Answer<T>(IActorRef asker, Func<T> work) =>
+        _store.RunAsync(work).PipeTo(asker, Self, failure: Refused);
 
     private NodeConfigResult Failed(Exception cause) => new(_node.Self, default) { Error = Reason(cause) };
 

@@ -9,7 +9,9 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.ConfigSync;
 
-/// <summary>One change of the shared files: every reachable node stages them, the log commits, the nodes install.</summary>
+/// <summary>
+/// One change of the shared files: every reachable node stages them, the log commits, the nodes install.
+/// </summary>
 /// <remarks>If this actor dies after the commit, the nodes learn of it from the CRM.</remarks>
 internal sealed class ConfigTransaction : UntypedActor
 {
@@ -21,15 +23,13 @@ internal sealed class ConfigTransaction : UntypedActor
     private readonly MembershipView _view;
     private readonly ChangeConfig _request;
     private readonly IActorRef _asker;
-    private readonly ImmutableSortedSet<NodeName> _participants;
-    private readonly ImmutableList<NodeName> _absent;
+    private ImmutableSortedSet<NodeName> _participants = [];
+    private ImmutableList<NodeName> _absent = [];
 
-    public ConfigTransaction(NodeContext node, IActorRef crm, MembershipView view, ChangeConfig request, IActorRef asker)
+    public ConfigTransaction(
+        NodeContext node, IActorRef crm, MembershipView view, ChangeConfig request, IActorRef asker)
     {
         (_node, _crm, _view, _request, _asker) = (node, crm, view, request, asker);
-        var staying = node.Nodes.Keys.Where(name => name != request.Without).ToList();
-        _participants = view.Reachable.Intersect(staying).Add(node.Self);
-        _absent = [.. staying.Except(_participants)];
     }
 
     protected override void PreStart()
@@ -50,6 +50,9 @@ internal sealed class ConfigTransaction : UntypedActor
 
     private void Stage(ConfigProposal proposal, CommittedConfig committed)
     {
+        var staying = _node.Nodes.Keys.Except(proposal.Change.RemovedNodes).ToList();
+        _participants = _view.Reachable.Intersect(staying).Add(_node.Self);
+        _absent = [.. staying.Except(_participants)];
         // After a restore, the files can be ahead of the log.
         var revision = new ConfigRevision(
             Math.Max(committed.Generation, proposal.Base.Generation),

@@ -5,7 +5,9 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.ConfigSync;
 
-/// <summary>A node's configuration files. Call the methods through <see cref="RunAsync"/>: they block and throw.</summary>
+/// <summary>
+/// A node's configuration files. Call the methods through <see cref="RunAsync"/>: they block and throw.
+/// </summary>
 public interface IConfigStore
 {
     /// <summary>Runs work on the files outside the calling actor, one piece at a time.</summary>

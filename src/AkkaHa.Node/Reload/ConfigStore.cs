@@ -72,7 +72,8 @@ internal sealed class ConfigStore : IConfigStore
             throw new SettingsException($"{left} is configured outside {SharedText.FileName}.");
         var named = _files.SecretsOf(next.Settings);
         if (request.Secrets.Find(secret => !named.Contains(secret.Name)) is { } unused)
-            throw new SettingsException($"{SharedText.FileName} does not use {_files.PathOf(unused.Name)}. Check the name.");
+            throw new SettingsException(
+                $"{SharedText.FileName} does not use {_files.PathOf(unused.Name)}. Check the name.");
         var files = _files.Collect(next).RemoveAll(file => request.Secrets.Exists(secret => secret.Name == file.Name));
         return new(_revision, files.AddRange(request.Secrets), SettingsDiff.Change(_running, next.Settings));
     }

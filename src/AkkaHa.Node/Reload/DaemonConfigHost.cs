@@ -35,13 +35,15 @@ internal sealed partial class DaemonConfigHost(
 
     public void Delete(string path) => File.Delete(path);
 
-    public IEnumerable<string> List(string directory) => Directory.Exists(directory) ? Directory.GetFiles(directory) : [];
+    public IEnumerable<string> List(string directory) =>
+        Directory.Exists(directory) ? Directory.GetFiles(directory) : [];
 
     public void Activate(NodeSettings settings) => activate(settings);
 
     public void Retire() => _retired.TrySetResult();
 
-    public IEnumerable<string> Check(NodeSettings running, NodeSettings next, IReadOnlyDictionary<string, byte[]> secrets)
+    public IEnumerable<string> Check(
+        NodeSettings running, NodeSettings next, IReadOnlyDictionary<string, byte[]> secrets)
     {
         // Devices read secrets by path, and the real files must not change before the commit.
         var copies = secrets.Keys.ToDictionary(
@@ -75,7 +77,8 @@ internal sealed partial class DaemonConfigHost(
     private async Task<List<string>> NewProblemsAsync(NodeSettings running, NodeSettings next)
     {
         var newStorages = StoragesOf(next).Except(StoragesOf(running));
-        var storageProblems = Task.WhenAll(newStorages.Select(storage => StorageLook.ProblemAsync(storage, devices.Tools)));
+        var storageProblems =
+            Task.WhenAll(newStorages.Select(storage => StorageLook.ProblemAsync(storage, devices.Tools)));
         var problems = await ProblemsAsync(next).ConfigureAwait(false);
         var known = problems.Count == 0 ? [] : await ProblemsAsync(running).ConfigureAwait(false);
         return

@@ -8,7 +8,9 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Reload;
 
-/// <summary>The devices that follow a reload. Those whose settings stay the same are kept, with what they know.</summary>
+/// <summary>
+/// The devices that follow a reload. Those whose settings stay the same are kept, with what they know.
+/// </summary>
 internal sealed class LiveDevices : IAlert
 {
     private readonly DeviceFactory _devices;
@@ -43,9 +45,11 @@ internal sealed class LiveDevices : IAlert
     /// <returns>Whether the fence devices are new.</returns>
     public bool Reload(NodeSettings next)
     {
-        var hasNewFences = SettingsDiff.Section(Settings, "akkaha.fencing") != SettingsDiff.Section(next, "akkaha.fencing");
+        var hasNewFences =
+            SettingsDiff.Section(Settings, "akkaha.fencing") != SettingsDiff.Section(next, "akkaha.fencing");
         var fences = hasNewFences ? IdentifiedDevice.InLevels(_devices.FenceLevels(next), Owners, _time) : Fences;
-        var probes = _devices.StorageProbes(next).ConvertAll(probe => Probes.Find(p => p.Storage == probe.Storage) ?? probe);
+        var probes =
+            _devices.StorageProbes(next).ConvertAll(probe => Probes.Find(p => p.Storage == probe.Storage) ?? probe);
         _alert = _devices.Alert(next);
         (Settings, Fences, Probes) = (next, fences, probes);
         return hasNewFences;

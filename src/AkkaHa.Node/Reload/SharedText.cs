@@ -11,7 +11,8 @@ internal static class SharedText
     public const string FileName = "cluster.conf";
     public const string Hidden = "\"<hidden>\"";
 
-    private static readonly string[] SecretKeys = ["hook", "connection-string", "password", "passwd", "secret", "token"];
+    private static readonly string[] SecretKeys =
+        ["hook", "connection-string", "password", "passwd", "secret", "token"];
 
     public static bool IsSecret(string key) =>
         SecretKeys.Any(word => key.EndsWith(word, StringComparison.OrdinalIgnoreCase))

@@ -61,7 +61,8 @@ public sealed record NodeConfigResult(NodeName Node, ConfigRevision Revision)
 /// <param name="Committed">The new revision; null if nothing was committed.</param>
 /// <param name="Nodes">The nodes that have validated it.</param>
 /// <param name="Absent">The nodes that will catch up.</param>
-public sealed record ConfigReport(long? Committed, ImmutableList<NodeConfigResult> Nodes, ImmutableList<NodeName> Absent);
+public sealed record ConfigReport(
+    long? Committed, ImmutableList<NodeConfigResult> Nodes, ImmutableList<NodeName> Absent);
 
 /// <summary>Adds a configured node, or takes the next step in removing one.</summary>
 public sealed record ChangeNode(NodeName Node, bool Removes)

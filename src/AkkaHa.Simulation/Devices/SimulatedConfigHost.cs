@@ -51,9 +51,11 @@ internal sealed class SimulatedConfigHost(Machine machine) : IConfigHost
 
     public void Delete(string path) => _files.Remove(path);
 
-    public IEnumerable<string> List(string directory) => [.. _files.Keys.Where(p => Path.GetDirectoryName(p) == directory)];
+    public IEnumerable<string> List(string directory) =>
+        [.. _files.Keys.Where(p => Path.GetDirectoryName(p) == directory)];
 
-    public IEnumerable<string> Check(NodeSettings running, NodeSettings next, IReadOnlyDictionary<string, byte[]> secrets)
+    public IEnumerable<string> Check(
+        NodeSettings running, NodeSettings next, IReadOnlyDictionary<string, byte[]> secrets)
     {
         var value = next.Placement.StartsPerNode;
         // A change that was committed while this machine was away is not judged again.

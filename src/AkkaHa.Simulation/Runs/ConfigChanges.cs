@@ -34,7 +34,8 @@ internal sealed class ConfigChanges(SimulatedWorld world, Chance chance)
             && plan.Faults.All(f => f.Kind is not (FaultKind.DiskReplaced or FaultKind.BmcsCrossed));
         string[] verbs = ["config", "config", "bad-config", "config", .. mayRemove ? ["remove-node"] : (string[])[]];
         var steps = verbs.Select(verb =>
-            new OperatorStep(Math.Round(plan.SafetySeconds * (0.1 + (0.7 * chance.NextDouble())), 3), Node(), verb, "", Node()));
+            new OperatorStep(
+                Math.Round(plan.SafetySeconds * (0.1 + (0.7 * chance.NextDouble())), 3), Node(), verb, "", Node()));
         return plan with { Operator = [.. plan.Operator, .. steps] };
 
         string Node() => Swarm.Node(chance.Between(1, plan.Nodes));
@@ -59,7 +60,9 @@ internal sealed class ConfigChanges(SimulatedWorld world, Chance chance)
         Repeat(node, world.Elapsed + TimeSpan.FromSeconds(chance.Between(30, 70)));
     }
 
-    /// <summary>What keeps the nodes from running one configuration with all acknowledged changes; null if nothing.</summary>
+    /// <summary>
+    /// What keeps the nodes from running one configuration with all acknowledged changes; null if nothing.
+    /// </summary>
     public string? Unsettled()
     {
         if (!world.Settings.SharesConfig)
@@ -118,7 +121,8 @@ internal sealed class ConfigChanges(SimulatedWorld world, Chance chance)
                 onCommitted();
             }));
 
-    private void Ask<T>(NodeName via, object request, Action<T> next) => world.Machine(via).Daemon?.Ask(request, reply =>
+    private void Ask<T>(
+        NodeName via, object request, Action<T> next) => world.Machine(via).Daemon?.Ask(request, reply =>
     {
         if (reply is T expected)
             next(expected);

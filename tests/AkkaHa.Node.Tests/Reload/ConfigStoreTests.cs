@@ -56,7 +56,8 @@ public sealed class ConfigStoreTests : IDisposable
     [Fact]
     public void Staged_files_change_nothing_and_are_installed_after_a_restart()
     {
-        var result = Stage(new() { Text = _shared + "akkaha.flap-limit = 2", Secrets = [new("secrets/users", [.. "new"u8])] });
+        var result =
+            Stage(new() { Text = _shared + "akkaha.flap-limit = 2", Secrets = [new("secrets/users", [.. "new"u8])] });
 
         Assert.Equal(["+ akkaha.flap-limit = \"2\"", "~ secrets/users"], result.Changes);
         Assert.Equal((5, "old"), (_running.FlapLimit, File.ReadAllText(At("secrets/users"))));
@@ -142,7 +143,8 @@ public sealed class ConfigStoreTests : IDisposable
         for (var round = 0; round < 1000; round++)
         {
             var at = random.Next(_shared.Length - 3);
-            var text = _shared.Remove(at, random.Next(3)).Insert(at, random.GetString("{}[],=\"#\n .x", random.Next(3)));
+            var text =
+                _shared.Remove(at, random.Next(3)).Insert(at, random.GetString("{}[],=\"#\n .x", random.Next(3)));
             var isValid = Record.Exception(() => HoconParser.Parse(text)) is null;
             var error = Record.Exception(() =>
                 HoconParser.Parse(SharedText.HideSecrets(SharedText.Without(text, new("b"), _running))));

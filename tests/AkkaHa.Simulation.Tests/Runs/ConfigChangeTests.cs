@@ -6,7 +6,8 @@ namespace AkkaHa.Simulation.Tests.Runs;
 
 public sealed class ConfigChangeTests
 {
-    private static readonly RunPlan Plan = new() { Seed = 1, Nodes = 3, Vms = 3, SafetySeconds = 60, HasStorage = true };
+    private static readonly RunPlan Plan =
+        new() { Seed = 1, Nodes = 3, Vms = 3, SafetySeconds = 60, HasStorage = true };
 
     [SimulatedFact]
     public void A_node_that_was_off_catches_up_and_a_rejected_file_changes_nothing()
@@ -37,7 +38,8 @@ public sealed class ConfigChangeTests
     {
         var lines = new List<string>();
 
-        var result = Run.Of(Plan with { HasWatchdogs = true, Operator = [new(30, "n1", "remove-node", "", node)] }, lines.Add);
+        var result =
+            Run.Of(Plan with { HasWatchdogs = true, Operator = [new(30, "n1", "remove-node", "", node)] }, lines.Add);
 
         Assert.True(result.Violation is null, $"{result.Violation}\n{string.Join('\n', result.Tail)}");
         Assert.Contains(lines, line => line.Contains("revision 2 is acknowledged", StringComparison.Ordinal));

@@ -77,7 +77,8 @@ internal static class ConfigCommand
             if (secrets.DistinctBy(each => each.Name).Count() < secrets.Count)
                 throw new FormatException("--secret names the same secret twice.");
             var text = parsed.GetValue(file) is { } path ? ReadText(path) : null;
-            var change = new ChangeConfig { Text = text, Secrets = secrets, ReadsDisk = secrets.IsEmpty, IsDryRun = isDryRun };
+            var change =
+                new ChangeConfig { Text = text, Secrets = secrets, ReadsDisk = secrets.IsEmpty, IsDryRun = isDryRun };
             return Print(await client.ChangeConfig(node, change).ConfigureAwait(false), Console.Out);
         });
     }
@@ -94,7 +95,8 @@ internal static class ConfigCommand
             if (await TerminalTool.RunAsync("sh", editor, new Dictionary<string, string>()).ConfigureAwait(false) != 0)
                 throw new OperatorException("The editor failed. Nothing was changed.");
             var change = new ChangeConfig { Text = ReadText(path), BasedOn = shown.Revision };
-            var report = change.Text == shown.Text ? null : await client.ChangeConfig(node, change).ConfigureAwait(false);
+            var report = change.Text == shown.Text ? null : await client.ChangeConfig(node, change)
+                .ConfigureAwait(false);
             directory.Delete(recursive: true);
             if (report is not null)
                 return Print(report, Console.Out);

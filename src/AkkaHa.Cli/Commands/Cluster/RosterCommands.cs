@@ -17,7 +17,8 @@ internal static class RosterCommands
             + "Otherwise run 'akkaha setup --join' on the new node.";
         return OperatorCommand.Asking("add", Description, [name], [], parsed => async (client, endpoint, _) =>
         {
-            await OperatorCommand.Tell(client.AddNode(endpoint, Words.Node(parsed.GetValue(name)!))).ConfigureAwait(false);
+            await OperatorCommand.Tell(client.AddNode(endpoint, Words.Node(parsed.GetValue(name)!)))
+                .ConfigureAwait(false);
             return ExitCodes.Ok;
         });
     }
@@ -70,12 +71,14 @@ internal static class RosterCommands
         {
             try
             {
-                var report = await client.ChangeConfig(endpoint, new ChangeConfig { Without = node }).ConfigureAwait(false);
+                var report = await client.ChangeConfig(endpoint, new ChangeConfig { Without = node })
+                    .ConfigureAwait(false);
                 exitCode = ConfigCommand.Print(report, Console.Out);
             }
             catch (OperatorException e) when (e.IsInputWrong)
             {
-                await Console.Error.WriteLineAsync($"Delete {node} from the files yourself: {e.Message}").ConfigureAwait(false);
+                await Console.Error.WriteLineAsync($"Delete {node} from the files yourself: {e.Message}")
+                    .ConfigureAwait(false);
             }
 
             return "";

@@ -8,7 +8,9 @@ namespace AkkaHa.Core.Decisions.Maintenance;
 /// <summary>The next step in removing a node. All members are null once the node is gone.</summary>
 internal sealed record NodeRemoval(string? WaitsFor = null, LogCommand? Command = null, string? Refusal = null)
 {
-    /// <summary>The node is forgotten before it loses its vote and leaves, so that it is not fenced for leaving.</summary>
+    /// <summary>
+    /// The node is forgotten before it loses its vote and leaves, so that it is not fenced for leaving.
+    /// </summary>
     public static NodeRemoval Next(ClusterState state, NodeName name, Observations seen)
     {
         var voters = state.Configuration!.Voters;
@@ -28,7 +30,8 @@ internal sealed record NodeRemoval(string? WaitsFor = null, LogCommand? Command 
             return new($"emptying {name}", new SetMaintenance(name, Enable: true));
         if (seen.ReportOf(node) is not { } report || !seen.Reached.Contains(name))
             return new($"waiting for a report from {name}");
-        var left = remove.Guests(state).Union(report.Guests.Values.Where(g => !g.IsReleased).Select(g => g.Id)).ToList();
+        var left =
+            remove.Guests(state).Union(report.Guests.Values.Where(g => !g.IsReleased).Select(g => g.Id)).ToList();
         return left.Count > 0 ? new($"still on {name}: {string.Join(", ", left)}") : new($"removing {name}", remove);
     }
 
