@@ -12,6 +12,7 @@ internal static class Permissions
     public static Role? Needed(object message) => message switch
     {
         StatusRequest or ResourceQuery or ExplainRequest or PlanRequest or DrillQuery or EventsRequest or HistoryRequest or StorageStatusRequest or LastFenceTestRequest or QuorumRequest or FoundGuestsRequest => Role.Viewer,
+        RollingQuery => Role.Viewer,
         // It speaks to the fence devices.
         FenceTestRequest => Role.Operator,
         Submit submit when Submissions.MayBeGiven(submit.Command) => Needed(submit.Command),
@@ -20,7 +21,7 @@ internal static class Permissions
         _ => null,
     };
 
-    private static Role Needed(LogCommand command) => command is SetRequested or ClearError or MoveResource or Thaw or SetMaintenance or BeginLeave or CancelLeave or ReleaseNode or StopDrill
+    private static Role Needed(LogCommand command) => command is SetRequested or ClearError or MoveResource or Thaw or SetMaintenance or BeginLeave or CancelLeave or ReleaseNode or StopDrill or StopRolling
         ? Role.Operator
         : Role.Admin;
 }

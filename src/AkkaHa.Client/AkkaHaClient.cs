@@ -133,6 +133,17 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
     public Task<IReadOnlyList<ScheduledDrill>> GetDrillSchedulesAsync(CancellationToken stop = default) => Get<IReadOnlyList<ScheduledDrill>>("v1/drills/schedules", stop);
 
     /// <inheritdoc />
+    public Task<RollingMaintenance> GetRollingAsync(CancellationToken stop = default) =>
+        Get<RollingMaintenance>("v1/rolling", stop);
+
+    /// <inheritdoc />
+    public Task<Committed> StartRollingAsync(NewRollingMaintenance request, CancellationToken stop = default) =>
+        Send(HttpMethod.Post, "v1/rolling", request, stop);
+
+    /// <inheritdoc />
+    public Task<Committed> StopRollingAsync(CancellationToken stop = default) => Send(HttpMethod.Post, "v1/rolling/stop", stop);
+
+    /// <inheritdoc />
     public Task<IReadOnlyList<Event>> GetHistoryAsync(string? subject = null, CancellationToken stop = default) =>
         Get<IReadOnlyList<Event>>($"v1/history{(subject is null ? "" : $"?subject={Part(subject)}")}", stop);
 

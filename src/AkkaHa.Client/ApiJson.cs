@@ -44,6 +44,8 @@ public static class ApiJson
 [JsonSerializable(typeof(IReadOnlyDictionary<string, Group>))]
 [JsonSerializable(typeof(IReadOnlyDictionary<string, Affinity>))]
 [JsonSerializable(typeof(Maintenance))]
+[JsonSerializable(typeof(NewRollingMaintenance))]
+[JsonSerializable(typeof(RollingMaintenance))]
 [JsonSerializable(typeof(Leave))]
 [JsonSerializable(typeof(Shutdown))]
 [JsonSerializable(typeof(Arming))]

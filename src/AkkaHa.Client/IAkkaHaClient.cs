@@ -74,6 +74,15 @@ public interface IAkkaHaClient
     /// <summary>Takes a node into maintenance, or out of it.</summary>
     Task<Committed> SetMaintenanceAsync(string node, bool enabled, CancellationToken stop = default);
 
+    /// <summary>The progress of the current or last rolling maintenance.</summary>
+    Task<RollingMaintenance> GetRollingAsync(CancellationToken stop = default);
+
+    /// <summary>Starts rolling maintenance.</summary>
+    Task<Committed> StartRollingAsync(NewRollingMaintenance request, CancellationToken stop = default);
+
+    /// <summary>Stops rolling maintenance. The current node stays in maintenance.</summary>
+    Task<Committed> StopRollingAsync(CancellationToken stop = default);
+
     /// <summary>Arms or disarms the cluster.</summary>
     Task<Committed> SetArmedAsync(Arming arming, CancellationToken stop = default);
 

@@ -14,6 +14,7 @@ using AkkaHa.Devices.Drills;
 using AkkaHa.Devices.Events;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Health;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Network;
 using AkkaHa.Devices.SelfFence;
@@ -142,6 +143,9 @@ public sealed record NodeContext
 
     /// <summary>Reads what canaries have found on their disks; null where nobody does.</summary>
     public ICanaryReader? Canaries { get; init; }
+
+    /// <summary>Runs the commands of rolling maintenance; null if nothing does.</summary>
+    public IHostJobs? HostJobs { get; init; }
 
     /// <summary>Tells people of events that need them; null where nobody is told.</summary>
     public IAlert? Alert { get; init; }

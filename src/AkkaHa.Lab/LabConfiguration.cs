@@ -14,6 +14,8 @@ internal static class LabConfiguration
         var text = new StringBuilder();
         text.Append(CultureInfo.InvariantCulture, $$"""
             # Node {{node}} of the lab in {{plan.Folder}}
+            # The default would reboot the machine that the whole lab runs on.
+            akkaha.maintenance.reboot-command = []
             {{(plan.Settings is { } settings ? $"include required(file({Quote(settings)}))" : "")}}
             akkaha {
               node = {{node}}

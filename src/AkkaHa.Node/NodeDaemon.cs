@@ -115,6 +115,8 @@ public sealed class NodeDaemon
         var sight = _devices.DiskSight(_settings);
         var (storages, storageDeadline) = (live.OwnStorages, _settings.StorageProbing.Deadline);
         var canaries = new CanaryReader(storageDeadline, _time) { Storages = storages };
+        var maintenanceLog = Path.Combine(_settings.DataDirectory, "maintenance.log");
+        var jobs = new HostJobs(() => _settings.Maintenance, bootFolder, maintenanceLog, _time);
         var ownership = new DiskOwnership(boot, storages, storageDeadline, _time)
         {
             StaleLocks = new StaleRbdLocks(storages, storageDeadline, _time, _log.Warn),
@@ -185,6 +187,7 @@ public sealed class NodeDaemon
                 HasManualTools = hypervisor is not QmpHypervisor && !CustomDriverType.AreAllInProcess(_settings),
                 GuestDefaults = () => (capabilities.Machine, capabilities.Cpu),
                 Events = events,
+                HostJobs = jobs,
                 DiskCheck = _devices.DiskCheck(),
                 DiskSight = sight,
                 Canaries = canaries,

@@ -109,6 +109,9 @@ internal sealed class OperatorClient : IAsyncDisposable
     /// <exception cref="OperatorException">Nobody answered.</exception>
     public Task<DrillReply> Drills(NodeEndpoint node, TimeSpan timeout) => AskOrRefused<DrillReply>(node, DrillQuery.Instance, timeout);
 
+    public Task<RollingReply> Rolling(NodeEndpoint node, TimeSpan timeout) =>
+        AskOrRefused<RollingReply>(node, new RollingQuery(), timeout);
+
     /// <summary>What would become of the resources if nodes failed.</summary>
     /// <exception cref="OperatorException">There is no such node, or nobody answered.</exception>
     public Task<PlanReply> Plan(NodeEndpoint node, IEnumerable<NodeName> fail, TimeSpan timeout) =>

@@ -76,6 +76,7 @@ internal static class Answers
     public static object To(object message) => message switch
     {
         StatusRequest => Status,
+        RollingQuery => new RollingReply(null, ""),
         FoundGuestsRequest => new FoundGuestsReport([new OwnGuests(new NodeName("pve1"), [new FoundGuest("web01", Definition) { Losses = ["sound"] }])], []),
         StorageStatusRequest => new StorageStatusReport(
             Node, [new StorageStatus(Node, "nfs", "nfs", true) { IsAvailable = true, Latency = TimeSpan.FromMilliseconds(3), UsedBytes = 5, TotalBytes = 10 }], [new NodeName("pve2")]),

@@ -265,6 +265,7 @@ internal static class Samples
         Incidents = [new Incident(5, "vm:100", "reported twice")],
         DrillSchedules = [_schedule],
         Drills = [new Drill(11, DrillKind.Crm, _pve2, _time), _drill],
+        Rolling = OperationSamples.Run,
     };
 
     private static readonly LogSnapshot _snapshot = new(40, _epoch, _configuration, _state);
@@ -330,6 +331,9 @@ internal static class Samples
         new ClearError(_vm),
         new MoveResource(_vm, _pve1, MoveKind.Migrate, "an operator asked") { IsEvacuation = true, IsForced = true, IsLiveOnly = true },
         new SetMaintenance(_pve1, true),
+        OperationSamples.Begin,
+        new AdvanceRolling(9),
+        StopRolling.ByOperator,
         new BeginLeave(_pve1, LeaveKind.Shutdown),
         new CancelLeave(_pve1),
         new SetShutdownPolicy(ShutdownPolicy.Migrate),
@@ -494,6 +498,7 @@ internal static class Samples
         new DrillBlow(_session, 12, DrillKind.Partition, TimeSpan.FromSeconds(90)),
         new DrillProblem(12, "nft is missing"),
         DrillQuery.Instance,
+        .. OperationSamples.All,
         new DrillReply([_drill], [_schedule]),
         new ResourceQuery(_vm),
         new ResourceQuery(null),

@@ -73,6 +73,7 @@ internal static class CommandLine
             MoveCommands.Migrate(),
             MoveCommands.Relocate(),
             MaintenanceCommands.Maintenance(),
+            RollingCommand.Create(),
             MaintenanceCommands.Policy(),
             MaintenanceCommands.Disarm(),
             MaintenanceCommands.Arm(),

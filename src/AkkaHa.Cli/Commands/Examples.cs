@@ -40,6 +40,7 @@ internal static class Examples
         new("keep two guests apart", "akkaha affinity add web apart vm:100 vm:101"),
         new("empty a node for work on it", "akkaha maintenance pve1 --enable") { AlsoAt = ["node", "node leave"] },
         new("and have its guests back", "akkaha maintenance pve1 --disable") { AlsoAt = ["node"] },
+        new("patch and reboot all nodes in turn", "akkaha rolling start --run upgrade --reboot"),
         new("test the fence devices", "akkaha fence test") { AlsoAt = ["drill"] },
         new("say that a dead node is off", "akkaha fence confirm pve3 --i-know-it-is-off") { IsEveryday = false },
         new("replace a broken node", "akkaha node replace pve3") { AlsoAt = ["quorum", "voter", "fence", "cluster", "setup"] },

@@ -8,6 +8,7 @@ using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Guard;
+using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
@@ -37,6 +38,7 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
     private readonly VoterChanges _voters;
     private readonly RosterChanges _roster;
     private readonly DrillEffects _drills;
+    private readonly RollingEffects _rolling;
     private readonly Recheck _recheck;
     private MembershipView _view = MembershipView.Empty;
 
@@ -56,6 +58,7 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
         _voters = new VoterChanges(crm, _log, _observer);
         _roster = new RosterChanges(crm, _log, _observer, _voters);
         _drills = new DrillEffects(crm, _log, _observer, Advance);
+        _rolling = new RollingEffects(crm, _log, _observer, _voters);
         _recheck = new Recheck(node.Times.OrderRetry);
         Context.ActorOf(Props.Create(() => new LifeSignActor(node, replica, membership)), "life-signs");
 
@@ -103,6 +106,7 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
         Receive<PowerEnded>(m => _observer.See(Seen.WithSwitched(m.Result)));
         Receive<DrillProblem>(m => _observer.See(Seen with { DrillProblem = m }));
         Receive<CanaryCount>(_drills.OnCanaryCount);
+        Receive<HostJobResult>(_rolling.OnResult);
     }
 
     private void ReceiveCommands(CommandIntake intake)
@@ -126,6 +130,7 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
         Receive<VotersRequest>(_ => Sender.Tell(_voters.Describe()));
         Answer<CommittedConfigRequest>((_, state) => RosterChanges.Describe(state));
         Answer<DrillQuery>((_, state) => new DrillReply(state.Drills, state.DrillSchedules));
+        Answer<RollingQuery>((_, state) => _rolling.Describe(state));
         Answer<ResourceQuery>((m, state) => PlacementAnswers.Of(m, state));
         Answer<ExplainRequest>((m, s) => PlacementAnswers.Of(m, s, _observer.Current(), _node.Manager.Placement));
         Answer<PlanRequest>((m, s) => PlacementAnswers.Of(m, s, _observer.Current(), _node.Manager.Placement));
@@ -166,6 +171,7 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
 
         _confirmations.OnTick();
         _power.ReadAwaitedNodes();
+        _rolling.OnTick();
         Advance();
     }
 

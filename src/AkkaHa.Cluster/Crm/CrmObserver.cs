@@ -15,6 +15,9 @@ internal sealed class CrmObserver(CrmContext crm, CrmLog log, Action onChange)
 
     public MovePauses MovePauses { get; } = new();
 
+    /// <summary>Whether this CRM has authority and reaches a majority of the votes.</summary>
+    public bool MayDecide => log.HasAuthority && log.Projected.Configuration?.IsMajority(Seen.Reached) == true;
+
     /// <summary>Stores new observations, and has the CRM decide again.</summary>
     public void See(Observations seen)
     {

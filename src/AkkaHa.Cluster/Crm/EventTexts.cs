@@ -73,6 +73,7 @@ internal static class EventTexts
             ReplaceMachine c => new RecordEvent(EventKinds.NodeReleased, c.Node.Value, $"another machine may take the place of {c.Node}", epoch),
             SetShutdownPolicy c => new RecordEvent(EventKinds.PolicyChanged, "cluster", $"the shutdown policy is {c.Policy.Word()}", epoch),
             SetArmed c => new RecordEvent(EventKinds.Armed, "cluster", c.Armed ? "the cluster is armed" : $"the cluster is disarmed: {c.Why}", epoch),
+            BeginRolling or AdvanceRolling or StopRolling => OfRolling(after.Rolling!, epoch),
             BeginDrill c => new RecordEvent(EventKinds.Drill, c.Node.Value, $"a drill begins: {DrillWords.Name(c.Kind)} of {c.Node}", epoch),
             StepDrill c => OfDrill(c, after.Drills[^1], epoch),
             SkipDrill c => new RecordEvent(EventKinds.DrillFailed, c.Node.Value, $"a scheduled drill was left out, {DrillWords.Name(c.Kind)} of {c.Node}: {c.Why}", epoch),
@@ -84,6 +85,15 @@ internal static class EventTexts
                 : null,
         };
     }
+
+    private static RecordEvent OfRolling(RollingRun run, Epoch epoch) => run switch
+    {
+        { Problem: { } why } =>
+            new(EventKinds.RollingStopped, run.Node.Value, $"rolling maintenance stopped at {run.Node}: {why}", epoch),
+        { IsActive: true } =>
+            new(EventKinds.Rolling, run.Node.Value, $"rolling maintenance of {run.Node}: {run.Phase.Word()}", epoch),
+        _ => new(EventKinds.Rolling, "cluster", "rolling maintenance finished", epoch),
+    };
 
     /// <summary>What the drill does now, or how it ended; what it only saw has events of its own.</summary>
     private static RecordEvent? OfDrill(StepDrill step, Drill drill, Epoch epoch) =>

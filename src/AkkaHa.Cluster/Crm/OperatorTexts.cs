@@ -24,6 +24,9 @@ internal static class OperatorTexts
         PutAffinity c => $"{string.Join(", ", c.Rule.Resources)} shall run {(c.Rule.Kind == AffinityKind.Together ? "together" : "apart")} ({c.Rule.Name})",
         RemoveAffinity c => $"rule {c.Name} is removed",
         SetMaintenance c => $"maintenance of {c.Node} {(c.Enable ? "begins" : "ends")}",
+        BeginRolling c => $"start rolling maintenance of {string.Join(", ", c.Nodes)}"
+            + (c.Command.Length > 0 ? $", run '{c.Command}'" : "") + (c.Reboots ? ", reboot" : ""),
+        StopRolling => "stop rolling maintenance",
         BeginLeave c => $"{c.Node} is about to be {(c.Kind == LeaveKind.Reboot ? "rebooted" : "shut down")}",
         CancelLeave c => $"{c.Node} stays after all",
         ReleaseNode c => $"{c.Node} may run guests again",

@@ -80,6 +80,7 @@ public sealed class GatewayActor : ReceiveActor
         Receive<ExplainRequest>(Ask);
         Receive<PlanRequest>(Ask);
         Receive<DrillQuery>(Ask);
+        Receive<RollingQuery>(Ask);
         Receive<GuardReport>(Ask);
         Receive<PermitRequest>(Ask);
         Receive<StatusRequest>(_ => AskBootstrap(Sender));

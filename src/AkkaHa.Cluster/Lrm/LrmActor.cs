@@ -164,8 +164,22 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
                 Context.Stop(Self);
         });
         Receive<DrillBlow>(OnBlow);
+        Receive<HostJob>(job => OnJob(job, Sender));
         Receive<LeaveRequest>(OnLeave);
         Receive<LeaveAccepted>(m => Take(_manager.Left(m.Session)));
+    }
+
+    private void OnJob(HostJob job, IActorRef crm)
+    {
+        if (_node.HostJobs is not { } jobs || !job.MayRunOn(_session.Boot, _manager.Guests.Values))
+            return;
+        Then(jobs.PollAsync(job), Reply, why => _log.Warning("{0}: {1}", _node.Self, why));
+
+        void Reply(HostJobResult? result)
+        {
+            if (result is not null)
+                crm.Tell(result);
+        }
     }
 
     private void OnLeave(LeaveRequest request)

@@ -90,6 +90,9 @@ public sealed record ClusterState : IStateSnapshot
     /// <summary>The drills that are done again and again.</summary>
     public ImmutableList<DrillSchedule> DrillSchedules { get; init; } = [];
 
+    /// <summary>The current or last rolling maintenance.</summary>
+    public RollingRun? Rolling { get; init; }
+
     /// <summary>The drill that is not over yet; null without one.</summary>
     public Drill? OpenDrill => Drills.Count > 0 && Drills[^1] is { IsOpen: true } open ? open : null;
 

@@ -81,6 +81,9 @@ public static class ClusterStateMachine
             LeaveStorage c => StorageTransitions.Apply(state, entry, c),
             DeclareSplit c => AuditTransitions.Apply(state, entry, c),
             SetMaintenance c => MaintenanceTransitions.Apply(state, c),
+            BeginRolling c => c.Apply(state, entry),
+            AdvanceRolling c => c.Apply(state, entry),
+            StopRolling c => c.Apply(state),
             BeginLeave c => MaintenanceTransitions.Apply(state, c),
             CancelLeave c => MaintenanceTransitions.Apply(state, c),
             SetShutdownPolicy c => MaintenanceTransitions.Apply(state, c),
@@ -131,6 +134,8 @@ public static class ClusterStateMachine
 
     private static ClusterState Doubt(ClusterState state, LogEntry entry, ImmutableSortedSet<NodeName> off, bool voidsOrders, bool disarms)
     {
+        // An old log must not reboot nodes.
+        state = new StopRolling("the state log was restored, or quorum was forced").Apply(state).State;
         // The missing entries may have withdrawn acknowledgements.
         state = GuardedHosts.Reset(state);
         // They may also have added a removed node again.

@@ -106,6 +106,14 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
     public Task<Committed> SetMaintenanceAsync(string node, bool enabled, CancellationToken stop) =>
         SubmitAsync(() => new SetMaintenance(new NodeName(node), enabled), stop);
 
+    public Task<RollingMaintenance> GetRollingAsync(CancellationToken stop) =>
+        node.AskAsync<RollingReply, RollingMaintenance>(() => new RollingQuery(), RollingAnswers.Of, stop);
+
+    public Task<Committed> StartRollingAsync(NewRollingMaintenance request, CancellationToken stop) =>
+        SubmitAsync(() => RollingAnswers.ToCommand(request), stop);
+
+    public Task<Committed> StopRollingAsync(CancellationToken stop) => SubmitAsync(() => StopRolling.ByOperator, stop);
+
     public Task<Committed> SetArmedAsync(Arming arming, CancellationToken stop) =>
         SubmitAsync(() => new SetArmed(arming.Armed, arming.Armed ? "" : arming.Why), stop);
 

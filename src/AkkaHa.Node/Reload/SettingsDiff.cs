@@ -11,7 +11,7 @@ internal static class SettingsDiff
     private static readonly string[] LiveKeys =
     [
         "akkaha.nodes.", "akkaha.storage.", "akkaha.fencing.", "akkaha.alerts.", "akkaha.placement.",
-        "akkaha.flap-limit", "akkaha.settings-may-differ",
+        "akkaha.maintenance.", "akkaha.flap-limit", "akkaha.settings-may-differ",
     ];
 
     /// <summary>The running settings with those parts of the next ones that need no restart.</summary>
@@ -27,6 +27,7 @@ internal static class SettingsDiff
         SwitchedOnAgain = next.SwitchedOnAgain,
         Alerts = next.Alerts,
         Placement = next.Placement,
+        Maintenance = next.Maintenance,
         FlapLimit = next.FlapLimit,
         SettingsMayDiffer = next.SettingsMayDiffer,
         Source = next.Source,

@@ -229,6 +229,9 @@ public sealed record NodeSettings
     /// <summary>Where resources may go.</summary>
     public required PlacementSettings Placement { get; init; }
 
+    /// <summary>What rolling maintenance may run.</summary>
+    public MaintenanceSettings Maintenance { get; init; } = MaintenanceSettings.None;
+
     /// <summary>The hypervisor.</summary>
     public required HypervisorSettings Hypervisor { get; init; }
 

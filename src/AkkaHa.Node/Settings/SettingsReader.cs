@@ -75,6 +75,7 @@ public static class SettingsReader
             SysRqFile = host.Text("sysrq-file"),
             GuestCpus = host.Number("guest-cpus", 0, 1_000_000),
             Placement = Placement(root.Child("placement")),
+            Maintenance = MaintenanceSettingsReader.Read(root.Child("maintenance")),
             GuestMemoryMib = (int)Math.Clamp(host.Bytes("guest-memory") / (1024 * 1024), 1, int.MaxValue),
             Hypervisor = Hypervisor(root.Child("hypervisor"), plugins),
             Plugins = plugins,

@@ -96,6 +96,12 @@ public static class EventKinds
     /// <summary>A node was taken into maintenance, or out of it.</summary>
     public const string NodeMaintenance = "node-maintenance";
 
+    /// <summary>Rolling maintenance began a step, or finished.</summary>
+    public const string Rolling = "rolling";
+
+    /// <summary>Rolling maintenance stopped early.</summary>
+    public const string RollingStopped = "rolling-stopped";
+
     /// <summary>A node was announced to go away, or to stay after all.</summary>
     public const string NodeLeaving = "node-leaving";
 
@@ -238,6 +244,8 @@ public static class EventKinds
             ResourceHandedOver,
             ResourceMoveFailed,
             NodeMaintenance,
+            Rolling,
+            RollingStopped,
             NodeLeaving,
             NodeReleased,
             PolicyChanged,

@@ -19,6 +19,7 @@ internal static class Codecs
         .. QuorumCodecs.All,
         .. ConfigMapping.Codecs,
         .. LeaseMapping.Codecs,
+        .. RollingMapping.Codecs,
         .. StorageMapping.Codecs,
         .. HealthMapping.Codecs,
         .. GuardMapping.Codecs,

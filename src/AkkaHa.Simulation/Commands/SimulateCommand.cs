@@ -115,6 +115,7 @@ internal static class SimulateCommand
             SafetySeconds = parsed.GetValue(_hours) is { } hours ? hours * 3600 : (parsed.GetValue(_minutes) ?? 5) * 60,
             Faults = Kinds(parsed.GetValue(_faults)),
             ChangesConfig = true,
+            Maintains = true,
         };
         if (parsed.GetValue(_seed) is { } seed)
         {

@@ -130,6 +130,7 @@ internal sealed class LogOracle(OracleBoard board)
     private static LogCommand AsGiven(LogCommand command) => command switch
     {
         BeginDrill drill => drill with { At = default, By = "" },
+        BeginRolling rolling => rolling with { At = default },
         SwitchPower order => order with { At = null },
         AddResource add => add with { AsksTwice = false },
         SetArmed arming => arming with { AsksTwice = false },

@@ -227,6 +227,8 @@ public sealed class Run
     private LogCommand Command(OperatorStep step, Func<ResourceId> id, Func<NodeName> to) => step.Verb switch
     {
         "maintenance" or "service" => new SetMaintenance(to(), step.Verb == "maintenance"),
+        "rolling" => new BeginRolling([], step.Resource, Reboots: true) { AllowsDowntime = _plan.StartsByCommand },
+        "stop-rolling" => StopRolling.ByOperator,
         "arm" or "disarm" => new SetArmed(step.Verb == "arm", "somebody works on the network"),
         // A swarm is never well enough for a drill that is not forced.
         "drill" or "drill-all" => new BeginDrill(DrillWords.Kind(step.Resource), to()) { RisksAll = step.Verb == "drill-all", IsForced = true },
@@ -262,6 +264,8 @@ public sealed class Run
                 _operator.Submit(node, new SetMaintenance(idle.Name, Enable: false));
             if (_isHealed)
                 _operator.Submit(node, new StopDrill("everything is to be healed"));
+            if (_isHealed && _world.Oracles.State.Rolling is { IsActive: true })
+                _operator.Submit(node, StopRolling.ByOperator);
             if (_isHealed && !_world.Oracles.State.IsArmed)
                 _operator.Submit(node, new SetArmed(true, ""));
         });

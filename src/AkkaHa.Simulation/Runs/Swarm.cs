@@ -19,6 +19,9 @@ public sealed record SwarmOptions
     /// <summary>Whether some runs also change the configuration and the set of nodes.</summary>
     public bool ChangesConfig { get; init; }
 
+    /// <summary>Whether some runs also use rolling maintenance and rebalancing.</summary>
+    public bool Maintains { get; init; }
+
     /// <summary>How long faults happen.</summary>
     public double SafetySeconds { get; init; } = 300;
 
@@ -83,6 +86,8 @@ public static class Swarm
     /// <summary>The plan of a seed.</summary>
     public static RunPlan Draw(long seed, SwarmOptions options)
     {
+        if (options.Maintains)
+            return MaintenanceSteps.AddTo(Draw(seed, options with { Maintains = false }));
         if (options.ChangesConfig)
             return ConfigChanges.AddTo(Draw(seed, options with { ChangesConfig = false }));
         var chance = new Chance(seed, "swarm");

@@ -190,6 +190,7 @@ internal sealed class Daemon
             HostProbe = new SimulatedHostProbe(_machine, _devices),
             DiskSight = new SimulatedDiskSight(_machine, _devices),
             Faults = new SimulatedNodeFaults(_machine),
+            HostJobs = _machine.Jobs,
             Alert = new SimulatedAlert(world, settings.Alerts!.Events),
         };
         if (world.Settings.HasStorage)

@@ -107,6 +107,8 @@ internal sealed class Machine
     /// <summary>Its mailbox on the SBD disks.</summary>
     public Mailbox Mailbox => field ??= new Mailbox(this);
 
+    public SimulatedHostJobs Jobs => field ??= new SimulatedHostJobs(this);
+
     /// <summary>How it sees the shared storage.</summary>
     public StorageState Storage { get; set; }
 

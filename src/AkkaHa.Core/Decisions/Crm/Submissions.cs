@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Failures;
+using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Log;
@@ -17,6 +18,7 @@ public static class Submissions
     public static bool MayBeGiven(LogCommand command) => command is
         AddResource or RemoveResource or SetRequested or SetResource or ClearError
         or PutGroup or RemoveGroup or PutAffinity or RemoveAffinity
+        or BeginRolling or StopRolling
         or MoveResource or SetMaintenance or BeginLeave or CancelLeave or SetShutdownPolicy or Thaw or ReleaseNode or ReplaceMachine or SetArmed or ApproveFencing or SwitchPower or JudgeDevice
         or BeginDrill or StopDrill or ScheduleDrill or UnscheduleDrill;
 
@@ -45,6 +47,7 @@ public static class Submissions
         SetRequested c => TimeRefusal(c.Id, c.Until, seen) ?? RequestRefusal(projected, c.Id, c.Requested) ?? ClusterStateMachine.Refusal(projected, c),
         RemoveResource c => MoveRefusals.OfLettingGo(projected, c.Id) ?? ClusterStateMachine.Refusal(projected, c),
         MoveResource c => MoveChecks.Refusal(projected, c, seen, settings.Placement),
+        BeginRolling c => RollingChecks.Refusal(projected, c, seen, settings.Placement),
         BeginDrill c => DrillRefusals.Of(projected, c, seen, settings),
         ScheduleDrill c => DrillCalendar.Problem(c.Schedule) ?? ClusterStateMachine.Refusal(projected, c),
         SwitchPower c => PowerRequests.Refusal(projected, c, seen, settings),
@@ -114,6 +117,7 @@ public static class Submissions
             return ([], $"{given.Describe()} is no operator's command");
         var command = given switch
         {
+            BeginRolling rolling => RollingChecks.Complete(projected, rolling, seen),
             BeginDrill drill => drill with { At = seen.Clock, IsScheduled = false },
             SetArmed { Armed: true } arming => arming with { Unwatched = Unwatched(projected, seen), AsksTwice = true },
             SwitchPower order => order with { At = seen.Clock },

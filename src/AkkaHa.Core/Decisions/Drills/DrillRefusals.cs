@@ -72,6 +72,8 @@ public static class DrillRefusals
     /// <summary>What is not as it should be already.</summary>
     private static IEnumerable<string> Illness(ClusterState state, Observations seen)
     {
+        if (state.Rolling is { IsActive: true })
+            yield return "Rolling maintenance is running.";
         var heard = seen.Reached;
         foreach (var voter in state.Configuration!.Voters.Keys.Where(voter => !heard.Contains(voter)))
             yield return $"The vote of {voter} is missing: it is not heard.";

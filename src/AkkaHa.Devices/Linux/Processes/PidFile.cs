@@ -23,6 +23,10 @@ public static class PidFile
         return process is not null && ProcessStat.Read(pid)?.StartTicks == start ? process : null;
     }
 
+    /// <summary>Whether the process lives. Unlike <see cref="Open"/> it keeps no descriptor, so it can be polled.</summary>
+    internal static bool IsAlive(string path) =>
+        Read(path) is var (pid, start) && ProcessStat.Read(pid) is { IsDead: false } stat && stat.StartTicks == start;
+
     private static (int Pid, long Start)? Read(string path)
     {
         try

@@ -10,6 +10,9 @@ internal static class MaintenanceMapping
     public static LogCommandPb? ToWire(LogCommand command) => command switch
     {
         SetMaintenance c => new LogCommandPb { SetMaintenance = new SetMaintenancePb { Node = c.Node.Value, Enable = c.Enable } },
+        BeginRolling c => new LogCommandPb { BeginRolling = RollingMapping.Write(c) },
+        AdvanceRolling c => new LogCommandPb { AdvanceRolling = new() { Step = c.Step } },
+        StopRolling c => new LogCommandPb { StopRolling = new() { Why = c.Why } },
         BeginLeave c => new LogCommandPb { BeginLeave = new BeginLeavePb { Node = c.Node.Value, Kind = (int)c.Kind } },
         CancelLeave c => new LogCommandPb { CancelLeave = new CancelLeavePb { Node = c.Node.Value } },
         SetShutdownPolicy c => new LogCommandPb { SetShutdownPolicy = new SetShutdownPolicyPb { Policy = (int)c.Policy } },
@@ -25,6 +28,9 @@ internal static class MaintenanceMapping
     public static LogCommand? FromWire(LogCommandPb? wire) => wire?.CommandCase switch
     {
         LogCommandPb.CommandOneofCase.SetMaintenance => new SetMaintenance(ModelMapping.Node(wire.SetMaintenance.Node), wire.SetMaintenance.Enable),
+        LogCommandPb.CommandOneofCase.BeginRolling => RollingMapping.Read(wire.BeginRolling),
+        LogCommandPb.CommandOneofCase.AdvanceRolling => new AdvanceRolling(wire.AdvanceRolling.Step),
+        LogCommandPb.CommandOneofCase.StopRolling => new StopRolling(wire.StopRolling.Why),
         LogCommandPb.CommandOneofCase.BeginLeave => new BeginLeave(
             ModelMapping.Node(wire.BeginLeave.Node), ModelMapping.Enum<LeaveKind>(wire.BeginLeave.Kind)),
         LogCommandPb.CommandOneofCase.CancelLeave => new CancelLeave(ModelMapping.Node(wire.CancelLeave.Node)),

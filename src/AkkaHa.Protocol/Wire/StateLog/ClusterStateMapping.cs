@@ -12,6 +12,7 @@ internal static class ClusterStateMapping
         var wire = new ClusterStatePb
         {
             ClusterId = state.ClusterId.ToWire(),
+            Rolling = state.Rolling?.ToWire(),
             Configuration = state.Configuration?.ToWire(),
             AppliedIndex = state.AppliedIndex,
             ConfigRevision = state.ConfigRevision == default ? null : ConfigMapping.Write(state.ConfigRevision),
@@ -55,6 +56,7 @@ internal static class ClusterStateMapping
             DisarmedSince = wire.HasDisarmedSince ? wire.DisarmedSince : null,
             Drills = [.. wire.Drills.Select(d => d.FromWire())],
             DrillSchedules = [.. wire.DrillSchedules.Select(s => s.FromWire())],
+            Rolling = wire.Rolling?.FromWire(),
             Incidents = [.. wire.Incidents.Select(i => new Incident(i.Index, i.Subject, i.Text))],
         };
 
