@@ -47,6 +47,8 @@ public sealed record RemoveNode(NodeName Node) : LogCommand
     {
         if (!state.IsArmed)
             return "The cluster is disarmed, so it does not know where guests run. Run 'akkaha arm' first.";
+        if (state.Rolling is { IsActive: true })
+            return "A rolling maintenance is running. Wait for it: akkaha rolling status --wait";
         if (state.OpenDrill is not null)
             return "A drill is running. Wait for it, or run 'akkaha drill stop'.";
         if (state.Nodes.Keys.SequenceEqual([Node]))
@@ -78,6 +80,7 @@ public sealed record RemoveNode(NodeName Node) : LogCommand
             Nodes = state.Nodes.Remove(Node),
             Guards = state.Guards.Remove(Node),
             LeftOut = state.LeftOut.Remove(Node),
+            Rolling = state.Rolling?.Request.Nodes.Contains(Node) == true ? null : state.Rolling,
             DrillSchedules = state.DrillSchedules.RemoveAll(schedule => schedule.Node == Node),
             Resources = state.Resources.ToImmutableSortedDictionary(r => r.Key, r => WithoutNode(r.Value)),
             Groups = state.Groups.ToImmutableSortedDictionary(
