@@ -50,6 +50,7 @@ internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<obj
     {
         Submit submit => submit with { By = By(submit.By, caller) },
         ConfirmOff word => word with { By = By(word.By, caller) },
+        RebalanceRequest request => request with { By = By(request.By, caller) },
         ChangeConfig change => change with { By = By(change.By, caller) },
         ChangeNode change => change with { By = By(change.By, caller) },
         _ => message,

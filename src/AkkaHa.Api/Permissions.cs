@@ -12,7 +12,8 @@ internal static class Permissions
     public static Role? Needed(object message) => message switch
     {
         StatusRequest or ResourceQuery or ExplainRequest or PlanRequest or DrillQuery or EventsRequest or HistoryRequest or StorageStatusRequest or LastFenceTestRequest or QuorumRequest or FoundGuestsRequest => Role.Viewer,
-        RollingQuery => Role.Viewer,
+        RollingQuery or ActivityQuery or ProtectionQuery or ChecklistQuery => Role.Viewer,
+        RebalanceRequest request => request.Applies ? Role.Operator : Role.Viewer,
         // It speaks to the fence devices.
         FenceTestRequest => Role.Operator,
         Submit submit when Submissions.MayBeGiven(submit.Command) => Needed(submit.Command),

@@ -144,6 +144,26 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
     public Task<Committed> StopRollingAsync(CancellationToken stop = default) => Send(HttpMethod.Post, "v1/rolling/stop", stop);
 
     /// <inheritdoc />
+    public Task<ClusterActivity> GetActivityAsync(CancellationToken stop = default) =>
+        Get<ClusterActivity>("v1/activity", stop);
+
+    /// <inheritdoc />
+    public Task<IReadOnlyList<GuestProtection>> GetProtectionAsync(CancellationToken stop = default) =>
+        Get<IReadOnlyList<GuestProtection>>("v1/protection", stop);
+
+    /// <inheritdoc />
+    public Task<IReadOnlyList<ChecklistItem>> GetChecklistAsync(CancellationToken stop = default) =>
+        Get<IReadOnlyList<ChecklistItem>>("v1/checklist", stop);
+
+    /// <inheritdoc />
+    public Task<RebalancePlan> PlanRebalanceAsync(CancellationToken stop = default) =>
+        Get<RebalancePlan>("v1/rebalance", stop);
+
+    /// <inheritdoc />
+    public Task<RebalancePlan> RebalanceAsync(CancellationToken stop = default) =>
+        AskAsync<RebalancePlan>(HttpMethod.Post, "v1/rebalance", null, stop);
+
+    /// <inheritdoc />
     public Task<IReadOnlyList<Event>> GetHistoryAsync(string? subject = null, CancellationToken stop = default) =>
         Get<IReadOnlyList<Event>>($"v1/history{(subject is null ? "" : $"?subject={Part(subject)}")}", stop);
 

@@ -83,6 +83,21 @@ public interface IAkkaHaClient
     /// <summary>Stops rolling maintenance. The current node stays in maintenance.</summary>
     Task<Committed> StopRollingAsync(CancellationToken stop = default);
 
+    /// <summary>The nodes' CPU and memory use, and the running migrations.</summary>
+    Task<ClusterActivity> GetActivityAsync(CancellationToken stop = default);
+
+    /// <summary>Where each running guest would fail over to, or why it cannot.</summary>
+    Task<IReadOnlyList<GuestProtection>> GetProtectionAsync(CancellationToken stop = default);
+
+    /// <summary>The checklists of 'akkaha doctor' for the node that answers.</summary>
+    Task<IReadOnlyList<ChecklistItem>> GetChecklistAsync(CancellationToken stop = default);
+
+    /// <summary>The migrations that would even out the load, or the running plan.</summary>
+    Task<RebalancePlan> PlanRebalanceAsync(CancellationToken stop = default);
+
+    /// <summary>Plan a rebalance and start it. Returns the plan at once.</summary>
+    Task<RebalancePlan> RebalanceAsync(CancellationToken stop = default);
+
     /// <summary>Arms or disarms the cluster.</summary>
     Task<Committed> SetArmedAsync(Arming arming, CancellationToken stop = default);
 

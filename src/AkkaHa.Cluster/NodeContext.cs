@@ -19,6 +19,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Network;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster;
 
@@ -146,6 +147,12 @@ public sealed record NodeContext
 
     /// <summary>Runs the commands of rolling maintenance; null if nothing does.</summary>
     public IHostJobs? HostJobs { get; init; }
+
+    /// <summary>Measures the host's load; null if nothing does.</summary>
+    public ILoadMeter? LoadMeter { get; init; }
+
+    /// <summary>Runs the checklists of <c>akkaha doctor</c>; null if nothing does.</summary>
+    public Func<Task<ChecklistReply>>? Checklist { get; init; }
 
     /// <summary>Tells people of events that need them; null where nobody is told.</summary>
     public IAlert? Alert { get; init; }

@@ -257,7 +257,7 @@ internal sealed class LabCluster : IAsyncDisposable
     /// <summary>Waits until every VM runs and its guest writes: what is cut before that has nothing to testify.</summary>
     public async Task<ClusterStatus> WaitForVms(CancellationToken stop)
     {
-        var status = await WaitFor(AllRun, Plan.Nodes, TimeSpan.FromSeconds(60), "all VMs to run", stop).ConfigureAwait(false);
+        var status = await WaitFor(AllRun, Plan.Nodes, TimeSpan.FromSeconds(60 + Plan.VmCount), "all VMs to run", stop).ConfigureAwait(false);
         var started = _time.GetTimestamp();
         while (Plan.Vms.FirstOrDefault(vm => Plan.ReadCanary(vm).State is null) is { Number: > 0 } silent)
         {

@@ -204,7 +204,7 @@ internal static class LabCommand
     }
 
     private static LabOptions Options(ParseResult parsed, string defaultFolder) => new(
-        parsed.GetValue(_folder) ?? defaultFolder, InRange(parsed.GetValue(_nodes), "--nodes", parsed.GetValue(_arbiter) ? 2 : 3, parsed.GetValue(_arbiter) ? 6 : 7), InRange(parsed.GetValue(_vms), "--vms", 1, 60), parsed.GetValue(_arbiter),
+        parsed.GetValue(_folder) ?? defaultFolder, InRange(parsed.GetValue(_nodes), "--nodes", parsed.GetValue(_arbiter) ? 2 : 3, parsed.GetValue(_arbiter) ? 6 : 7), InRange(parsed.GetValue(_vms), "--vms", 1, 300), parsed.GetValue(_arbiter),
         parsed.GetValue(_hypervisor)!, parsed.GetValue(_power)!)
     {
         MigrationBandwidth = parsed.GetValue(_bandwidth),

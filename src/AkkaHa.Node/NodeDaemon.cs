@@ -188,6 +188,8 @@ public sealed class NodeDaemon
                 GuestDefaults = () => (capabilities.Machine, capabilities.Cpu),
                 Events = events,
                 HostJobs = jobs,
+                LoadMeter = new LoadMeter(_settings.Node, _time),
+                Checklist = new DaemonChecklist(() => _settings, Gateway, _devices.Tools, _time).GetAsync,
                 DiskCheck = _devices.DiskCheck(),
                 DiskSight = sight,
                 Canaries = canaries,

@@ -109,6 +109,9 @@ internal sealed class OperatorClient : IAsyncDisposable
     /// <exception cref="OperatorException">Nobody answered.</exception>
     public Task<DrillReply> Drills(NodeEndpoint node, TimeSpan timeout) => AskOrRefused<DrillReply>(node, DrillQuery.Instance, timeout);
 
+    public Task<RebalanceReply> Rebalance(NodeEndpoint node, bool applies, TimeSpan timeout) =>
+        AskOrRefused<RebalanceReply>(node, new RebalanceRequest(applies, Me), timeout);
+
     public Task<RollingReply> Rolling(NodeEndpoint node, TimeSpan timeout) =>
         AskOrRefused<RollingReply>(node, new RollingQuery(), timeout);
 

@@ -77,6 +77,13 @@ internal static class Answers
     {
         StatusRequest => Status,
         RollingQuery => new RollingReply(null, ""),
+        ActivityQuery => new ActivityReply(
+            [new(Node, new(8, 65_536), new(2, 49_152), ImmutableSortedDictionary<ResourceId, Usage>.Empty)], []),
+        ProtectionQuery => new ProtectionReply([new(Definition.Id, new("pve2"))]),
+        ChecklistQuery => new ChecklistReply([new("Shared storage", null, "")], [new("Watchdog", "none is set", "Load one")]),
+        RebalanceRequest request => new RebalanceReply(
+            new([new(Node, new(8, 100), new(6, 70), new(3, 40))], [new([Definition.Id], Node, new("pve2"))], true),
+            request.Applies),
         FoundGuestsRequest => new FoundGuestsReport([new OwnGuests(new NodeName("pve1"), [new FoundGuest("web01", Definition) { Losses = ["sound"] }])], []),
         StorageStatusRequest => new StorageStatusReport(
             Node, [new StorageStatus(Node, "nfs", "nfs", true) { IsAvailable = true, Latency = TimeSpan.FromMilliseconds(3), UsedBytes = 5, TotalBytes = 10 }], [new NodeName("pve2")]),

@@ -1,5 +1,5 @@
-using AkkaHa.Cli.Commands;
 using AkkaHa.Core.State;
+using AkkaHa.Node.Checks;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Tests;
@@ -12,26 +12,26 @@ public sealed class DrillCheckTests
 
     [Fact]
     public void A_drill_that_passed_lately_is_named() => Assert.Equal(
-        (null, "a drill that passed within three months: power-off of pve2 on 2026-05-12"), (Judge(_passed).Lacks, Judge(_passed).What));
+        (null, "Drill passed in the last three months: power-off of pve2 on 2026-05-12"), (Judge(_passed).Problem, Judge(_passed).Name));
 
     [Fact]
-    public void Where_none_was_done_one_that_stops_nothing_is_proposed() => Assert.StartsWith("akkaha drill run maintenance NODE", Judge().Mend, StringComparison.Ordinal);
+    public void Where_none_was_done_one_that_stops_nothing_is_proposed() => Assert.StartsWith("akkaha drill run maintenance NODE", Judge().Remedy, StringComparison.Ordinal);
 
     [Fact]
     public void One_that_failed_is_to_be_looked_at_and_done_again()
     {
         var point = Judge(_passed, _passed with { Index = 9, Issues = ["vm:100 did not run elsewhere"] });
 
-        Assert.Equal("the last one, power-off of pve2 on 2026-05-12, has not passed", point.Lacks);
-        Assert.Equal("akkaha drill show 9 says why; then: akkaha drill run power-off pve2", point.Mend);
+        Assert.Equal("the last drill failed (power-off of pve2 on 2026-05-12)", point.Problem);
+        Assert.Equal("akkaha drill show 9; then: akkaha drill run power-off pve2", point.Remedy);
     }
 
     [Fact]
-    public void One_that_is_under_way_says_nothing_yet() => Assert.Null(Judge(_passed, _passed with { Index = 9, Phase = DrillPhase.Struck }).Lacks);
+    public void One_that_is_under_way_says_nothing_yet() => Assert.Null(Judge(_passed, _passed with { Index = 9, Phase = DrillPhase.Struck }).Problem);
 
     [Fact]
     public void One_of_long_ago_is_overdue() =>
-        Assert.Equal("it is overdue: the last one was power-off of pve2 on 2026-02-01", Judge(_passed with { BegunAt = _now.AddDays(-120) }).Lacks);
+        Assert.Equal("the last drill was power-off of pve2 on 2026-02-01", Judge(_passed with { BegunAt = _now.AddDays(-120) }).Problem);
 
     [Fact]
     public void One_that_was_scheduled_and_left_out_is_overdue_though_another_passed()
@@ -40,7 +40,7 @@ public sealed class DrillCheckTests
 
         var point = DrillCheck.Judge(new DrillReply([_passed], [missed]), _now);
 
-        Assert.Equal(("the scheduled crm of pve1 is overdue: The vote of pve3 is missing: it is not heard", "akkaha drill run crm"), (point.Lacks, point.Mend));
+        Assert.Equal(("the scheduled crm of pve1 is overdue: The vote of pve3 is missing: it is not heard", "akkaha drill run crm"), (point.Problem, point.Remedy));
     }
 
     private static ReadinessPoint Judge(params Drill[] drills) => DrillCheck.Judge(new DrillReply([.. drills], []), _now);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -10,6 +11,9 @@ internal static class OperationSamples
     private static readonly NodeName Node = new("pve1");
     private static readonly Boot Boot = new(Node, new BootId("boot"));
     private static readonly ResourceId Guest = ResourceId.Vm(100);
+
+    private static readonly NodeLoad Load =
+        new(Node, new(8, 4096), new(1.5, 900), ImmutableSortedDictionary<ResourceId, Usage>.Empty.Add(Guest, new(1, 512)));
 
     public static BeginRolling Begin { get; } = new([Node], "upgrade", true)
     {
@@ -25,7 +29,17 @@ internal static class OperationSamples
     [
         new RollingQuery(),
         new RollingReply(Run with { Problem = null, Done = 0 }, "pve1 to report"),
-        new HostJob(7, Boot, RollingPhase.Executing, "upgrade", true),
+        new HostJob(7, Boot, RollingPhase.Executing, "upgrade", true, true),
         new HostJobResult(7, "it failed"),
+        new LoadRequest(),
+        Load,
+        new ActivityQuery(),
+        new ActivityReply([Load], [new(Guest, Node, new("pve2"), 40)]),
+        new RebalanceRequest(true, "root"),
+        new RebalanceReply(new([new(Node, new(8, 9), new(3, 4), new(1, 2))], [new([Guest], Node, new("pve2"))], true), true),
+        new ProtectionQuery(),
+        new ProtectionReply([new(Guest, Node), new(Guest, null, "no room")]),
+        new ChecklistQuery(),
+        new ChecklistReply([new("votes", null, "add one")], [new("watchdog", "none", "load it")]),
     ];
 }

@@ -16,6 +16,8 @@ internal static class Figures
         new("scale-start-32-5000", "ms", false, () => ScaleFigures.Start(nodes: 32, resources: 5_000, isThrottled: false)),
         new("scale-start-32-5000-throttled", "ms", false, () => ScaleFigures.Start(nodes: 32, resources: 5_000, isThrottled: true)),
         new("scale-state-100-20000", "MB", false, () => ScaleFigures.Memory(nodes: 100, resources: 20_000)),
+        new("balance-32-5000", "ms", false, () => BalanceFigures.Plan(nodes: 32, resources: 5_000, isRuled: false)),
+        new("balance-32-5000-ruled", "ms", false, () => BalanceFigures.Plan(nodes: 32, resources: 5_000, isRuled: true)),
         new("sim-3-20", "simulated s/s", true, () => SimulationSpeed.Measure(nodes: 3, vms: 20, seconds: 600, warmUps: 5, rounds: 9)),
         new("sim-31-500", "simulated s/s", true, () => SimulationSpeed.Measure(nodes: 31, vms: 500, seconds: 600, warmUps: 2, rounds: 3)),
     ];

@@ -12,6 +12,16 @@ internal static class OperationEndpoints
     public static void Map(IEndpointRouteBuilder api, Func<HttpContext, NodeClient> client)
     {
         var group = api.MapGroup("/v1").WithTags("operations");
+        group.MapGet("/activity", (HttpContext http, CancellationToken stop) => client(http).GetActivityAsync(stop))
+            .WithName("getActivity").WithSummary("The nodes' CPU and memory use, and the running migrations.");
+        group.MapGet("/protection", (HttpContext http, CancellationToken stop) => client(http).GetProtectionAsync(stop))
+            .WithName("getProtection").WithSummary("Where each running guest would fail over to, or why it cannot.");
+        group.MapGet("/checklist", (HttpContext http, CancellationToken stop) => client(http).GetChecklistAsync(stop))
+            .WithName("getChecklist").WithSummary("The checklists of 'akkaha doctor' for the node that answers.");
+        group.MapGet("/rebalance", (HttpContext http, CancellationToken stop) => client(http).PlanRebalanceAsync(stop))
+            .WithName("planRebalance").WithSummary("The migrations that would even out the load, or the running plan.");
+        group.MapPost("/rebalance", (HttpContext http, CancellationToken stop) => client(http).RebalanceAsync(stop))
+            .WithName("rebalance").WithSummary("Plan a rebalance and start it. Returns the plan at once.");
         group.MapGet("/rolling", (HttpContext http, CancellationToken stop) => client(http).GetRollingAsync(stop))
             .WithName("getRolling").WithSummary("The progress of the current or last rolling maintenance.");
         group.MapPost("/rolling", (HttpContext http, NewRollingMaintenance request, CancellationToken stop) =>

@@ -11,7 +11,7 @@ internal static class CommandGroups
         ("Monitor", ["status", "events", "explain", "plan", "storage"]),
         ("Manage guests", ["add", "set", "remove", "resource", "migrate", "relocate", "console", "import"]),
         ("Place guests", ["prefer", "group", "affinity", "rebalance"]),
-        ("Maintain nodes", ["maintenance", "rolling", "node", "shutdown-policy", "disarm", "arm"]),
+        ("Maintain nodes", ["maintenance", "rolling", "rebalance", "node", "shutdown-policy", "disarm", "arm"]),
         ("Recover", ["clear", "thaw", "fence", "quorum", "voter", "cluster", "state"]),
         ("Test failover", ["drill", "lab", "simulate"]),
     ];

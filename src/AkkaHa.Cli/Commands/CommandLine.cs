@@ -74,6 +74,7 @@ internal static class CommandLine
             MoveCommands.Relocate(),
             MaintenanceCommands.Maintenance(),
             RollingCommand.Create(),
+            RebalanceCommand.Create(),
             MaintenanceCommands.Policy(),
             MaintenanceCommands.Disarm(),
             MaintenanceCommands.Arm(),

@@ -39,6 +39,8 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
     private readonly RosterChanges _roster;
     private readonly DrillEffects _drills;
     private readonly RollingEffects _rolling;
+    private readonly Forecasts _forecasts;
+    private readonly BalanceEffects _balance;
     private readonly Recheck _recheck;
     private MembershipView _view = MembershipView.Empty;
 
@@ -59,6 +61,8 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
         _roster = new RosterChanges(crm, _log, _observer, _voters);
         _drills = new DrillEffects(crm, _log, _observer, Advance);
         _rolling = new RollingEffects(crm, _log, _observer, _voters);
+        _forecasts = new Forecasts(crm, _log, _observer, _voters);
+        _balance = new BalanceEffects(crm, _log, _observer, _forecasts);
         _recheck = new Recheck(node.Times.OrderRetry);
         Context.ActorOf(Props.Create(() => new LifeSignActor(node, replica, membership)), "life-signs");
 
@@ -107,12 +111,14 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
         Receive<DrillProblem>(m => _observer.See(Seen with { DrillProblem = m }));
         Receive<CanaryCount>(_drills.OnCanaryCount);
         Receive<HostJobResult>(_rolling.OnResult);
+        Receive<NodeLoad>(_balance.OnLoad);
     }
 
     private void ReceiveCommands(CommandIntake intake)
     {
         Receive<ChangeNode>(m => _roster.OnChangeNode(m, _view, Sender));
         Receive<Submit>(m => m.Command is CommitConfig, m => _roster.OnCommit(m, _view, Sender));
+        Receive<RebalanceRequest>(m => _balance.OnRequest(m, Sender));
         Receive<Submit>(m => intake.OnSubmit(m, Sender));
         Receive<GuardReport>(m => intake.OnGuardReport(m, Sender));
         Receive<PermitRequest>(m => intake.OnPermitRequest(m, Sender));
@@ -131,6 +137,8 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
         Answer<CommittedConfigRequest>((_, state) => RosterChanges.Describe(state));
         Answer<DrillQuery>((_, state) => new DrillReply(state.Drills, state.DrillSchedules));
         Answer<RollingQuery>((_, state) => _rolling.Describe(state));
+        Answer<ActivityQuery>((_, state) => _balance.Activity(state));
+        Receive<ProtectionQuery>(_ => _forecasts.OnProtectionQuery(Sender));
         Answer<ResourceQuery>((m, state) => PlacementAnswers.Of(m, state));
         Answer<ExplainRequest>((m, s) => PlacementAnswers.Of(m, s, _observer.Current(), _node.Manager.Placement));
         Answer<PlanRequest>((m, s) => PlacementAnswers.Of(m, s, _observer.Current(), _node.Manager.Placement));
@@ -172,6 +180,7 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
         _confirmations.OnTick();
         _power.ReadAwaitedNodes();
         _rolling.OnTick();
+        _balance.OnTick(_view.Upgraded);
         Advance();
     }
 
@@ -201,6 +210,7 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
     {
         _observer.Seen = Seen.Deposed();
         _orders.OnDeposed();
+        _balance.OnDeposed();
         _confirmations.OnDeposed();
         _fencing.OnDeposed();
     }

@@ -81,6 +81,12 @@ public sealed class GatewayActor : ReceiveActor
         Receive<PlanRequest>(Ask);
         Receive<DrillQuery>(Ask);
         Receive<RollingQuery>(Ask);
+        Receive<ActivityQuery>(Ask);
+        Receive<ProtectionQuery>(Ask);
+        Receive<RebalanceRequest>(request => request.Applies, Order);
+        Receive<RebalanceRequest>(Ask);
+        Receive<ChecklistQuery>(_ => _node.Checklist?.Invoke()
+            .PipeTo(Sender, failure: e => new CommandRefused($"{_node.Self} could not run its checks: {e.Message}")));
         Receive<GuardReport>(Ask);
         Receive<PermitRequest>(Ask);
         Receive<StatusRequest>(_ => AskBootstrap(Sender));

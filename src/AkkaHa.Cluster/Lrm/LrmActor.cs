@@ -34,6 +34,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
     private readonly Session _session;
     private readonly IActorRef _crm;
     private readonly IActorRef _lease;
+    private readonly HostDuties _host;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly CancellationTokenSource _stopped = new();
     private IActorRef _asker = ActorRefs.Nobody;
@@ -54,6 +55,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
         _manager = new LocalManager(_session);
         _crm = crm;
         _lease = lease;
+        _host = new HostDuties(node, Self, text => _log.Warning("{0}: {1}", node.Self, text));
         _storages = node.Storages.ToImmutableSortedDictionary(
             p => p.Storage.Name, p => new StorageHealth(node.Self, p.Storage.Name, p.Storage.IsShared).Sight, StringComparer.Ordinal);
         Receive<StoragesSeen>(m => _storages = m.Sights);
@@ -164,22 +166,10 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
                 Context.Stop(Self);
         });
         Receive<DrillBlow>(OnBlow);
-        Receive<HostJob>(job => OnJob(job, Sender));
+        Receive<HostJob>(job => _host.OnJob(job, _session.Boot, [.. _manager.Guests.Values], Sender));
+        Receive<LoadRequest>(_ => _host.OnLoadRequest(Sender));
         Receive<LeaveRequest>(OnLeave);
         Receive<LeaveAccepted>(m => Take(_manager.Left(m.Session)));
-    }
-
-    private void OnJob(HostJob job, IActorRef crm)
-    {
-        if (_node.HostJobs is not { } jobs || !job.MayRunOn(_session.Boot, _manager.Guests.Values))
-            return;
-        Then(jobs.PollAsync(job), Reply, why => _log.Warning("{0}: {1}", _node.Self, why));
-
-        void Reply(HostJobResult? result)
-        {
-            if (result is not null)
-                crm.Tell(result);
-        }
     }
 
     private void OnLeave(LeaveRequest request)
@@ -278,7 +268,13 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
     private void List()
     {
         _manager = _manager.Looking();
-        Then(_node.VmHost.ListAsync(_stopped.Token), guests => Take(_manager.EndSecondCopies(guests, IsArmed).Then(m => m.Looked(guests, IsArmed))), why => Take(_manager.LookFailed(why)));
+        Then(_node.VmHost.ListAsync(_stopped.Token), OnListed, why => Take(_manager.LookFailed(why)));
+    }
+
+    private void OnListed(IReadOnlyList<RunningGuest> guests)
+    {
+        _host.Guests = guests;
+        Take(_manager.EndSecondCopies(guests, IsArmed).Then(m => m.Looked(guests, IsArmed)));
     }
 
     /// <summary>Goes on with what a device has answered, on this actor's own thread of control.</summary>

@@ -8,4 +8,7 @@ public sealed record PlacementSettings(double MemoryOvercommit, double CpuOverco
 {
     /// <summary>The defaults.</summary>
     public static PlacementSettings Default { get; } = new(MemoryOvercommit: 1, CpuOvercommit: 8, StartsPerNode: 8);
+
+    /// <summary>The settings of load balancing.</summary>
+    public BalanceSettings Balance { get; init; } = BalanceSettings.Default;
 }

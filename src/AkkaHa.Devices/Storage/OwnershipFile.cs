@@ -14,7 +14,8 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
 {
     private static readonly TimeSpan LockPause = TimeSpan.FromMilliseconds(20);
 
-    private readonly DeviceThread _thread = new($"storage {storage.Name}");
+    // The limit also counts calls that do not hang, and every concurrent start makes one.
+    private readonly DeviceThread _thread = new($"storage {storage.Name}", abandonedLimit: 128);
 
     private readonly IRecordStore _store =
         storage.Ceph is { } pool ? new CephRecordStore(pool) : new FileRecordStore(storage);

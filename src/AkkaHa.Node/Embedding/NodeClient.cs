@@ -114,6 +114,21 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
 
     public Task<Committed> StopRollingAsync(CancellationToken stop) => SubmitAsync(() => StopRolling.ByOperator, stop);
 
+    public Task<ClusterActivity> GetActivityAsync(CancellationToken stop) =>
+        node.AskAsync(() => new ActivityQuery(), (ActivityReply reply) => LoadAnswers.Of(reply), stop);
+
+    public Task<IReadOnlyList<GuestProtection>> GetProtectionAsync(CancellationToken stop) =>
+        node.AskAsync(() => new ProtectionQuery(), (ProtectionReply reply) => LoadAnswers.Of(reply), stop);
+
+    public Task<IReadOnlyList<ChecklistItem>> GetChecklistAsync(CancellationToken stop) =>
+        node.AskAsync(() => new ChecklistQuery(), (ChecklistReply reply) => LoadAnswers.Of(reply), stop);
+
+    public Task<RebalancePlan> PlanRebalanceAsync(CancellationToken stop) =>
+        node.AskAsync(() => new RebalanceRequest(Applies: false), (RebalanceReply reply) => LoadAnswers.Of(reply), stop);
+
+    public Task<RebalancePlan> RebalanceAsync(CancellationToken stop) =>
+        node.AskAsync(() => new RebalanceRequest(Applies: true), (RebalanceReply reply) => LoadAnswers.Of(reply), stop);
+
     public Task<Committed> SetArmedAsync(Arming arming, CancellationToken stop) =>
         SubmitAsync(() => new SetArmed(arming.Armed, arming.Armed ? "" : arming.Why), stop);
 

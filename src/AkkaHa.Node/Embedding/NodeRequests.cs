@@ -13,7 +13,14 @@ internal sealed class NodeRequests(Func<object, TimeSpan, CancellationToken, Tas
 
     /// <summary>Requests of the program that embeds the node. The event log records its commands by name.</summary>
     public static NodeRequests InProcess(NodeGateway gateway, string caller) => new((message, timeout, stop) =>
-        gateway.AskAsync(message is Submit submit ? submit with { By = caller } : message, timeout, stop));
+        gateway.AskAsync(Signed(message, caller), timeout, stop));
+
+    private static object Signed(object message, string caller) => message switch
+    {
+        Submit submit => submit with { By = caller },
+        RebalanceRequest request => request with { By = caller },
+        _ => message,
+    };
 
     /// <summary>Returns the node's reply as it is, even if it is a refusal.</summary>
     public async Task<object> SendAsync(object message, TimeSpan timeout, CancellationToken stop)

@@ -245,7 +245,16 @@ public static class SettingsReader
     }
 
     private static PlacementSettings Placement(Section section) => new(
-        section.Factor("memory-overcommit", 0.01, 100), section.Factor("cpu-overcommit", 0.01, 1000), section.Number("starts-per-node", 1, 10_000));
+        section.Factor("memory-overcommit", 0.01, 100), section.Factor("cpu-overcommit", 0.01, 1000), section.Number("starts-per-node", 1, 10_000))
+    {
+        Balance = Balance(section.Child("balance")),
+    };
+
+    private static BalanceSettings Balance(Section section) => new(
+        section.Flag("automatic"),
+        section.Factor("tolerance-percent", 1, 49) / 100,
+        section.Duration("delay", TimeSpan.FromSeconds(10), TimeSpan.FromDays(1)),
+        section.Duration("cooldown", TimeSpan.FromSeconds(10), TimeSpan.FromDays(30)));
 
     private static TimingSettings Timing(Section section)
     {

@@ -20,6 +20,7 @@ internal static class Codecs
         .. ConfigMapping.Codecs,
         .. LeaseMapping.Codecs,
         .. RollingMapping.Codecs,
+        .. LoadMapping.Codecs,
         .. StorageMapping.Codecs,
         .. HealthMapping.Codecs,
         .. GuardMapping.Codecs,

@@ -68,6 +68,11 @@ internal sealed class OperatorClient(SimulatedWorld world)
             onStatus(status);
     });
 
+    public void Rebalance(NodeName node) => world.Machine(node).Daemon?.Ask(new RebalanceRequest(Applies: true), reply =>
+        world.Trace.Add("operator", reply is RebalanceReply { Plan.Moves.Count: var moves }
+            ? FormattableString.Invariant($"rebalances with {moves} moves")
+            : $"cannot rebalance: {(reply as CommandRefused)?.Reason}"));
+
     /// <summary>Goes on with fewer votes.</summary>
     public void Force(NodeName node, ForceExpected command) => world.Machine(node).Daemon?.Ask(command, reply =>
     {

@@ -63,6 +63,7 @@ public sealed class Run
                 HasPdus = plan.HasPdus,
                 HasSbd = plan.HasSbd,
                 HasStorage = plan.HasStorage,
+                MeasuresLoad = plan.Operator.Any(step => step.Verb == "rebalance"),
                 SharesConfig = plan.Operator.Any(ConfigChanges.IsStep),
                 SourcesEndEarly = plan.SourcesEndEarly,
                 StartsByCommand = plan.StartsByCommand,
@@ -218,6 +219,7 @@ public sealed class Run
             "start-after-shutdown" => () => _byHand.StartWithoutDaemon(node, Id(), To(), isShutDown: true),
             "move-without-daemon" => () => _byHand.MoveWithoutDaemon(Id(), To()),
             "rescue" => () => _byHand.Rescue(node, Id(), To()),
+            "rebalance" => () => _operator.Rebalance(node),
             "lend-disks" => () => _byHand.LendDisks(node, Id(), To()),
             _ => () => _operator.Submit(node, Command(step, Id, To)),
         };

@@ -191,6 +191,7 @@ internal sealed class Daemon
             DiskSight = new SimulatedDiskSight(_machine, _devices),
             Faults = new SimulatedNodeFaults(_machine),
             HostJobs = _machine.Jobs,
+            LoadMeter = _machine.World.Settings.MeasuresLoad ? new SimulatedLoadMeter(_machine) : null,
             Alert = new SimulatedAlert(world, settings.Alerts!.Events),
         };
         if (world.Settings.HasStorage)

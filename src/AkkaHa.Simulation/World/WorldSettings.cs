@@ -37,6 +37,9 @@ internal sealed record WorldSettings
     /// <summary>Whether the machines look at the storage that the disks are on.</summary>
     public bool HasStorage { get; init; }
 
+    /// <summary>Whether the machines report their load.</summary>
+    public bool MeasuresLoad { get; init; }
+
     /// <summary>Whether they also share a second storage, which holds only a heartbeat area.</summary>
     public bool HasSecondStorage { get; init; }
 

@@ -43,6 +43,25 @@ public sealed class OperationTests
         Assert.Equal((1, 0), (count("BeginRolling is acknowledged"), count("job: Rebooting")));
     }
 
+    [SimulatedFact]
+    public void A_rebalance_spreads_three_busy_guests_with_two_migrations()
+    {
+        OperatorStep[] steps = [new(50, "n1", "rebalance", ""), new(70, "n2", "rebalance", "")];
+
+        var (result, count) = Execute(Plan with { Vms = 9, SafetySeconds = 80, Operator = [.. steps] });
+
+        Assert.Equal((1, 1), (count("with 2 moves"), count("with 0 moves")));
+        Assert.Empty(result.OutageSeconds);
+    }
+
+    [SimulatedFact]
+    public void Automatic_mode_leaves_the_operator_nothing_to_do()
+    {
+        var plan = Plan with { Vms = 9, SafetySeconds = 110, Configuration = MaintenanceSteps.Automatic };
+
+        Assert.Equal(1, Execute(plan with { Operator = [new(100, "n1", "rebalance", "")] }).Count("with 0 moves"));
+    }
+
     private static (RunResult Result, Func<string, int> Count) Execute(RunPlan plan)
     {
         var lines = new List<string>();

@@ -33,6 +33,8 @@ internal sealed class ScaleWorld
 
     public ClusterState State => _state;
 
+    public Observations Seen => _seen;
+
     /// <summary>A cluster in which everything runs, resource i on node i mod the number of nodes.</summary>
     /// <param name="nodes">How many nodes.</param>
     /// <param name="resources">How many resources.</param>

@@ -11,9 +11,9 @@ internal static partial class CountedDevices
         from use in DiskUse.Of(guest)
         where use.Identity.Path is { } path && Counted().IsMatch(path)
         select $"""
-            WARNING: {use.Identity.Path} may be another disk on another node, or after a reboot. {guest.Id} would write that one.
-              find a name that lasts:  udevadm info --query=symlink {use.Identity.Path}
-              and give it that:        akkaha set {guest.Id} --disk …
+            WARNING: {use.Identity.Path} may be another disk on another node, or after a reboot. {guest.Id} would overwrite it.
+              find a persistent name:  udevadm info --query=symlink {use.Identity.Path}
+              then configure it:       akkaha set {guest.Id} --disk …
             """;
 
     [GeneratedRegex(@"\A/dev/((sd|vd|xvd|mapper/mpath)[a-z]+|(dm-|rbd|nbd|loop|nvme[0-9]+n)[0-9]+)((p|-part)?[0-9]+)?\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]

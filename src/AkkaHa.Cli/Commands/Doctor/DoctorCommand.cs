@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.CommandLine;
 using AkkaHa.Cli.Setup;
 using AkkaHa.Devices.Hypervisors.Commands;
@@ -7,6 +8,7 @@ using AkkaHa.Node;
 using AkkaHa.Node.Checks;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
+using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
@@ -16,7 +18,7 @@ internal static class DoctorCommand
     public static Command Create()
     {
         var config = ConfigOption.Create();
-        var doctor = new Command("doctor", "Look at this host: which networks fall together, which tools are missing, whether a node that fails could be proven dead, and whether the cluster could lose one. Changes nothing; exit code 1 if something should be done.") { config };
+        var doctor = new Command("doctor", "Check networks, tools, fencing and spare capacity. Changes nothing; exit code 1 if there is a problem.") { config };
         doctor.SetAction((parsed, _) => CommandRunner.Run(() => Look(parsed.GetValue(config)!)));
         return doctor;
     }
@@ -24,7 +26,7 @@ internal static class DoctorCommand
     private static IEnumerable<Finding> Records(NodeSettings settings) =>
         from storage in settings.Storages.Values.Select(s => s.Definition)
         where storage is { KeepsRecords: false, IsShared: true, RecordsIn: null }
-        select new Finding(false, $"Disks on '{storage.Name}' have no owner record: fence devices and the state log alone keep a second writer away. "
+        select new Finding(false, $"Disks on '{storage.Name}' have no ownership records, so only fencing and the state log prevent a second writer. "
             + $"akkaha.storage.{storage.Name}.records-in can name a shared storage with files, or a Ceph pool, for them.");
 
     private static async Task<int> Look(FileInfo config)
@@ -36,20 +38,35 @@ internal static class DoctorCommand
         findings = [.. findings, .. ToleranceCheck.Look(settings)];
         foreach (var finding in findings)
             await Console.Out.WriteLineAsync($"{(finding.IsProblem ? "!!" : finding.IsOpen ? "??" : "ok")}  {finding.Text}").ConfigureAwait(false);
-        var readiness = new ReadinessCheck(settings, new ToolRunner(SystemClock.Instance), SystemClock.Instance);
-        var minimum = await readiness.MinimumAsync(fencing).ConfigureAwait(false);
-        await Write("The least that high availability needs", "!!", minimum).ConfigureAwait(false);
-        await Write(
-            "What a cluster in production has beside that", "--",
-            [.. await readiness.ProductionAsync(networks, spare).ConfigureAwait(false), await DrillCheck.Look(settings, SystemClock.Instance).ConfigureAwait(false)]).ConfigureAwait(false);
-        return findings.Any(f => f.IsProblem) || minimum.Any(point => point.Lacks is not null) ? ExitCodes.Failed : ExitCodes.Ok;
+        var checklist = new Checklist(settings, new ToolRunner(SystemClock.Instance), SystemClock.Instance);
+        var (minimum, production) = await checklist.RunAsync(
+            fencing.FirstOrDefault(finding => finding.IsProblem)?.Text,
+            spare.Any(finding => finding.IsOpen) ? Checklist.NoAnswer : spare.FirstOrDefault(f => f.IsProblem)?.Text,
+            await Drills(settings).ConfigureAwait(false)).ConfigureAwait(false);
+        await Write("Minimum requirements", "!!", minimum).ConfigureAwait(false);
+        await Write("Production checklist", "--", production).ConfigureAwait(false);
+        return findings.Any(f => f.IsProblem) || minimum.Exists(p => p.Problem is not null) ? ExitCodes.Failed : ExitCodes.Ok;
     }
 
-    private static async Task Write(string title, string mark, IReadOnlyList<ReadinessPoint> points)
+    private static async Task<DrillReply?> Drills(NodeSettings settings)
     {
-        await Console.Out.WriteLineAsync($"{Environment.NewLine}{title}: {points.Count(p => p.Lacks is null)} of {points.Count}").ConfigureAwait(false);
+        var endpoint = NodeEndpoint.Of(settings);
+        await using var client = OperatorClient.Start(endpoint);
+        try
+        {
+            return await client.Drills(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+        }
+        catch (OperatorException)
+        {
+            return null;
+        }
+    }
+
+    private static async Task Write(string title, string mark, ImmutableList<ReadinessPoint> points)
+    {
+        await Console.Out.WriteLineAsync($"{Environment.NewLine}{title}: {points.Count(p => p.Problem is null)} of {points.Count}").ConfigureAwait(false);
         foreach (var point in points)
-            await Console.Out.WriteLineAsync(point.Lacks is { } why ? $"{mark}  {point.What}: {why}.{Environment.NewLine}      {point.Mend}" : $"ok  {point.What}").ConfigureAwait(false);
+            await Console.Out.WriteLineAsync(point.Problem is { } why ? $"{mark}  {point.Name}: {why}.{Environment.NewLine}      {point.Remedy}" : $"ok  {point.Name}").ConfigureAwait(false);
     }
 
     private static IReadOnlyList<Finding> Networks(NodeSettings settings)
@@ -78,16 +95,16 @@ internal static class DoctorCommand
         if (!settings.Self.IsArbiter && settings.Hypervisor.Has("qemu"))
             yield return Tool(settings.Hypervisor.Program, "runs the guests");
         if (!settings.Self.IsArbiter && settings.Hypervisor.Has("libvirt"))
-            yield return Tool("virsh", "gives libvirt its orders");
+            yield return Tool("virsh", "controls libvirt");
         if (settings.Self.SecondAddress is not null)
-            yield return Tool("ip", "leads traffic over the second link");
+            yield return Tool("ip", "routes traffic over the second link");
     }
 
     private static IEnumerable<Finding> Node(NodeSettings settings)
     {
         var tools = new ToolRunner(SystemClock.Instance);
         var check = new NodeCheck(settings, new DeviceFactory(SystemClock.Instance, tools), tools, SystemClock.Instance);
-        yield return check.Fencing() is { } gap ? new Finding(true, gap) : new Finding(false, "Every node that runs guests can be proven off.");
+        yield return check.Fencing() is { } gap ? new Finding(true, gap) : new Finding(false, "Every node that runs guests can be fenced.");
         foreach (var problem in check.CertificateProblems().Union(check.CertificateWarnings()))
             yield return new Finding(true, problem);
     }

@@ -18,8 +18,8 @@ internal static class FenceCheck
         if (settings.Self.IsArbiter || settings.Watchdog.Device is not { } device)
             yield break;
         yield return settings.Watchdog.Doubt() is { } doubt
-            ? new Finding(settings.FenceLevels.GetValueOrDefault(settings.Node, []).IsEmpty, $"{device} guards {settings.Node}, but no passing of time proves it dead: {doubt}.")
-            : new Finding(false, $"{device} guards {settings.Node}: when it is lost, time alone proves it dead.");
+            ? new Finding(settings.FenceLevels.GetValueOrDefault(settings.Node, []).IsEmpty, $"Watchdog {device} cannot be trusted to fence {settings.Node}: {doubt}.")
+            : new Finding(false, $"Watchdog {device} self-fences {settings.Node}, so failover works without a fence device.");
     }
 
     private static async Task<IReadOnlyList<Finding>> Devices(NodeSettings settings)
@@ -33,13 +33,13 @@ internal static class FenceCheck
             return
             [
                 .. status.Problems.Where(problem => FalseProofs.IsAlarm(problem) || DeviceDoubts.IsProblem(problem)).Select(problem => new Finding(true, problem)),
-                .. report.Results.Select(r => new Finding(!r.Works, $"Fence device {r.Device} of {r.Node}{(r.ProvesOff ? "" : ", which proves nothing")}: {r.Detail}")),
+                .. report.Results.Select(r => new Finding(!r.Works, $"Fence device {r.Device} of {r.Node}{(r.ProvesOff ? "" : " (cannot confirm power-off)")}: {r.Detail}")),
             ];
         }
         catch (OperatorException e)
         {
             var problems = await new DeviceFactory(SystemClock.Instance, new ToolRunner(SystemClock.Instance)).FenceProblemsAsync(settings).ConfigureAwait(false);
-            return [.. problems.Select(problem => new Finding(true, problem)), new Finding(false, $"Whether the fence devices answer was not looked at: {e.Message}") { IsOpen = true }];
+            return [.. problems.Select(problem => new Finding(true, problem)), new Finding(false, $"The fence devices were not tested: {e.Message}") { IsOpen = true }];
         }
     }
 }

@@ -21,7 +21,7 @@ internal static class QemuCheck
             var access = new BridgeAccess();
             return [.. reply.Resources.SelectMany(r => r.Definition.Hardware.Nics).Select(nic => nic.Bridge).Where(bridge => bridge != NicDefinition.UserNetwork)
                 .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)
-                .Select(bridge => access.Problem(bridge) is { } problem ? new Finding(true, $"Guests of the bridge {bridge} cannot start here: {problem}") : new Finding(false, $"Guests may be plugged into {bridge}.")),
+                .Select(bridge => access.Problem(bridge) is { } problem ? new Finding(true, $"Guests on bridge {bridge} cannot start here: {problem}") : new Finding(false, $"Guests can attach to bridge {bridge}.")),
                 .. Privileged(settings.Hypervisor.QemuUser, reply.Resources.Select(r => r.Definition))];
         }
         catch (OperatorException)

@@ -17,7 +17,7 @@ internal static class SpareCheck
         {
             var status = await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
             if (status.IsStale)
-                return [new Finding(true, $"Whether the cluster could lose a node is not known: {status.WaitsFor}.")];
+                return [new Finding(true, $"Spare capacity is unknown: {status.WaitsFor}.")];
             var quorum = await client.Quorum(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
             var heard = status.Nodes.Where(n => n.IsReachable).Select(n => n.Name).Except(quorum.Voters.Where(v => !v.IsHeard).Select(v => v.Node)).ToImmutableSortedSet();
             var findings = status.Problems.Where(SilentVotes.IsProblem).Concat(VoteProblems.Of(quorum.Electorate.Voters, settings.Voters, heard))
@@ -29,11 +29,11 @@ internal static class SpareCheck
                     findings.Add(new Finding(true, problem));
             }
 
-            return findings.Count > 0 ? findings : [new Finding(false, "Any one node may fail: what it runs fits on the others.")];
+            return findings.Count > 0 ? findings : [new Finding(false, "Any one node may fail: its guests fit on the others.")];
         }
         catch (OperatorException e)
         {
-            return [new Finding(false, $"Whether the cluster could lose a node was not looked at: {e.Message}") { IsOpen = true }];
+            return [new Finding(false, $"Spare capacity was not checked: {e.Message}") { IsOpen = true }];
         }
     }
 }

@@ -9,7 +9,9 @@ namespace AkkaHa.Core.Decisions.Maintenance;
 /// <param name="Phase">Checking validates the configuration; executing and rebooting run a command.</param>
 /// <param name="Command">The name of the maintenance command; empty for none.</param>
 /// <param name="Reboots">Whether the run includes a reboot.</param>
-public sealed record HostJob(long Id, Boot Boot, RollingPhase Phase, string Command, bool Reboots)
+/// <param name="AllowsDowntime">Whether unmanaged guests may go down with the host.</param>
+public sealed record HostJob(
+    long Id, Boot Boot, RollingPhase Phase, string Command, bool Reboots, bool AllowsDowntime = false)
 {
     /// <summary>A delayed message must not reboot a node twice, or one whose guests have returned.</summary>
     internal bool MayRunOn(Boot boot, IEnumerable<GuestReport> guests) =>
@@ -21,7 +23,7 @@ public sealed record HostJob(long Id, Boot Boot, RollingPhase Phase, string Comm
     internal static HostJob? Due(ClusterState state, RollingRun run) =>
         run.Phase is RollingPhase.Checking or RollingPhase.Executing or RollingPhase.Rebooting
         && (run.Boot ?? state.Nodes[run.Node].Admitted) is { } boot
-            ? new HostJob(IdOf(run), boot, run.Phase, run.Request.Command, run.Request.Reboots)
+            ? new HostJob(IdOf(run), boot, run.Phase, run.Request.Command, run.Request.Reboots, run.Request.AllowsDowntime)
             : null;
 }
 

@@ -20,7 +20,7 @@ internal sealed class NodeSlot(int index, NodeRecord node, NodeReport? report, O
     public NodeReport? Report => report;
 
     /// <summary>What keeps everything from being started there.</summary>
-    public Obstacle Obstacle => obstacle;
+    public Obstacle Obstacle { get; private set; } = obstacle;
 
     /// <summary>How many guests run there or are bound to it.</summary>
     public int Running { get; private set; } = report?.Foreign.Guests ?? 0;
@@ -38,14 +38,21 @@ internal sealed class NodeSlot(int index, NodeRecord node, NodeReport? report, O
         return new NodeSlot(index, node, report, ObstacleOf(node, report, seen), settings);
     }
 
-    public void Add(ResourceDefinition resource)
+    public void Add(ResourceDefinition resource, int times = 1)
     {
-        Running++;
-        _memory += resource.MemoryMib;
-        _cpus += resource.Cpus;
+        Running += times;
+        _memory += times * resource.MemoryMib;
+        _cpus += times * resource.Cpus;
     }
 
     public void AddStart() => Starting++;
+
+    public NodeSlot Copy(bool hasFailed)
+    {
+        var copy = (NodeSlot)MemberwiseClone();
+        copy.Obstacle = hasFailed ? Obstacle.Offline : Obstacle;
+        return copy;
+    }
 
     private static Obstacle ObstacleOf(NodeRecord node, NodeReport? report, Observations seen) =>
         node.Condition == NodeCondition.Lost ? Obstacle.Lost

@@ -30,7 +30,7 @@ internal readonly record struct PlacementPriority(int BootOrder, int Nodes, int 
         return order == 0 ? Id.CompareTo(other.Id) : order;
     }
 
-    private static PlacementPriority Of(ClusterState state, ResourceRecord resource) => new(
+    public static PlacementPriority Of(ClusterState state, ResourceRecord resource) => new(
         resource.Definition.BootOrder ?? int.MaxValue,
         state.GroupOf(resource.Definition) is { Restricted: true } group ? group.Nodes.Count : int.MaxValue,
         resource.Definition.MemoryMib,

@@ -50,6 +50,14 @@ public sealed partial class PlacementRound
         }
     }
 
+    private PlacementRound(PlacementRound origin, ClusterState state, NodeName? failed)
+    {
+        (_state, _seen, _startsPerNode, _drill) = (state, origin._seen, origin._startsPerNode, origin._drill);
+        _slots = Array.ConvertAll(origin._slots, slot => slot.Copy(slot.Name == failed));
+        _byName = _slots.ToDictionary(slot => slot.Name);
+        _placed = origin._placed.ToDictionary(placed => placed.Key, placed => _slots[placed.Value.Index]);
+    }
+
     /// <summary>Whether any node may have one more start under way.</summary>
     public bool TakesStarts
     {
@@ -158,6 +166,28 @@ public sealed partial class PlacementRound
         if (starts)
             slot.AddStart();
         _placed[resource.Id] = slot;
+    }
+
+    /// <summary>A copy with the same load, for a hypothetical state. It costs no pass over the resources.</summary>
+    internal PlacementRound Fork(ClusterState state, NodeName? failed = null) => new(this, state, failed);
+
+    internal void Transfer(ResourceDefinition guest, NodeName from, NodeName to)
+    {
+        _byName[from].Add(guest, -1);
+        _byName[to].Add(guest);
+    }
+
+    /// <summary>Whether a running guest and its unit fit on a node that no group or soft rule ranks below its own.</summary>
+    internal bool SuitsAsWell(ResourceRecord guest, NodeName node)
+    {
+        var (slot, group) = (_byName[node], _state.GroupOf(guest.Definition));
+        var current = _byName[guest.Owner!.Value.Node];
+        if (Rank.PriorityOf(group, node) > Rank.PriorityOf(group, current.Name) || HasFailedOn(guest, slot))
+            return false;
+        var view = ViewOf(guest);
+        return Check(guest, slot, view, group) is Obstacle.None or Obstacle.Together
+            && TakesUnit(guest, slot, view)
+            && view.SoftOn(slot.Index) <= view.SoftOn(current.Index);
     }
 
     // As the destination of a migration by hand has.

@@ -34,7 +34,7 @@ public static class NetworkCheck
         foreach (var (use, device, where) in uses)
         {
             findings.Add(device is null
-                ? new Finding(true, $"{use}: no interface of this host has or leads to {where}. Correct the address, or bring its interface up.")
+                ? new Finding(true, $"{use}: no interface of this host has or routes to {where}. Correct the address, or bring its interface up.")
                 : new Finding(false, $"{use}: {where} on {device}."));
         }
 
@@ -48,19 +48,19 @@ public static class NetworkCheck
             }
 
             if (uses.Any(u => u.Use == NetworkUses.Migration && u.Where == cluster.Where))
-                findings.Add(new Finding(true, "migration and cluster share one address: the copying of a guest's memory can crowd out heartbeats. Set akkaha.network.migration, or bound akkaha.hypervisor.migration.bandwidth."));
+                findings.Add(new Finding(true, "migration and cluster share one address: migration traffic can delay heartbeats. Set akkaha.network.migration, or limit akkaha.hypervisor.migration.bandwidth."));
         }
 
         if (!hasSecondLink)
-            findings.Add(new Finding(true, "there is one cluster link: the loss of its switch costs the cluster its quorum. Give every node a second-address on another switch."));
+            findings.Add(new Finding(true, "There is only one cluster link, so a switch failure loses quorum. Give every node a second-address on another switch."));
         return findings;
     }
 
     private static string Consequence(string use) => use switch
     {
         NetworkUses.SecondLink => "both links fail with it. Put the second link on another interface and another switch.",
-        NetworkUses.Migration => "the copying of a guest's memory can crowd out heartbeats. Put it on a network of its own, or bound akkaha.hypervisor.migration.bandwidth.",
-        _ => "guests that write much can crowd out heartbeats, and one switch takes both away. Put the cluster or the storage on a network of its own.",
+        NetworkUses.Migration => "migration traffic can delay heartbeats. Put it on a dedicated network, or limit akkaha.hypervisor.migration.bandwidth.",
+        _ => "heavy disk I/O can delay heartbeats, and one switch failure cuts both. Put the cluster or the storage on a dedicated network.",
     };
 
     private static IEnumerable<(string Use, string? Device, string Where)> Storages()

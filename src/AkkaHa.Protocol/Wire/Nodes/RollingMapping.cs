@@ -18,9 +18,17 @@ internal static class RollingMapping
             w => new(w.Run?.FromWire(), w.WaitsFor)),
         Codec.Of<HostJob, HostJobPb>(
             "lrm.job",
-            m => new() { Id = m.Id, Boot = m.Boot.ToWire(), Phase = (int)m.Phase, Command = m.Command, Reboots = m.Reboots },
+            m => new()
+            {
+                Id = m.Id,
+                Boot = m.Boot.ToWire(),
+                Phase = (int)m.Phase,
+                Command = m.Command,
+                Reboots = m.Reboots,
+                Downtime = m.AllowsDowntime,
+            },
             HostJobPb.Parser,
-            w => new(w.Id, w.Boot.FromWire(), ModelMapping.Enum<RollingPhase>(w.Phase), w.Command, w.Reboots)),
+            w => new(w.Id, w.Boot.FromWire(), ModelMapping.Enum<RollingPhase>(w.Phase), w.Command, w.Reboots, w.Downtime)),
         Codec.Of<HostJobResult, HostJobResultPb>(
             "lrm.job-result",
             m => new() { Id = m.Id, Failure = m.Failure ?? "" },

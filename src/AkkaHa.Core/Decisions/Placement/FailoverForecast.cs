@@ -1,0 +1,70 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Core.Decisions.Placement;
+
+/// <summary>Where a guest would restart if its node failed.</summary>
+/// <param name="Id">The guest.</param>
+/// <param name="Target">The node; null if it cannot fail over.</param>
+/// <param name="Problem">Why it cannot; otherwise empty.</param>
+public sealed record FailoverTarget(ResourceId Id, NodeName? Target, string Problem = "");
+
+/// <summary>
+/// Places the guests of each node as if that node had failed (N+1). Unlike <see cref="WhatIf"/> it does not replay the
+/// failover's log entries, so all nodes together cost one pass over the guests.
+/// </summary>
+internal static class FailoverForecast
+{
+    // A reason names every node, so thousands of them would not fit into a message.
+    private const int MostExplained = 50;
+
+    /// <summary>The forecast for operators, which also considers quorum and fencing.</summary>
+    public static ImmutableList<FailoverTarget> Explained(
+        ClusterState state, Observations seen, PlacementSettings settings,
+        ImmutableSortedSet<NodeName> silent, ImmutableSortedSet<NodeName> fenceable)
+    {
+        var obstacles = state.Nodes.Values.ToDictionary(node => node.Name, Obstacle);
+        return
+        [
+            .. from target in Of(state, new PlacementRound(state, seen, settings), MostExplained)
+               let obstacle = obstacles[state.Resources[target.Id].Owner!.Value.Node]
+               select obstacle is null ? target : new FailoverTarget(target.Id, null, obstacle),
+        ];
+
+        string? Obstacle(NodeRecord node)
+        {
+            if (!state.IsArmed)
+                return "the cluster is disarmed";
+            if (state.Configuration?.IsMajority(seen.Reached.Except(silent).Remove(node.Name)) != true)
+                return $"the cluster would lose quorum without {node.Name}";
+            var canBeFenced = node.Terms.IsArmed || fenceable.Contains(node.Name);
+            return canBeFenced ? null : $"{node.Name} has no trusted fence device or watchdog";
+        }
+    }
+
+    public static IEnumerable<FailoverTarget> Of(ClusterState state, PlacementRound current, int explained = 0)
+    {
+        var running = state.Resources.Values.Where(r => r is { IsWanted: true, Owner: not null, Actual: not ActualState.Error });
+        foreach (var node in running.GroupBy(guest => guest.Owner!.Value.Node))
+        {
+            var guests = node.Select(guest => guest with { Owner = null, MayRun = [] })
+                .OrderBy(guest => PlacementPriority.Of(state, guest)).ToList();
+            var tied = guests.Where(guest => !state.Affinity.UnitOf(guest.Id).IsEmpty);
+            var round = current.Fork(tied.Aggregate(state, (next, guest) => next.With(guest)), failed: node.Key);
+            foreach (var guest in guests)
+            {
+                var target = round.Best(guest, out _)?.Name;
+                if (target is { } name)
+                    round.Reserve(guest, name);
+                yield return new(guest.Id, target, target is null ? Problem(round, guest, node.Key, explained-- > 0) : "");
+            }
+        }
+    }
+
+    private static string Problem(PlacementRound round, ResourceRecord guest, NodeName failed, bool explains)
+    {
+        var others = explains ? round.Choose(guest).Candidates.Where(c => c.Node != failed) : [];
+        return string.Join("; ", others.Select(c => $"{c.Node}: {c.Refusal}").Prepend("no other node can run it"));
+    }
+}

@@ -1,0 +1,90 @@
+using System.Globalization;
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Storage;
+using AkkaHa.Node.Settings;
+using AkkaHa.Node.State;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Node.Checks;
+
+/// <summary>The checklists that <c>akkaha doctor</c> and the web page show.</summary>
+internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimeProvider time)
+{
+    public const string NoAnswer = "not checked, because the cluster did not answer";
+
+    private const int LongestBackupDays = 7;
+
+    /// <summary>Checks this host, and adds what the caller has learned from the cluster.</summary>
+    public async Task<ChecklistReply> RunAsync(string? fenceProblem, string? capacityProblem, DrillReply? drills) => new(
+        [
+            new("At least three votes",
+                settings.Voters.Count >= 3 ? null : "with fewer, any node failure loses quorum",
+                "Add a node or an arbiter: akkaha setup --join NODE"),
+            new("Shared storage",
+                await StorageProblemAsync().ConfigureAwait(false),
+                "Define it in akkaha.storage (akkaha config edit), then run: akkaha storage status"),
+            new("Fencing for every node",
+                (new NodeCheck(settings, new DeviceFactory(time, tools), tools, time).Fencing() ?? fenceProblem)?.TrimEnd('.'),
+                "Check akkaha.fencing, then run: akkaha fence test"),
+        ],
+        [
+            new("Watchdog",
+                settings.Self.IsArbiter || settings.Watchdog.Device is not null
+                    ? null
+                    : "none is configured, so failover needs an operator if the fence device fails",
+                "Load the driver (iTCO_wdt, ipmi_watchdog), and set akkaha.watchdog.device = /dev/watchdog"),
+            new("Hardware virtualization",
+                settings.Hypervisor is { Type: "qemu" or "libvirt", Accelerator: "tcg" } && !settings.Self.IsArbiter
+                    ? "guests run on an emulated CPU, which is many times slower"
+                    : null,
+                (HostFacts.HasKvm ? "" : "Enable VT-x or AMD-V in the firmware. ")
+                    + "Set akkaha.hypervisor.qemu.accelerator = kvm on every node, then restart the guests"),
+            new("Redundant cluster links",
+                settings.Nodes.Values.All(n => n.SecondAddress is not null) ? null : "one switch failure loses quorum",
+                "Give every node a second-address on another switch"),
+            new("Dedicated storage network",
+                NetworkCheck.Look([(NetworkUses.Cluster, settings.Self.Host)], hasSecondLink: true)
+                    .FirstOrDefault(finding => finding.IsProblem)?.Text.TrimEnd('.'),
+                "Move storage or cluster traffic to another interface"),
+            new("Spare capacity (N+1)", capacityProblem?.TrimEnd('.'), "See what does not fit: akkaha plan --fail NODE"),
+            new("UPS monitoring",
+                await UpsProblemAsync().ConfigureAwait(false),
+                "Install nut, define the UPS in /etc/nut/ups.conf, then run: upsc -l"),
+            new("Time synchronization",
+                HostClock.IsSynchronized ? null : "this host's clock is not synchronized; logs and certificates need that",
+                "Install chrony, then run: chronyc tracking"),
+            new("Backup of the cluster state", BackupProblem(), "Run nightly, and copy off-host: akkaha state backup /backup/"),
+            DrillCheck.Judge(drills, time.GetUtcNow()),
+        ]);
+
+    private async Task<string?> StorageProblemAsync()
+    {
+        var shared = settings.Storages.Values.Select(s => s.Definition).Where(s => s.IsShared).ToList();
+        if (shared.Count == 0)
+            return "none is configured, so other nodes cannot reach a guest's disks";
+        var problems = await Task.WhenAll(shared.Select(s => StorageLook.ProblemAsync(s, tools))).ConfigureAwait(false);
+        return problems.OfType<string>().FirstOrDefault()?.TrimEnd('.');
+    }
+
+    private async Task<string?> UpsProblemAsync()
+    {
+        try
+        {
+            var listed = await tools.RunAsync(new ToolCommand("upsc", ["-l"], TimeSpan.FromSeconds(5))).ConfigureAwait(false);
+            return listed.Succeeded && listed.Output.Trim().Length > 0 ? null : "NUT lists no UPS on this host";
+        }
+        catch (ToolMissingException)
+        {
+            return "NUT is not installed, so guests are not shut down before the battery runs out";
+        }
+    }
+
+    private string? BackupProblem() => (time.GetUtcNow() - StateStore.LastBackup(settings.DataDirectory))?.TotalDays switch
+    {
+        null => "none has been made on this host",
+        > LongestBackupDays and var days => string.Create(CultureInfo.InvariantCulture, $"the last one is {days:0} days old"),
+        _ => null,
+    };
+}

@@ -1,0 +1,23 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Decisions.Balancing;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Protocol.Operator;
+
+/// <summary>Asks an LRM for a <see cref="NodeLoad"/>.</summary>
+public sealed record LoadRequest;
+
+/// <summary>Asks for the nodes' load and the running migrations.</summary>
+public sealed record ActivityQuery;
+
+/// <summary>The newest load of each node, without its guests', and the running migrations.</summary>
+public sealed record ActivityReply(ImmutableList<NodeLoad> Nodes, ImmutableList<MigrationStatus> Migrations);
+
+/// <summary>A running migration, and the percentage of the guest's memory that is transferred.</summary>
+public sealed record MigrationStatus(ResourceId Id, NodeName From, NodeName To, int Percent);
+
+/// <summary>Asks for a plan that evens out the load, and optionally starts it.</summary>
+public sealed record RebalanceRequest(bool Applies, string By = "");
+
+/// <summary>A new plan, or what remains of the running one.</summary>
+public sealed record RebalanceReply(BalancePlan Plan, bool IsRunning);

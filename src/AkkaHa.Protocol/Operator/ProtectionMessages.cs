@@ -1,0 +1,22 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Decisions.Placement;
+
+namespace AkkaHa.Protocol.Operator;
+
+/// <summary>Asks where each guest would fail over to.</summary>
+public sealed record ProtectionQuery;
+
+/// <summary>A forecast for each running guest.</summary>
+public sealed record ProtectionReply(ImmutableList<FailoverTarget> Guests);
+
+/// <summary>Asks a node for the checklists of <c>akkaha doctor</c>.</summary>
+public sealed record ChecklistQuery;
+
+/// <summary>What high availability requires, and what production clusters should have too.</summary>
+public sealed record ChecklistReply(ImmutableList<ReadinessPoint> Minimum, ImmutableList<ReadinessPoint> Production);
+
+/// <summary>An item of a checklist.</summary>
+/// <param name="Name">What a cluster should have.</param>
+/// <param name="Problem">Why this one does not; null if it does.</param>
+/// <param name="Remedy">What to run or configure.</param>
+public sealed record ReadinessPoint(string Name, string? Problem, string Remedy);
