@@ -14,7 +14,7 @@ namespace AkkaHa.Api.Tests;
 [Trait("Tier", "System")]
 public sealed class BrowserTests
 {
-    private static readonly string[] _pages = ["", "nodes", "rules", "what-if", "drills", "drill/9", "history", "guest/vm:100", "edit/vm:100", "add"];
+    private static readonly string[] _pages = ["", "protection", "nodes", "rules", "what-if", "drills", "drill/9", "history", "guest/vm:100", "edit/vm:100", "add"];
 
     [BrowserFact]
     public async Task One_of_5000_guests_is_found_by_its_name()
@@ -26,8 +26,8 @@ public sealed class BrowserTests
         api.Answer = message => message is StatusRequest ? crowd : Answers.To(message);
         await using var browser = await Browser.SignIn(api.Address, "viewer", "secret");
 
-        await browser.Sees("All is well: 5000 guests run on 100 nodes");
-        await browser.Sees("4800 more");
+        await browser.Sees("5000 guests running on 100 nodes");
+        await browser.Sees("1–50 of 5000");
         await browser.Page.FillAsync("#search", "WEB04711");
 
         Assert.Equal("vm:4711", await browser.Page.Locator(".guests tbody tr td >> nth=0").InnerTextAsync());
@@ -72,14 +72,17 @@ public sealed class BrowserTests
     }
 
     [BrowserFact]
-    public async Task The_nodes_are_shown_with_the_last_test_of_their_power_switches()
+    public async Task Protection_shows_the_checklists_the_storages_and_the_last_fence_test()
     {
         await using var api = await ServedApi.StartWithNetwork();
         await using var browser = await Browser.SignIn(api.Address, "viewer", "secret");
 
-        await browser.Open("Nodes", "bmc1 (ipmi)");
+        await browser.Open("Protection", "bmc1 (ipmi)");
 
-        await browser.Sees("pve1 has tested them by itself");
+        await browser.Sees("Last tested by pve1");
+        await browser.Sees("Production checklist: 0 of 1");
+        await browser.Sees("none is set");
+        await browser.Sees("No answer from pve2");
         Assert.DoesNotContain(api.Asked, m => m is FenceTestRequest);
     }
 
@@ -90,12 +93,12 @@ public sealed class BrowserTests
         await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
 
         await Press(browser.Page, "a[href='#/nodes']");
-        await browser.Sees("Fence devices");
+        await browser.Sees("needed for quorum");
         await Press(browser.Page, "#maintenance-pve1");
         await browser.Page.Locator("dialog button.danger").WaitForAsync();
         await Press(browser.Page, "dialog button.danger");
 
-        await browser.Sees("pve1 is emptied: done.");
+        await browser.Sees("Maintenance of pve1 started.");
         Assert.Contains(api.Asked, m => m is Submit { Command: SetMaintenance { Enable: true } });
     }
 
@@ -117,7 +120,7 @@ public sealed class BrowserTests
         await using var api = await ServedApi.StartWithNetwork();
         api.Answer = message => message is Submit { Command: BeginDrill { IsForced: false } } ? new CommandRefused("pve1: No other node has room for vm:100.") : Answers.To(message);
         await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
-        await browser.Open("Drills", "How long until all ran again");
+        await browser.Open("Drills", "Failover times");
 
         await browser.Page.SelectOptionAsync("#run-kind", "power-off");
         await browser.Page.ClickAsync("#run");
@@ -154,11 +157,11 @@ public sealed class BrowserTests
         api.Answer = message => message is HistoryRequest ? new EventsReply([.. events]) : Answers.To(message);
         await using var browser = await Browser.SignIn(api.Address, "viewer", "secret");
 
-        await browser.Open("History", "1 guest back after 7.0 s");
+        await browser.Open("History", "1 guest recovered in 7.0 s");
 
         Assert.Equal(2, await browser.Page.Locator(".failover").CountAsync());
-        Assert.StartsWith("pve2 was switched off", await browser.Page.Locator(".failover figcaption").First.InnerTextAsync(), StringComparison.Ordinal);
-        Assert.Equal(["decided +3.0 s", "proven off +2.0 s", "last guest runs +2.0 s"], await browser.Page.Locator(".failover >> nth=1 >> .step").AllInnerTextsAsync());
+        Assert.StartsWith("pve2 was powered off", await browser.Page.Locator(".failover figcaption").First.InnerTextAsync(), StringComparison.Ordinal);
+        Assert.Equal(["detected +3.0 s", "fenced +2.0 s", "guests started +2.0 s"], await browser.Page.Locator(".failover >> nth=1 >> .step").AllInnerTextsAsync());
     }
 
     [BrowserFact]
@@ -177,6 +180,67 @@ public sealed class BrowserTests
                     await Photograph(browser.Page, $"{(name.Length == 0 ? "overview" : name.Split('/')[0])}-{width}-{theme}", theme);
             }
         }
+    }
+
+    [BrowserFact]
+    public async Task The_overview_of_2000_guests_shows_load_failover_targets_and_migration_progress()
+    {
+        await using var api = await ServedApi.StartWithNetwork();
+        var ids = Enumerable.Range(100, 2000).Select(ResourceId.Vm).ToList();
+        var (node, percent) = (Answers.Node, 42);
+        api.Answer = message => Answers.To(message) switch
+        {
+            ClusterStatus status => status with
+            {
+                Problems = [],
+                Resources = [.. ids.Select(id => new ResourceStatus(id, "web", "started", "started", node, ""))],
+            },
+            ActivityReply activity => activity with { Migrations = [new(ids[0], node, new("pve3"), percent)] },
+            ProtectionReply => new ProtectionReply([new(ids[0], new("pve2")), new(ids[1999], null, "<b>no room</b>")]),
+            var other => other,
+        };
+        await using var browser = await Browser.SignIn(api.Address, "viewer", "secret");
+
+        string[] texts = ["CPU 25 % of 8 cores", "RAM 75 % of 64 GiB", "fails over to pve2", "Not protected: 1 of", "pve3: 42 %"];
+        await Task.WhenAll(texts.Select(browser.Sees));
+        Assert.Equal(50, await browser.Page.Locator(".guests tbody tr").CountAsync());
+        await browser.Page.FillAsync("#search", "unprotected");
+        await browser.Sees("<b>no room</b>");
+        Assert.Equal(1, await browser.Page.Locator(".guests tbody tr").CountAsync());
+
+        await Show(browser.Page, "guest/vm:100");
+        percent = 90;
+        await browser.Sees("Migrating to pve3: 90 %");
+    }
+
+    [BrowserFact]
+    public async Task An_admin_starts_rolling_maintenance_rebalances_and_pages_through_the_history()
+    {
+        await using var api = await ServedApi.StartWithNetwork();
+        RollingRun? run = null;
+        api.Answer = message => message switch
+        {
+            Submit { Command: BeginRolling begin } => new CommandAccepted((run = new(1, begin with { Nodes = [Answers.Node] })).Index),
+            RollingQuery => new RollingReply(run, "pve1 to answer"),
+            HistoryRequest => new EventsReply([.. Enumerable.Range(1, 900).Select(n => Answers.Event(n))]),
+            _ => Answers.To(message),
+        };
+        await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
+        await browser.Page.SetViewportSizeAsync(390, 844);
+        await Show(browser.Page, "nodes");
+
+        foreach (var control in new[] { "#rolling-reboot", "#start-rolling", "dialog .danger", "#plan-rebalance", "#rebalance" })
+            await browser.Page.ClickAsync(control);
+        await browser.Sees("Rebalancing requested.");
+        await browser.Sees("running: waiting for pve1 to answer");
+        await Photograph(browser.Page, "rolling-390", ColorScheme.Light);
+        Assert.True(run!.Request.Reboots);
+        Assert.Contains(api.Asked.ToArray(), m => m is RebalanceRequest { Applies: true, By: "admin@127.0.0.1" });
+
+        await browser.Open("History", "event 900");
+        await browser.Page.ClickAsync("#next");
+        await browser.Sees("event 880");
+        Assert.InRange(await browser.Page.EvaluateAsync<int>("document.documentElement.scrollHeight"), 0, 3000);
     }
 
     private static EventRecord Event(int second, string kind, string subject, string text) =>

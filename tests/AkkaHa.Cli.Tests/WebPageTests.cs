@@ -23,7 +23,9 @@ public sealed class WebPageTests : IDisposable
         await using var browser = await Browser.SignIn(lab.Page, "admin", lab.PagePassword);
         var page = browser.Page;
 
-        await browser.Sees("All is well: 3 guests run on 3 nodes");
+        await browser.Sees("3 guests running on 3 nodes");
+        await browser.Sees("every running guest can fail over");
+        await page.Locator(".card meter").Nth(5).WaitForAsync();
         if (Environment.GetEnvironmentVariable("AKKAHA_SCREENSHOT") is { } picture)
             await page.ScreenshotAsync(new() { Path = picture });
         await StopsEditsAndAddsAGuest(browser);
@@ -33,15 +35,15 @@ public sealed class WebPageTests : IDisposable
         await Drills(browser);
         await browser.Open("History", "vm:100 shall be stopped");
 
-        await browser.Open("Overview", "All is well");
+        await browser.Open("Overview", "guests running on");
         using (var daemon = Process.GetProcessById(lab.DaemonPid("pve1")))
             daemon.Kill();
-        await browser.Sees("The node of this page does not answer");
+        await browser.Sees("This node is unreachable");
         await page.Locator("#node-pve1 >> text=offline").WaitForAsync();
         await page.Locator(".guests .good").Nth(2).WaitForAsync();
 
         await browser.Open("History", "pve1 failed");
-        await page.Locator(".failover >> text=last guest runs").WaitForAsync();
+        await page.Locator(".failover >> text=guests started").WaitForAsync();
         await browser.Open("Drills", "crm of");
         await browser.Open("Nodes", "Votes: 2 of 3");
     }
@@ -50,7 +52,7 @@ public sealed class WebPageTests : IDisposable
     {
         var page = browser.Page;
         await page.ClickAsync("#guest-vm\\:100");
-        await browser.Sees("Why there");
+        await browser.Sees("Placement");
         await page.ClickAsync("#stop");
         await page.ClickAsync("dialog button.danger");
         await browser.Sees("stopped");
@@ -67,7 +69,7 @@ public sealed class WebPageTests : IDisposable
         await Relocate(page, "pve1");
         await page.ClickAsync("#remove");
         await page.ClickAsync("dialog button.danger");
-        await browser.Open("Overview", "2 guests run on 3 nodes");
+        await browser.Open("Overview", "2 guests running on 3 nodes");
         await page.ClickAsync("a[href='#/add']");
         await page.FillAsync("#disk", "/mnt/vm/1.qcow2");
         Assert.Equal("qcow2", await page.InputValueAsync("#select-format"));
@@ -94,17 +96,18 @@ public sealed class WebPageTests : IDisposable
     private static async Task TestsPowerAndMakesRules(Browser browser)
     {
         var page = browser.Page;
-        await browser.Open("Nodes", "Fence devices");
+        await browser.Open("Protection", "Fence devices");
+        await browser.Sees("Minimum requirements: 3 of 3");
         await page.ClickAsync("#fence-test");
         await browser.Sees("exec");
 
-        await browser.Open("Rules", "Groups: which nodes");
+        await browser.Open("Rules", "Node groups");
         await page.FillAsync("#group-name", "<b>office</b>");
         await page.FillAsync("#group-nodes", "pve2, pve3");
-        await page.ClickAsync("text=Make >> nth=0");
+        await page.ClickAsync("text=Create >> nth=0");
         await browser.Sees("expected");
         await page.FillAsync("#group-name", "office");
-        await page.ClickAsync("text=Make >> nth=0");
+        await page.ClickAsync("text=Create >> nth=0");
         await browser.Sees("pve2, pve3");
     }
 
@@ -112,14 +115,14 @@ public sealed class WebPageTests : IDisposable
     private static async Task Drills(Browser browser)
     {
         var page = browser.Page;
-        await browser.Open("Drills", "No drill was done yet");
+        await browser.Open("Drills", "No drills have been run");
         await page.SelectOptionAsync("#run-kind", "crm");
         await page.ClickAsync("#run");
         await page.ClickAsync("dialog button.danger");
-        await browser.Sees("gives its place up");
+        await browser.Sees("Drill: crm of");
         await page.Locator("main .state >> text=passed").WaitForAsync();
 
-        await browser.Open("Drills", "How long until all ran again");
+        await browser.Open("Drills", "Failover times");
         await page.Locator(".chart circle").WaitForAsync();
         await page.SelectOptionAsync("#plan-kind", "power-off");
         await page.SelectOptionAsync("#plan-node", "pve2");
@@ -133,6 +136,6 @@ public sealed class WebPageTests : IDisposable
         await page.ClickAsync("#plan");
         await page.Locator("td >> text=30 4 * * 0").WaitForAsync();
         await page.ClickAsync("#end-power-off-pve2");
-        await browser.Sees("What is never tried does not work");
+        await browser.Sees("No drills are scheduled");
     }
 }

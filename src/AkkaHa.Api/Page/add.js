@@ -13,7 +13,7 @@ export function build(root) {
     return () => {};
   }
 
-  const running = h('section', {}, h('p', {}, 'The nodes are asked …'));
+  const running = h('section', {}, h('p', {}, 'Loading …'));
   const storage = h('select', { name: 'storage', id: 'storage', required: true });
   const group = h('select', { name: 'group', id: 'group' }, h('option', { value: '' }, 'any node'));
   const disk = h('input', {
@@ -23,18 +23,18 @@ export function build(root) {
   Object.assign(format, { required: true, onchange: warn });
   const warning = h('strong', { id: 'format-warning', role: 'alert' });
   const form = h('form', { class: 'form', onsubmit: add },
-    field('Number', h('input', { name: 'number', id: 'number', required: true, inputmode: 'numeric', pattern: '[1-9][0-9]{0,8}' }), 'as in vm:100'),
+    field('ID', h('input', { name: 'number', id: 'number', required: true, inputmode: 'numeric', pattern: '[1-9][0-9]{0,8}' }), 'as in vm:100'),
     field('Name', h('input', { name: 'name', id: 'name', maxlength: '100' })),
     field('Storage', storage),
     field('Disk', disk, 'the same path on every node'),
     field('Format', format, ['"qemu-img info" shows it. ', warning]),
     field('Memory in MiB', h('input', { name: 'memory', id: 'memory', type: 'number', min: '1', value: '2048', required: true })),
-    field('Processors', h('input', { name: 'cpus', id: 'cpus', type: 'number', min: '1', value: '2', required: true })),
+    field('CPUs', h('input', { name: 'cpus', id: 'cpus', type: 'number', min: '1', value: '2', required: true })),
     field('Bridge', h('input', { name: 'bridge', id: 'bridge', placeholder: 'vmbr0' }), 'empty for no network'),
     field('Group', group),
     field('State', select('requested', ['started', 'stopped'])),
     h('button', { class: 'primary' }, 'Add'));
-  root.append(h('h1', {}, 'Add a guest'), h('h2', {}, 'One that runs already'), running, h('h2', {}, 'A new one'), form);
+  root.append(h('h1', {}, 'Add a guest'), h('h2', {}, 'Existing guests'), running, h('h2', {}, 'New guest'), form);
   load();
   let taken = [];
   const isTime = seldom(5000);
@@ -58,22 +58,22 @@ export function build(root) {
   async function load() {
     const [storages, groups] = await Promise.all([get('/v1/storages').catch(() => ({ storages: [] })), get('/v1/groups').catch(() => ({}))]);
     const shared = [...new Set(storages.storages.filter(s => s.shared).map(s => s.storage))];
-    storage.append(...shared.map(s => h('option', { value: s }, s)), ...(shared.length === 0 ? [h('option', { value: '' }, 'no shared one is there')] : []));
+    storage.append(...shared.map(s => h('option', { value: s }, s)), ...(shared.length === 0 ? [h('option', { value: '' }, 'no shared storage')] : []));
     group.append(...Object.keys(groups).map(g => h('option', { value: g }, g)));
   }
 
   function guests(found) {
-    if (found.length === 0) return h('p', {}, 'Every guest that runs is in HA\'s care.');
+    if (found.length === 0) return h('p', {}, 'No unmanaged guests were found.');
     const columns = ['Guest', 'Node', 'Memory', ''];
-    return table('Guests that run', columns, found.map(f => row(columns, [
+    return table('Unmanaged guests', columns, found.map(f => row(columns, [
       f.name, f.node, `${f.guest.memoryMib} MiB`,
-      f.obstacle || [button(`take-${f.name}`, 'Take over as it runs', 'admin', () => take(f)), f.losses.length > 0 && h('small', {}, ` From its next start on without: ${f.losses.join(', ')}.`)],
+      f.obstacle || [button(`take-${f.name}`, 'Add to HA', 'admin', () => take(f)), f.losses.length > 0 && h('small', {}, ` Lost at its next start: ${f.losses.join(', ')}.`)],
     ])));
   }
 
   async function take(found) {
     const id = found.id ?? free();
-    if (await order(`${found.name} becomes ${id}`, 'POST', '/v1/resources', { id, guest: found.guest, node: found.node, takeOver: true })) location.hash = `#/guest/${id}`;
+    if (await order(`${found.name} added as ${id}`, 'POST', '/v1/resources', { id, guest: found.guest, node: found.node, takeOver: true })) location.hash = `#/guest/${id}`;
   }
 
   function free() {
@@ -90,6 +90,6 @@ export function build(root) {
       name: value('name'), memoryMib: Number(value('memory')), cpus: Number(value('cpus')), disks: [{ storage: value('storage'), path: value('disk'), format: value('format') }],
       nics: value('bridge') ? [{ bridge: value('bridge') }] : [], group: value('group') || null,
     };
-    if (await order(`${id} is added`, 'POST', '/v1/resources', { id, guest, requested: value('requested') })) location.hash = `#/guest/${id}`;
+    if (await order(`${id} added`, 'POST', '/v1/resources', { id, guest, requested: value('requested') })) location.hash = `#/guest/${id}`;
   }
 }

@@ -29,8 +29,8 @@ export function remember(others) {
 // Where the answers come from; empty for the node of this page.
 export const answering = () => base;
 
-export const get = path => call('GET', path);
-export const send = (method, path, body) => call(method, path, body ?? {});
+export const get = (path, timeout = 5000) => call('GET', path, undefined, timeout);
+export const send = (method, path, body) => call(method, path, body ?? {}, 130000);
 
 // For what costs the nodes more than the status: says whether it is time to ask again.
 export function seldom(pause) {
@@ -42,16 +42,28 @@ export function seldom(pause) {
   };
 }
 
-async function call(method, path, body) {
+// Fetches again when the cluster has changed or the answer is too old. Gives null if there is no answer.
+export function cached(path, maxAge, timeout) {
+  const isDue = seldom(maxAge);
+  let version, answer;
+  return async status => {
+    const current = `${status.committedIndex} ${status.votes} ${status.stale}`;
+    if (isDue(current !== version || answer === null)) answer = await get(path, timeout).catch(() => null);
+    version = current;
+    return answer;
+  };
+}
+
+async function call(method, path, body, timeout) {
   try {
-    return await ask(base, method, path, body);
+    return await ask(base, method, path, body, timeout);
   } catch (error) {
     // Only what changes nothing is asked again: an order may have arrived.
-    if (error instanceof Refused || method !== 'GET') throw error instanceof Refused ? error : new Error('The node did not answer. Whether it took the order is not known: look before you give it again.');
+    if (error instanceof Refused || method !== 'GET') throw error instanceof Refused ? error : new Error('The node did not answer. The request may have been accepted, so check the status before you retry.');
     // The same node at last: a phone that leaves its network has broken off what was asked over it.
     for (const other of [...['', ...peers].filter(o => o !== base), base]) {
       try {
-        const answer = await ask(other, method, path, body);
+        const answer = await ask(other, method, path, body, timeout);
         base = other;
         return answer;
       } catch (again) {
@@ -59,18 +71,18 @@ async function call(method, path, body) {
         if (again instanceof Refused && again.status === 401 && !hasPassword() && other) location.assign(other + '/' + location.hash);
       }
     }
-    throw new Error('No node answers.');
+    throw new Error('No node is reachable.');
   }
 }
 
-async function ask(node, method, path, body) {
+async function ask(node, method, path, body, timeout) {
   const response = await fetch(node + path, {
     method,
     headers: { 'X-AkkaHa-Page': '1', ...(authorization && { Authorization: authorization }), ...(body && { 'Content-Type': 'application/json' }) },
     body: body && JSON.stringify(body),
     credentials: node ? 'omit' : 'same-origin',
     cache: 'no-store',
-    signal: AbortSignal.timeout(method === 'GET' ? 5000 : 130000),
+    signal: AbortSignal.timeout(timeout),
   });
   const text = await response.text();
   const answer = text && (response.headers.get('Content-Type') ?? '').includes('json') ? JSON.parse(text) : text;

@@ -61,13 +61,32 @@ export function showNew(root, data, make) {
   show(root, make(data));
 }
 
+// Shows a long list one page at a time: slice() takes the whole list, and controls() describes the last slice.
+export function pager(size, onChange) {
+  let [page, total] = [0, 0];
+  const go = to => { page = to; onChange(); };
+  const step = (id, label, by, disabled) => h('button', { type: 'button', id, disabled, onclick: () => go(page + by) }, label);
+  return {
+    go,
+    isFirst: () => page === 0,
+    slice(items) {
+      total = items.length;
+      page = Math.max(0, Math.min(page, Math.ceil(total / size) - 1));
+      return items.slice(page * size, (page + 1) * size);
+    },
+    controls: () => total > size && h('p', { class: 'row' }, step('previous', 'Previous', -1, page === 0),
+      `${page * size + 1}–${Math.min(total, (page + 1) * size)} of ${total}`, step('next', 'Next', 1, (page + 1) * size >= total)),
+  };
+}
+
 export const time = at => new Date(at).toLocaleString(undefined, { dateStyle: 'short', timeStyle: 'medium' });
 
 const signs = { good: '✓', busy: '…', off: '○', warn: '!', bad: '✕', old: '?' };
 const looks = {
   online: 'good', started: 'good', starting: 'busy', stopping: 'busy', migrating: 'busy', relocating: 'busy', recovery: 'bad', fence: 'bad', maintenance: 'warn',
   stopped: 'off', disabled: 'off', ignored: 'off', offline: 'off', arbiter: 'good', lost: 'bad', error: 'bad', frozen: 'warn', quarantined: 'warn', unknown: 'warn',
-  passed: 'good', failed: 'bad', 'under way': 'busy', yes: 'good', no: 'bad', 'left out': 'warn',
+  passed: 'good', failed: 'bad', running: 'busy', yes: 'good', no: 'bad', skipped: 'warn', ok: 'good', done: 'good', pending: 'off',
+  checking: 'busy', draining: 'busy', executing: 'busy', rebooting: 'busy', verifying: 'busy', returning: 'busy',
 };
 
 // A sign, a word and a colour: each of them is enough. What is only remembered is neither good nor bad.
@@ -77,4 +96,4 @@ export function state(word, isOld = false) {
 }
 
 // A node that is not heard is no good sight, whatever the log has of it.
-export const condition = node => state(node.condition === 'online' && !node.reachable ? 'silent' : node.condition);
+export const condition = node => state(node.condition === 'online' && !node.reachable ? 'unreachable' : node.condition);

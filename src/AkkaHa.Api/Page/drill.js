@@ -5,7 +5,7 @@ import { h, row, show, showNew, table, time } from './dom.js';
 import { result, seconds, stop } from './drills.js';
 
 export function build(root, id) {
-  const report = h('section', {}, h('p', {}, 'The report is fetched …'));
+  const report = h('section', {}, h('p', {}, 'Loading …'));
   root.append(h('p', {}, h('a', { href: '#/drills' }, '← All drills')), report);
   let isOver = false;
 
@@ -23,12 +23,12 @@ export function build(root, id) {
 }
 
 function told(drill) {
-  const moments = ['After', 'What'];
-  const guests = ['Guest', 'From', 'To', 'Back after'];
+  const moments = ['Time', 'Event'];
+  const guests = ['Guest', 'From', 'To', 'Recovery time'];
   const facts = {
-    Began: time(drill.date), 'What was done': drill.method, Expected: drill.expected, 'All ran again after': drill.rtoSeconds ? `${seconds(drill.failoverSeconds)}; at most ${seconds(drill.rtoSeconds)} were allowed` : null,
-    'Written twice': drill.conflicts === null ? null : drill.conflicts === 0 ? 'never: canaries counted on their disks' : `${drill.conflicts} times`, 'Done by': drill.tester,
-    'The one before': drill.before && [h('a', { href: `#/drill/${drill.before.id}` }, time(drill.before.date)), ' ', result(drill.before), ` ${seconds(drill.before.failoverSeconds)}`],
+    Started: time(drill.date), Method: drill.method, Expected: drill.expected, 'Failover time': drill.rtoSeconds ? `${seconds(drill.failoverSeconds)} (RTO ${seconds(drill.rtoSeconds)})` : null,
+    'Conflicting writes': drill.conflicts === null ? null : drill.conflicts === 0 ? 'none on the canary disks' : drill.conflicts, 'Run by': drill.tester,
+    'Previous drill': drill.before && [h('a', { href: `#/drill/${drill.before.id}` }, time(drill.before.date)), ' ', result(drill.before), ` ${seconds(drill.before.failoverSeconds)}`],
   };
   return [
     h('h1', {}, `Drill: ${drill.drill} of ${drill.node}`), h('p', { class: 'row' }, result(drill), drill.result === 'OPEN' && stop()),

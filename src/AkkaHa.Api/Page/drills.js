@@ -7,29 +7,29 @@ import { button, may, order, sure } from './orders.js';
 
 const most = 8;
 const kinds = {
-  maintenance: 'emptied, and filled again', migrate: 'its guests move live, and back', crm: 'the leader gives its place up', 'power-off': 'power off, and on again',
-  partition: 'cut off from the others', 'service-stop': 'its daemon stands still', storage: 'loses its storages',
+  maintenance: 'drain the node and return its guests', migrate: 'live-migrate guests and back', crm: 'force a change of CRM', 'power-off': 'power-cycle the node',
+  partition: 'isolate the node', 'service-stop': 'freeze the daemon', storage: 'simulate storage loss',
 };
 const emptied = ['power-off', 'partition', 'service-stop', 'storage'];
-const results = { PASS: 'passed', FAIL: 'failed', OPEN: 'under way' };
+const results = { PASS: 'passed', FAIL: 'failed', OPEN: 'running' };
 
 export const result = report => state(results[report.result] ?? report.result);
 export const seconds = value => value === null || value === undefined ? '–' : `${value.toFixed(1)} s`;
-export const stop = () => button('stop-drill', 'Stop it', 'operator', () => order('The drill ends', 'POST', '/v1/drills/stop', { why: 'an operator ended it on the web page' }), 'danger');
+export const stop = () => button('stop-drill', 'Stop', 'operator', () => order('Stopping the drill', 'POST', '/v1/drills/stop', { why: 'an operator stopped it on the web page' }), 'danger');
 
 export function build(root) {
   const open = h('section', { 'aria-live': 'polite' });
   const charts = h('section', {});
-  const past = h('section', {}, h('p', {}, 'The reports are fetched …'));
+  const past = h('section', {}, h('p', {}, 'Loading …'));
   const plans = h('section', {});
-  const begin = form('run', 'Begin', [field('Force', h('input', { name: 'force', id: 'run-force', type: 'checkbox' }), 'though guests may stop that nothing takes over')], run);
+  const begin = form('run', 'Run', [field('Force', h('input', { name: 'force', id: 'run-force', type: 'checkbox' }), 'even if guests cannot fail over')], run);
   const plan = form('plan', 'Schedule', [
     field('Time (UTC)', h('input', { name: 'cron', id: 'plan-cron', required: true, value: '0 3 1 * *', list: 'times' }), 'minute, hour, day, month, day of the week'),
-    field('May wait, in hours', h('input', { name: 'window', id: 'plan-window', type: 'number', min: '0.1', step: 'any', value: '2', required: true }), 'until the cluster is well; then it is left out'),
+    field('Window in hours', h('input', { name: 'window', id: 'plan-window', type: 'number', min: '0.1', step: 'any', value: '2', required: true }), 'skipped if the cluster stays unhealthy for this long'),
     h('datalist', { id: 'times' }, [['0 3 1 * *', 'the first of each month'], ['0 3 * * 0', 'each Sunday'], ['0 3 1 */3 *', 'each quarter']].map(([value, text]) => h('option', { value }, text))),
   ], schedule);
-  root.append(h('h1', {}, 'Drills'), h('p', {}, 'A drill breaks something on purpose, watches what the cluster does about it, and mends it. Only canaries are at stake unless you say otherwise.'),
-    open, charts, past, may('admin') ? h('section', {}, h('h2', {}, 'Begin one'), begin) : '', h('h2', {}, 'Done again and again'), plans, may('admin') ? plan : '');
+  root.append(h('h1', {}, 'Drills'), h('p', {}, 'A drill injects a fault, measures the recovery, and reverts the fault. By default it affects only canary guests.'),
+    open, charts, past, may('admin') ? h('section', {}, h('h2', {}, 'Run a drill'), begin) : '', h('h2', {}, 'Schedules'), plans, may('admin') ? plan : '');
   let leader;
   const isTime = seldom(10000);
 
@@ -43,7 +43,7 @@ export function build(root) {
     try {
       const [reports, schedules] = await Promise.all([get('/v1/drills'), get('/v1/drills/schedules')]);
       const running = reports.find(r => r.result === 'OPEN');
-      showNew(open, running?.id ?? null, () => running && h('p', { class: 'banner row' }, h('span', {}, 'Under way: ', h('a', { href: `#/drill/${running.id}` }, name(running))), stop()));
+      showNew(open, running?.id ?? null, () => running && h('p', { class: 'banner row' }, h('span', {}, 'Running: ', h('a', { href: `#/drill/${running.id}` }, name(running))), stop()));
       showNew(charts, reports.filter(r => r !== running), drawn);
       showNew(past, reports, list);
       showNew(plans, schedules, planned);
@@ -55,25 +55,25 @@ export function build(root) {
   async function run(value, body) {
     const node = value.kind === 'crm' ? leader ?? value.node : value.node;
     const force = begin.elements.force.checked;
-    const stake = body.allGuests ? ' All its guests are at stake.' : ' Its guests move away live before, and back after; only canaries stay.';
-    const question = `A drill with ${node}: ${kinds[value.kind]}.${emptied.includes(value.kind) ? stake : ''}`;
-    if (!await sure(question, 'Begin', force ? node : undefined)) return;
-    const begun = await order(`The drill of ${node} begins`, 'POST', '/v1/drills', { kind: value.kind, node, ...body, force });
+    const stake = body.allGuests ? ' All its guests are affected.' : ' Its guests are migrated away first and return afterwards; only canaries stay.';
+    const question = `Drill on ${node}: ${kinds[value.kind]}.${emptied.includes(value.kind) ? stake : ''}`;
+    if (!await sure(question, 'Run', force ? node : undefined)) return;
+    const begun = await order(`Drill on ${node} started`, 'POST', '/v1/drills', { kind: value.kind, node, ...body, force });
     if (begun) location.hash = `#/drill/${begun.index}`;
   }
 
   function schedule(value, body) {
     const { cron, window } = plan.elements;
-    order(`The drill of ${value.node} is scheduled`, 'PUT', `/v1/drills/schedules/${value.kind}/${value.node}`, { cron: cron.value.trim(), windowSeconds: 3600 * Number(window.value), ...body });
+    order(`Drill on ${value.node} scheduled`, 'PUT', `/v1/drills/schedules/${value.kind}/${value.node}`, { cron: cron.value.trim(), windowSeconds: 3600 * Number(window.value), ...body });
   }
 
   function planned(schedules) {
-    if (schedules.length === 0) return h('p', {}, 'None is. What is never tried does not work when it is needed.');
-    const columns = ['Drill', 'Time (UTC)', 'Next', 'The last one', ''];
+    if (schedules.length === 0) return h('p', {}, 'No drills are scheduled.');
+    const columns = ['Drill', 'Time (UTC)', 'Next', 'Last run', ''];
     return table('Scheduled drills', columns, schedules.map(s => row(columns, [
-      `${s.kind} of ${s.node}${s.times.allGuests ? ', all guests at stake' : ''}`, s.times.cron, s.next ? time(s.next) : 'never', s.skipped ? [state('left out'), ` ${s.skipped}`] : '',
-      may('admin') && h('span', { class: 'row' }, button(`change-${s.kind}-${s.node}`, 'Change', 'admin', () => fill(s)), button(`end-${s.kind}-${s.node}`, 'End', 'admin', () =>
-        order(`The drill of ${s.node} is done no more`, 'DELETE', `/v1/drills/schedules/${s.kind}/${s.node}`), 'danger')),
+      `${s.kind} of ${s.node}${s.times.allGuests ? ', all guests' : ''}`, s.times.cron, s.next ? time(s.next) : 'never', s.skipped ? [state('skipped'), ` ${s.skipped}`] : '',
+      may('admin') && h('span', { class: 'row' }, button(`change-${s.kind}-${s.node}`, 'Edit', 'admin', () => fill(s)), button(`end-${s.kind}-${s.node}`, 'Remove', 'admin', () =>
+        order(`Schedule for ${s.node} removed`, 'DELETE', `/v1/drills/schedules/${s.kind}/${s.node}`), 'danger')),
     ])));
   }
 
@@ -93,25 +93,25 @@ function form(id, label, more, act) {
       const { kind, node, rto, guests } = made.elements;
       act({ kind: kind.value, node: node.value }, { rtoSeconds: Number(rto.value), allGuests: guests.value === 'true' });
     },
-  }, h('div', { class: 'wide' }, field('What', h('select', { name: 'kind', id: `${id}-kind` }, Object.entries(kinds).map(([kind, text]) => h('option', { value: kind }, `${kind}: ${text}`))))),
+  }, h('div', { class: 'wide' }, field('Type', h('select', { name: 'kind', id: `${id}-kind` }, Object.entries(kinds).map(([kind, text]) => h('option', { value: kind }, `${kind}: ${text}`))))),
   field('Node', h('select', { name: 'node', id: `${id}-node`, required: true })),
-  field('Back within, in seconds', h('input', { name: 'rto', id: `${id}-rto`, type: 'number', min: '1', value: '60', required: true })),
-  field('At stake', select('guests', [['false', 'canaries only'], ['true', 'all its guests']])), more, h('button', { class: 'primary', id }, label));
+  field('RTO in seconds', h('input', { name: 'rto', id: `${id}-rto`, type: 'number', min: '1', value: '60', required: true })),
+  field('Affected guests', select('guests', [['false', 'canaries only'], ['true', 'all its guests']])), more, h('button', { class: 'primary', id }, label));
   made.elements.guests.id = `${id}-guests`;
   return made;
 }
 
 function drawn(reports) {
   const timed = Object.keys(kinds).map(kind => [kind, reports.filter(r => r.drill === kind && r.failoverSeconds !== null).reverse()]).filter(([, some]) => some.length > 0);
-  return timed.length > 0 && [h('h2', {}, 'How long until all ran again'), h('div', { class: 'charts' }, timed.map(([kind, some]) => chart(kind, some)))];
+  return timed.length > 0 && [h('h2', {}, 'Failover times'), h('div', { class: 'charts' }, timed.map(([kind, some]) => chart(kind, some)))];
 }
 
 function list(reports) {
-  if (reports.length === 0) return h('p', {}, 'No drill was done yet. Begin with a maintenance: it stops nothing.');
-  const columns = ['Date', 'Drill', 'Result', 'All ran again after', 'What went wrong'];
+  if (reports.length === 0) return h('p', {}, 'No drills have been run. A maintenance drill is the safest start.');
+  const columns = ['Date', 'Drill', 'Result', 'Failover time', 'Issues'];
   const rows = reports.map(r => row(columns, [
     h('a', { id: `drill-${r.id}`, href: `#/drill/${r.id}` }, time(r.date)), name(r), result(r), r.rtoSeconds ? `${seconds(r.failoverSeconds)} of ${r.rtoSeconds} s` : '–', r.issues.join('; '),
   ]));
   return [h('h2', {}, 'Reports'), table('Reports', columns, rows.slice(0, most), 'brief'),
-    rows.length > most && h('details', {}, h('summary', {}, `${rows.length - most} earlier ones`), table('Earlier reports', columns, rows.slice(most), 'brief'))];
+    rows.length > most && h('details', {}, h('summary', {}, `${rows.length - most} earlier reports`), table('Earlier reports', columns, rows.slice(most), 'brief'))];
 }

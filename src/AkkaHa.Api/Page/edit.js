@@ -5,10 +5,10 @@ import { field, h, select, show } from './dom.js';
 import { may, order } from './orders.js';
 
 export function build(root, id) {
-  const place = h('section', {}, h('p', {}, 'The guest is looked up …'));
+  const place = h('section', {}, h('p', {}, 'Loading …'));
   root.append(h('p', {}, h('a', { href: `#/guest/${id}` }, `← ${id}`)), h('h1', {}, `Edit ${id}`), place);
   if (!may('admin')) {
-    show(place, h('p', {}, 'Only an admin may change what a guest is.'));
+    show(place, h('p', {}, 'Only an admin may edit guests.'));
     return () => {};
   }
 
@@ -21,12 +21,12 @@ export function build(root, id) {
     const number = (name, value, min) => h('input', { name, id: name, type: 'number', min, value: value === null ? '' : String(value) });
     const form = h('form', { class: 'form', onsubmit: event => { event.preventDefault(); save(known.digest, form); } },
       field('Name', h('input', { name: 'name', id: 'name', maxlength: '100', value: guest.name })),
-      field('Memory in MiB', number('memoryMib', guest.memoryMib, '1'), 'from its next start on'),
-      field('Processors', number('cpus', guest.cpus, '1'), 'from its next start on'),
+      field('Memory in MiB', number('memoryMib', guest.memoryMib, '1'), 'applies at the next start'),
+      field('CPUs', number('cpus', guest.cpus, '1'), 'applies at the next start'),
       field('Group', select('group', [['', 'any node'], ...Object.keys(groups)], guest.group ?? '')),
-      field('Returns to a better node', select('failback', [['', 'as the group says'], ['true', 'yes'], ['false', 'no']], String(guest.failback ?? ''))),
-      field('Starts in order', number('bootOrder', guest.bootOrder, '0'), 'lower first; empty for no order'),
-      field('Back within, in seconds', number('rtoSeconds', guest.rtoSeconds, '1'), 'what it is promised after a failure; empty for nothing'),
+      field('Failback', select('failback', [['', 'group default'], ['true', 'yes'], ['false', 'no']], String(guest.failback ?? ''))),
+      field('Boot order', number('bootOrder', guest.bootOrder, '0'), 'lower first; empty for no order'),
+      field('RTO in seconds', number('rtoSeconds', guest.rtoSeconds, '1'), 'recovery time objective; optional'),
       h('button', { class: 'primary', id: 'save' }, 'Save'));
     show(place, form);
   }
@@ -38,6 +38,6 @@ export function build(root, id) {
       name: value('name'), memoryMib: Number(value('memoryMib')), cpus: Number(value('cpus')), group: value('group') || null,
       failback: value('failback') === '' ? null : value('failback') === 'true', bootOrder: number('bootOrder'), rtoSeconds: number('rtoSeconds'),
     };
-    if (await order(`${id} is changed`, 'PATCH', `/v1/resources/${id}?digest=${digest}`, change)) location.hash = `#/guest/${id}`;
+    if (await order(`${id} saved`, 'PATCH', `/v1/resources/${id}?digest=${digest}`, change)) location.hash = `#/guest/${id}`;
   }
 }

@@ -1,23 +1,35 @@
 // What happened, newest first, and how long each step of a failover took.
 
 import { get } from './api.js';
-import { count, h, row, show, table, time } from './dom.js';
+import { count, h, pager, row, show, table, time } from './dom.js';
+
+const mostEvents = 10000;
 
 export function build(root) {
   const failovers = h('section', {});
   const list = h('section', {});
   root.append(h('h1', {}, 'History'), failovers, h('h2', {}, 'All events'), list);
-  let newest = '';
+  const pages = pager(20, render);
+  let [events, limit] = [null, 1000];
 
-  return async function update() {
-    const events = await get('/v1/history?limit=1000').catch(() => null);
-    if (events?.length === 0) show(list, h('p', {}, 'Nothing is recorded yet.'));
-    if (!events?.length || events.at(-1).at === newest) return;
-    newest = events.at(-1).at;
-    const columns = ['When', 'What', 'Who'];
-    show(failovers, [...found(events)].reverse().slice(0, 5).map(drawn));
-    show(list, table('Events', columns, events.reverse().slice(0, 300).map(e => row(columns, [h('time', { datetime: e.at }, time(e.at)), e.text, e.by])), 'lines'));
-  };
+  // New events would shift the page that is being read.
+  return () => pages.isFirst() && load();
+
+  async function load() {
+    const loaded = await get(`/v1/history?limit=${limit}`).catch(() => null);
+    if (!loaded || (loaded.length === events?.length && loaded.at(-1)?.at === events[0]?.at)) return;
+    show(failovers, [...found(loaded)].reverse().slice(0, 5).map(drawn));
+    events = loaded.reverse();
+    render();
+  }
+
+  function render() {
+    const columns = ['Time', 'Event', 'User'];
+    const rows = pages.slice(events).map(e => row(columns, [h('time', { datetime: e.at }, time(e.at)), e.text, e.by]));
+    const older = h('button', { type: 'button', onclick: () => { limit += 1000; load(); } }, 'Load older events');
+    show(list, rows.length === 0 ? h('p', {}, 'No events yet.') : table('Events', columns, rows, 'lines'), pages.controls(),
+      events.length === limit && limit < mostEvents && older);
+  }
 }
 
 // A failover lasts from the first silence of a node, or the order to switch it off, until the last guest that was recovered from it runs.
@@ -28,9 +40,9 @@ function* found(events) {
     const silent = events.findLast(e => e.kind === 'node-unreachable' && e.subject === node && at(e) <= at(lost) && at(lost) - at(e) < 60000) ?? lost;
     const proven = events.find(e => e.kind === 'fence-confirmed' && e.subject === node && at(e) >= at(lost));
     const isOrdered = lost.kind !== 'node-lost';
-    if (!proven) { yield { node, isOrdered, began: at(silent), steps: [['decided', at(lost)]] }; continue; }
+    if (!proven) { yield { node, isOrdered, began: at(silent), steps: [['detected', at(lost)]] }; continue; }
     const back = recovered(events, node, events.indexOf(lost), events.indexOf(proven)).map(at);
-    yield { node, isOrdered, began: at(silent), guests: back.length, steps: [...(isOrdered ? [] : [['decided', at(lost)]]), ['proven off', at(proven)], ...(back.length > 0 ? [['last guest runs', Math.max(...back)]] : [])] };
+    yield { node, isOrdered, began: at(silent), guests: back.length, steps: [...(isOrdered ? [] : [['detected', at(lost)]]), ['fenced', at(proven)], ...(back.length > 0 ? [['guests started', Math.max(...back)]] : [])] };
   }
 }
 
@@ -54,7 +66,7 @@ function drawn({ node, isOrdered, began, steps, guests }) {
   const whole = Math.max(end - began, 1);
   let last = began;
   return h('figure', { class: 'failover' },
-    h('figcaption', {}, `${node} ${isOrdered ? 'was switched off' : 'failed'} ${time(began)}: ${guests ? `${count(guests, 'guest')} back after` : guests === 0 ? 'proven off after' : 'so far'} ${((end - began) / 1000).toFixed(1)} s`),
+    h('figcaption', {}, `${node} ${isOrdered ? 'was powered off' : 'failed'} ${time(began)}: ${guests ? `${count(guests, 'guest')} recovered in` : guests === 0 ? 'fenced after' : 'so far'} ${((end - began) / 1000).toFixed(1)} s`),
     steps.map(([name, at]) => {
       const bar = h('div', { class: 'step' }, h('span', { class: 'bar', left: `${60 * (last - began) / whole}%`, width: `${Math.max(60 * (at - last) / whole, 0.5)}%` }), h('span', {}, `${name} +${((at - last) / 1000).toFixed(1)} s`));
       last = at;

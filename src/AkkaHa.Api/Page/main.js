@@ -11,11 +11,12 @@ import * as guest from './guest.js';
 import * as history from './history.js';
 import * as nodes from './nodes.js';
 import * as overview from './overview.js';
+import * as protection from './protection.js';
 import * as rules from './rules.js';
 import * as whatif from './whatif.js';
 
 const pause = 2000;
-const pages = { '': ['Overview', overview], nodes: ['Nodes', nodes], rules: ['Rules', rules], 'what-if': ['What if', whatif], drills: ['Drills', drills], history: ['History', history] };
+const pages = { '': ['Overview', overview], protection: ['Protection', protection], nodes: ['Nodes', nodes], rules: ['Rules', rules], 'what-if': ['What if', whatif], drills: ['Drills', drills], history: ['History', history] };
 const hidden = { guest, add, edit, drill };
 const content = document.getElementById('content');
 const notice = document.getElementById('notice');
@@ -52,12 +53,14 @@ async function look(changed = false) {
     const current = update;
     await current({ status, changed });
     if (current === update) content.setAttribute('aria-busy', 'false');
-    if (answering()) tell(`The node of this page does not answer. This is what ${status.answeredBy} says.`);
+    if (answering()) tell(`This node is unreachable. Showing data from ${status.answeredBy}.`);
   } catch (error) {
     if (error instanceof Refused && error.status === 401) return ask(hasPassword() ? error.message : '');
     document.body.classList.add('away');
     tell(error.message, true);
   }
+  // A second poll may have started meanwhile; only one may go on.
+  clearTimeout(timer);
   timer = setTimeout(look, pause);
 }
 
@@ -83,7 +86,7 @@ function ask(reason) {
       begin();
     },
   }, h('h1', {}, 'Sign in'), reason && h('p', { class: 'banner warn' }, reason),
-  field('Name', h('input', { name: 'name', id: 'name', autocomplete: 'username', required: true, autofocus: true })),
+  field('User name', h('input', { name: 'name', id: 'name', autocomplete: 'username', required: true, autofocus: true })),
   field('Password', h('input', { name: 'password', id: 'password', type: 'password', autocomplete: 'current-password', required: true })),
   h('button', { class: 'primary' }, 'Sign in'));
   show(content, form);

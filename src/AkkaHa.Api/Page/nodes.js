@@ -1,70 +1,90 @@
-// The nodes, their fence devices, their storages, and the votes.
+// The nodes, rolling maintenance, load balancing and votes.
 
-import { get, seldom, send } from './api.js';
-import { condition, h, row, show, state, table, time } from './dom.js';
-import { button, order, sure } from './orders.js';
-import { runs } from './overview.js';
+import { cached, get } from './api.js';
+import { condition, count, field, h, row, show, showNew, state, table, time } from './dom.js';
+import { runningByNode } from './indicators.js';
+import { button, may, order, sure } from './orders.js';
 
 export function build(root) {
-  const list = h('section', {});
-  const fencing = h('section', {});
-  const rest = h('section', {});
-  root.append(h('h1', {}, 'Nodes'), list, h('h2', {}, 'Fence devices'), h('p', {}, 'A node that is lost must be proven off before its guests start elsewhere. Test the switches before you need them.'),
-    button('fence-test', 'Test all', 'operator', test) ?? '', fencing, rest);
-  lastTest();
-  const isTime = seldom(10000);
+  const [list, rolling, balance, quorum] = ['nodes', 'rolling', 'balance', 'quorum'].map(id => h('section', { id }));
+  const form = h('div', {}, may('admin') && rollingForm());
+  show(root, h('h1', {}, 'Nodes'), list, h('h2', {}, 'Rolling maintenance'), rolling, form,
+    h('h2', {}, 'Load balancing'), button('plan-rebalance', 'Show plan', 'viewer', showPlan), balance, quorum);
+  const [getRolling, getQuorum] = [cached('/v1/rolling', 0), cached('/v1/quorum', 10000)];
+  let isBalancing = false;
 
-  return async function update({ status, changed }) {
-    show(list, nodes(status));
-    if (!isTime(changed)) return;
-    const [storages, quorum] = await Promise.all([get('/v1/storages').catch(() => null), get('/v1/quorum').catch(() => null)]);
-    show(rest, storages && stores(storages), quorum && votes(quorum));
+  return async function update({ status }) {
+    const running = runningByNode(status);
+    showNew(list, status.nodes.map(n => [n, running.get(n.name) ?? 0]), nodes);
+    const [run, voters] = await Promise.all([getRolling(status), getQuorum(status), isBalancing && showPlan()]);
+    if (run) showNew(rolling, run, progress);
+    form.hidden = run?.state === 'running';
+    showNew(quorum, voters, () => voters && votes(voters));
   };
 
-  async function test() {
-    show(fencing, h('p', {}, 'The switches are read …'));
-    try {
-      show(fencing, switches(await send('POST', '/v1/fencing/test')));
-    } catch (error) {
-      show(fencing, h('p', { class: 'banner warn' }, error.message));
-    }
+  async function showPlan() {
+    const plan = await get('/v1/rebalance').catch(error => ({ error: error.message }));
+    isBalancing = plan.running;
+    showNew(balance, plan, () => plan.error ? h('p', { class: 'banner warn' }, plan.error) : planned(plan, apply));
   }
 
-  async function lastTest() {
-    const last = await get('/v1/fencing/test').catch(() => null);
-    if (last && fencing.childElementCount === 0) {
-      show(fencing, last.at ? [h('p', {}, `${last.testedBy} has tested them by itself, as every day: ${time(last.at)}`), switches(last)]
-        : h('p', {}, `${last.testedBy} has not tested them yet.`));
-    }
+  async function apply() {
+    if (await order('Rebalancing requested', 'POST', '/v1/rebalance')) await showPlan();
   }
 }
 
-function switches(report) {
-  const columns = ['Node', 'Device', 'Power', 'Works', 'Detail'];
-  return report.results.length === 0 ? h('p', { class: 'banner warn' }, 'No node has a fence device: nothing but a watchdog or a person can prove one off.')
-    : table('Fence devices', columns, report.results.map(r => row(columns, [r.node, `${r.device} (${r.kind})`, r.power, state(r.works ? 'yes' : 'no'), r.detail])));
-}
-
-function nodes(status) {
-  const columns = ['Node', 'State', 'Heard', 'Guests', 'What goes on', ''];
-  return table('Nodes', columns, status.nodes.map(n => row(columns, [
-    `${n.name}${n.crm ? ' (leads)' : ''}`, condition(n), n.reachable ? 'yes' : 'no', status.resources.filter(r => r.node === n.name && runs(r)).length, [n.reason, n.fence].filter(Boolean).join('; '),
-    n.condition === 'maintenance'
-      ? button(`maintenance-${n.name}`, 'End maintenance', 'operator', () => order(`Maintenance of ${n.name} ends`, 'PUT', `/v1/nodes/${n.name}/maintenance`, { enabled: false }))
-      : n.condition === 'online' && button(`maintenance-${n.name}`, 'Empty for work', 'operator', async () => await sure(`Move all guests away from ${n.name}?`, 'Move them')
-        && order(`${n.name} is emptied`, 'PUT', `/v1/nodes/${n.name}/maintenance`, { enabled: true })),
+function nodes(all) {
+  const columns = ['Node', 'State', 'Reachable', 'Guests', 'Details', ''];
+  return table('Nodes', columns, all.map(([n, running]) => row(columns, [
+    `${n.name}${n.crm ? ' (CRM)' : ''}`, condition(n), n.reachable ? 'yes' : 'no', running,
+    [n.reason, n.fence].filter(Boolean).join('; '), maintenance(n),
   ])));
 }
 
-function stores(report) {
-  const columns = ['Storage', 'Node', 'Reached', 'Used', 'Last error'];
-  const used = s => s.totalBytes ? `${Math.round(100 * s.usedBytes / s.totalBytes)} % of ${Math.round(s.totalBytes / 2 ** 30)} GiB` : '–';
-  return [h('h2', {}, 'Storages'), report.storages.length === 0 ? h('p', {}, 'None is configured.')
-    : table('Storages', columns, report.storages.map(s => row(columns, [s.storage, s.node, s.available === null ? 'not probed yet' : state(s.available ? 'yes' : 'no'), used(s), s.lastError])))];
+function maintenance({ name, condition }) {
+  const set = enabled => order(`Maintenance of ${name} ${enabled ? 'started' : 'ended'}`, 'PUT', `/v1/nodes/${name}/maintenance`, { enabled });
+  if (condition === 'maintenance') return button(`maintenance-${name}`, 'End maintenance', 'operator', () => set(false));
+  return condition === 'online' && button(`maintenance-${name}`, 'Start maintenance', 'operator',
+    async () => await sure(`Move all guests off ${name}?`, 'Start maintenance') && set(true));
+}
+
+function rollingForm() {
+  const [command, reboot] = [h('input', { id: 'rolling-command' }), h('input', { id: 'rolling-reboot', type: 'checkbox' })];
+  const onsubmit = async event => {
+    event.preventDefault();
+    if (!await sure(`Drain ${reboot.checked ? 'and reboot ' : ''}every node, one at a time?`, 'Start')) return;
+    order('Rolling maintenance started', 'POST', '/v1/rolling', { command: command.value.trim(), reboot: reboot.checked });
+  };
+  return h('form', { class: 'form', onsubmit }, field('Command', command, 'a name in akkaha.maintenance.commands'),
+    field('Reboot', reboot), h('button', { id: 'start-rolling' }, 'Start'));
+}
+
+function progress(run) {
+  if (run.state === 'none') return h('p', {}, 'Drains, patches and reboots the nodes one at a time. Stops at the first problem.');
+  const stop = () => order('Rolling maintenance stopped', 'POST', '/v1/rolling/stop');
+  return [
+    h('p', { class: run.state === 'stopped' ? 'banner warn' : '' },
+      `Started ${time(run.startedAt)}, ${run.state}${run.detail && `: ${run.detail}`}.`),
+    h('p', { class: 'row' }, run.nodes.map(n => h('span', { class: 'chip' }, `${n.name} `, state(n.step))),
+      run.state === 'running' && button('stop-rolling', 'Stop', 'operator', stop, 'danger')),
+  ];
+}
+
+function planned({ nodes, moves, balanced, running }, apply) {
+  const columns = ['Node', 'CPU', 'Memory'];
+  const change = (n, key) => `${n.before[key]} % → ${n.after[key]} %`;
+  return [
+    table('Load', columns, nodes.map(n => row(columns, [n.node, change(n, 'cpuPercent'), change(n, 'memoryPercent')]))),
+    h('p', { class: 'chips' }, moves.map(m => h('span', { class: 'chip' }, `${m.id}: ${m.from} → ${m.to}`))),
+    !balanced && h('p', {}, 'The load stays uneven: no further live migration helps within the rules and N+1.'),
+    balanced && moves.length === 0 && h('p', {}, 'The cluster is balanced.'),
+    running ? h('p', {}, `Rebalancing: ${count(moves.length, 'migration')} left.`)
+      : moves.length > 0 && button('rebalance', 'Rebalance', 'operator', apply, 'primary'),
+  ];
 }
 
 function votes(quorum) {
-  const columns = ['Voter', 'Heard', 'Copy of the state'];
-  return [h('h2', {}, `Votes: ${quorum.votes} of ${quorum.expectedVotes}, ${quorum.majority} decide`),
-    table('Votes', columns, quorum.voters.map(v => row(columns, [`${v.name}${v.arbiter ? ' (arbiter)' : ''}`, v.heard ? 'yes' : 'no', v.replica || '–'])))];
+  const columns = ['Voter', 'Reachable', 'Replica'];
+  return [h('h2', {}, `Votes: ${quorum.votes} of ${quorum.expectedVotes}, ${quorum.majority} needed for quorum`), table('Votes', columns,
+    quorum.voters.map(v => row(columns, [`${v.name}${v.arbiter ? ' (arbiter)' : ''}`, v.heard ? 'yes' : 'no', v.replica || '–'])))];
 }

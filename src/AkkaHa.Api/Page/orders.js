@@ -11,11 +11,12 @@ export function prepare(ownRole, notice) { role = ownRole; tell = notice; }
 
 export const may = needed => ranks[role] >= ranks[needed];
 
+// The text is shown once the request is accepted, which may be long before it has taken effect.
 export async function order(text, method, path, body) {
-  tell(`${text} …`);
+  tell('Sending …');
   try {
     const answer = await send(method, path, body);
-    tell(`${text}: done.`);
+    tell(`${text}.`);
     document.dispatchEvent(new Event('changed'));
     return answer;
   } catch (error) {
@@ -35,7 +36,7 @@ export function sure(question, label, word) {
     const yes = h('button', { value: 'yes', class: 'danger', disabled: word !== undefined }, label);
     const dialog = h('dialog', { 'aria-label': question, onclose: () => { dialog.remove(); resolve(dialog.returnValue === 'yes'); } },
       h('p', {}, question),
-      word !== undefined && h('p', {}, field(`Type ${word} to go on`, h('input', { id: 'typed', autocomplete: 'off', oninput: event => { yes.disabled = event.target.value.trim() !== word; } }))),
+      word !== undefined && h('p', {}, field(`Type ${word} to confirm`, h('input', { id: 'typed', autocomplete: 'off', oninput: event => { yes.disabled = event.target.value.trim() !== word; } }))),
       h('form', { method: 'dialog', class: 'row' },
         h('button', { value: 'no', autofocus: true }, 'Cancel'),
         yes));

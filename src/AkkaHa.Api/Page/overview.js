@@ -1,78 +1,103 @@
-// How the cluster stands, what is wrong, and what to do about it: on one screen.
+// The cluster's state, its problems, and whether each guest can fail over.
 
-import { condition, count, h, row, show, state, table } from './dom.js';
+import { cached } from './api.js';
+import { condition, count, h, pager, row, showNew, state, table } from './dom.js';
+import { failover, migration, runningByNode, runs, title, usage, verdict } from './indicators.js';
 import { button, may, order } from './orders.js';
 
-const most = 200;
-let wanted = '';
+const mostProblems = 10;
+let filter = '';
 
 export function build(root) {
   const head = h('section', { 'aria-live': 'polite' });
   const nodes = h('section', { class: 'cards', 'aria-label': 'Nodes' });
   const list = h('section', { class: 'guests' });
+  const pages = pager(50, render);
   const search = h('input', {
-    id: 'search', type: 'search', placeholder: 'Find a guest: number, name, node, state', 'aria-label': 'Find a guest', value: wanted,
-    oninput: () => { wanted = search.value; if (last) update(last); },
+    id: 'search', type: 'search', placeholder: 'ID, name, node, state, unprotected', 'aria-label': 'Filter guests', value: filter,
+    oninput: () => { filter = search.value; pages.go(0); },
   });
-  let last;
-  root.append(head, nodes, h('div', { class: 'row' }, h('h2', {}, 'Guests'), search, may('admin') && h('a', { class: 'button', href: '#/add' }, 'Add')), list);
+  const add = may('admin') && h('a', { class: 'button', href: '#/add' }, 'Add');
+  root.append(head, nodes, h('div', { class: 'row' }, h('h2', {}, 'Guests'), search, add), list);
+  const [getActivity, getProtection] = [cached('/v1/activity', 0), cached('/v1/protection', 10000)];
+  let status, activity, protection;
 
-  function update({ status }) {
-    last = { status };
-    show(head, headline(status));
-    show(nodes, status.nodes.map(n => card(n, status.resources.filter(r => r.node === n.name && runs(r)).length)));
-    show(list, guests(status));
+  return async function update(news) {
+    status = news.status;
+    render();
+    [activity, protection] = await Promise.all([getActivity(status), getProtection(status)]);
+    render();
+  };
+
+  function render() {
+    if (!status) return;
+    const running = runningByNode(status);
+    const found = [...problems(status)];
+    const total = status.resources.filter(runs).length;
+    const summary = verdict(protection);
+    showNew(head, [found.map(p => p.text), total, status.nodes, status.waitsFor, summary?.textContent],
+      () => [headline(status, found, total), summary]);
+    showNew(nodes, status.nodes.map(n => [n, running.get(n.name) ?? 0, activity?.nodes.find(u => u.node === n.name)]),
+      all => all.map(card));
+    renderGuests();
   }
 
-  return update;
+  function renderGuests() {
+    const targets = new Map(protection?.map(p => [p.id, p]));
+    const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
+    const text = r => `${r.id} ${r.name} ${r.node ?? ''} ${r.actual} ${targets.get(r.id)?.problem ? 'unprotected' : ''}`;
+    const matching = status.resources.filter(r => words.every(word => text(r).toLowerCase().includes(word)));
+    const visible = pages.slice(matching).map(r => [r, targets.get(r.id), activity?.migrations.find(m => m.id === r.id)]);
+    const columns = ['Guest', 'Name', 'State', 'Node', 'Failover', 'Details'];
+    const empty = status.resources.length > 0 ? 'No guest matches.' : 'No guests are managed yet.';
+    showNew(list, [visible, matching.length, status.stale, empty], () => matching.length === 0 ? h('p', {}, empty) : [
+      table('Guests', columns, visible.map(([r, target, move]) => row(columns, [
+        h('a', { id: `guest-${r.id}`, href: `#/guest/${r.id}` }, r.id), r.name,
+        state(r.actual, status.stale && r.node !== status.answeredBy), r.node ?? '–', failover(target),
+        move ? migration(move) : r.reason || target?.problem,
+      ])), 'brief'),
+      pages.controls(),
+    ]);
+  }
 }
 
-function headline(status) {
-  const troubles = [...problems(status)];
-  const running = status.resources.filter(runs).length;
+function headline(status, found, running) {
+  const online = status.nodes.filter(n => n.condition === 'online').length;
+  const list = some => h('ul', { class: 'troubles' }, some.map(p => h('li', {}, h('span', {}, p.text), p.help?.())));
+  const more = found.slice(mostProblems);
   return [
-    status.stale && h('p', { class: 'banner warn' }, `This is what ${status.answeredBy} remembers; it may have changed since. It waits: ${status.waitsFor}.`),
-    troubles.length === 0
-      ? h('h1', { class: 'good' }, h('span', { 'aria-hidden': 'true' }, '✓ '), `All is well: ${count(running, 'guest')} ${running === 1 ? 'runs' : 'run'} on ${count(status.nodes.filter(n => n.condition === 'online').length, 'node')}`)
-      : [h('h1', { class: 'bad' }, `${troubles.length} ${troubles.length === 1 ? 'thing needs' : 'things need'} you`), h('ul', { class: 'troubles' }, troubles.map(t => h('li', {}, h('span', {}, t.text), t.help)))],
+    status.stale && h('p', { class: 'banner warn' }, `Last known state from ${status.answeredBy}: ${status.waitsFor}.`),
+    found.length === 0
+      ? h('h1', {}, `${count(running, 'guest')} running on ${count(online, 'node')}`)
+      : [h('h1', { class: 'bad' }, count(found.length, 'problem')), list(found.slice(0, mostProblems))],
+    more.length > 0 && h('details', {}, h('summary', {}, `${more.length} more`), list(more)),
   ];
 }
 
 function* problems(status) {
-  if (!status.quorate) yield { text: `There is no quorum: ${status.votes} of ${status.expectedVotes} votes. Nothing is started or moved.`, help: h('a', { href: '#/nodes' }, 'See the votes') };
+  const link = (href, text) => () => h('a', { href }, text);
+  if (!status.quorate) {
+    const text = `No quorum: ${status.votes} of ${status.expectedVotes} votes. Guests are not started or moved.`;
+    yield { text, help: link('#/nodes', 'Show votes') };
+  }
   for (const n of status.nodes.filter(n => n.condition === 'lost' || (n.condition === 'online' && !n.reachable))) {
-    yield { text: [`${n.name} is ${n.condition === 'lost' ? 'lost' : 'silent'}`, [n.reason, n.fence].filter(Boolean).join('; ')].filter(Boolean).join(': '), help: button(`test-${n.name}`, 'Test its fence device', 'operator', () => order(`Fence test of ${n.name}`, 'POST', '/v1/fencing/test', { node: n.name })) };
-  }
-  for (const r of status.resources.filter(r => r.actual === 'error')) {
-    yield { text: `${title(r)} is in error: ${r.reason}`, help: button(`clear-${r.id}`, 'Try again', 'operator', () => order(`${r.id} is tried again`, 'POST', `/v1/resources/${r.id}/clear`)) };
-  }
-  for (const r of status.resources.filter(r => r.requested === 'started' && ['recovery', 'stopped', 'frozen'].includes(r.actual) && r.reason)) {
-    yield { text: `${title(r)} does not run: ${r.reason}`, help: h('a', { href: `#/guest/${r.id}` }, 'Why?') };
+    const parts = [`${n.name} is ${n.condition === 'lost' ? 'lost' : 'unreachable'}`, n.reason, n.fence];
+    yield { text: parts.filter(Boolean).join('; '), help: link('#/protection', 'Test fence devices') };
   }
   for (const text of status.problems) yield { text };
+  for (const r of status.resources) {
+    if (r.actual === 'error') {
+      const retry = () => order(`Retry of ${r.id} requested`, 'POST', `/v1/resources/${r.id}/clear`);
+      yield { text: `${title(r)} is in error: ${r.reason}`, help: () => button(`clear-${r.id}`, 'Retry', 'operator', retry) };
+    } else if (r.requested === 'started' && ['recovery', 'stopped', 'frozen'].includes(r.actual) && r.reason) {
+      yield { text: `${title(r)} is not running: ${r.reason}`, help: link(`#/guest/${r.id}`, 'Details') };
+    }
+  }
 }
 
-export const runs = r => r.actual === 'started' || r.actual === 'migrating';
-
-export const title = r => r.name ? `${r.id} (${r.name})` : r.id;
-
-function card(node, running) {
+function card([node, running, load]) {
   return h('a', { class: 'card', id: `node-${node.name}`, href: '#/nodes' },
     h('strong', {}, node.name), condition(node),
-    h('span', {}, node.condition === 'arbiter' ? 'votes only' : `${count(running, 'guest')}${node.crm ? ', leads' : ''}`),
-    node.reason && h('small', {}, node.reason));
-}
-
-function guests({ resources, stale, answeredBy }) {
-  const words = wanted.toLowerCase().split(/\s+/).filter(Boolean);
-  const found = resources.filter(r => words.every(w => `${r.id} ${r.name} ${r.node ?? ''} ${r.actual}`.toLowerCase().includes(w)));
-  if (resources.length === 0) return h('p', {}, 'No guest is highly available yet. ', may('admin') && h('a', { href: '#/add' }, 'Add the first one'));
-  const columns = ['Guest', 'Name', 'State', 'Node', 'Reason'];
-  return [
-    table('Guests', columns, found.slice(0, most).map(r => row(columns, [
-      h('a', { id: `guest-${r.id}`, href: `#/guest/${r.id}` }, r.id), r.name, state(r.actual, stale && r.node !== answeredBy), r.node ?? '–', r.reason,
-    ])), 'brief'),
-    found.length > most && h('p', {}, `${found.length - most} more. Type a part of the name to find one.`),
-    found.length === 0 && h('p', {}, 'No guest is like that.'),
-  ];
+    h('span', {}, node.condition === 'arbiter' ? 'votes only' : `${count(running, 'guest')}${node.crm ? ', CRM' : ''}`),
+    node.reachable && load && usage(load), node.reason && h('small', {}, node.reason));
 }

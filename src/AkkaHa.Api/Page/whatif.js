@@ -6,7 +6,7 @@ import { count, h, show } from './dom.js';
 export function build(root) {
   const choice = h('div', { class: 'row', role: 'group', 'aria-label': 'Node that fails' });
   const drawn = h('section', { 'aria-live': 'polite' });
-  root.append(h('h1', {}, 'What if …'), h('p', {}, 'Choose a node. Nothing is changed.'), choice, drawn);
+  root.append(h('h1', {}, 'What if …'), h('p', {}, 'Choose a node to simulate its failure. Nothing is changed.'), choice, drawn);
   let chosen;
   let names = '';
 
@@ -32,9 +32,9 @@ export function build(root) {
 
 function verdict(node, plan) {
   const stuck = plan.resources.filter(r => r.to === null);
-  if (!plan.keepsQuorum) return h('h2', { class: 'bad' }, `Without ${node} there is no majority: everything would stop.`);
-  if (stuck.length > 0) return [h('h2', { class: 'bad' }, `${stuck.length} of ${count(plan.resources.length, 'guest')} would not run.`), h('ul', {}, stuck.map(r => h('li', {}, `${r.id}: ${r.why}`)))];
-  return h('h2', { class: 'good' }, plan.resources.length === 0 ? `Nothing runs on ${node} that would have to move.` : `All that runs on ${node} would run elsewhere: ${count(plan.resources.length, 'guest')}.`);
+  if (!plan.keepsQuorum) return h('h2', { class: 'bad' }, `Without ${node} there is no quorum, so nothing would fail over.`);
+  if (stuck.length > 0) return [h('h2', { class: 'bad' }, `${stuck.length} of ${count(plan.resources.length, 'guest')} could not fail over.`), h('ul', {}, stuck.map(r => h('li', {}, `${r.id}: ${r.why}`)))];
+  return h('h2', { class: 'good' }, plan.resources.length === 0 ? `No guests on ${node} need to fail over.` : `Everything on ${node} would fail over: ${count(plan.resources.length, 'guest')}.`);
 }
 
 function column(name, failed, status, plan) {
