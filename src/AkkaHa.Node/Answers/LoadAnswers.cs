@@ -31,5 +31,5 @@ internal static class LoadAnswers
     private static Utilization Share(Usage used, Usage capacity) =>
         new(Percent(used.Cpus / capacity.Cpus), Percent(used.MemoryMib / capacity.MemoryMib));
 
-    private static int Percent(double share) => Math.Max(0, (int)Math.Round(100 * share));
+    private static int Percent(double share) => Math.Clamp((int)Math.Round(100 * share), 0, 100);
 }

@@ -46,7 +46,8 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
                 "Give every node a second-address on another switch"),
             new("Dedicated storage network",
                 NetworkCheck.Look([(NetworkUses.Cluster, settings.Self.Host)], hasSecondLink: true)
-                    .FirstOrDefault(finding => finding.IsProblem)?.Text.TrimEnd('.'),
+                    .FirstOrDefault(f => f.IsProblem && f.Text.StartsWith("storage ", StringComparison.Ordinal))
+                    ?.Text.TrimEnd('.'),
                 "Move storage or cluster traffic to another interface"),
             new("Spare capacity (N+1)", capacityProblem?.TrimEnd('.'), "See what does not fit: akkaha plan --fail NODE"),
             new("UPS monitoring",
