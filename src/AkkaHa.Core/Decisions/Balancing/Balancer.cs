@@ -13,7 +13,7 @@ public sealed class Balancer
     private const float MemoryCeiling = 0.9f;
 
     // A move that closes less of the tolerance than this is not worth a migration.
-    private const double SmallestGain = 0.05;
+    private const double SmallestGain = 0.025;
 
     // Bounds the time for checking N+1 after every move, counted in placed guests.
     private const int ForecastBudget = 50_000;
