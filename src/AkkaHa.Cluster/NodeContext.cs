@@ -164,6 +164,9 @@ public sealed record NodeContext
     public Func<ImmutableSortedDictionary<ResourceId, string>> CannotRun { get; init; } =
         () => ImmutableSortedDictionary<ResourceId, string>.Empty;
 
+    /// <inheritdoc cref="NodeReport.Replicas" />
+    public Func<ImmutableSortedDictionary<ResourceId, DateTimeOffset>?> Replicas { get; init; } = () => null;
+
     /// <summary>Makes UUIDs for replicas and clusters.</summary>
     public required Func<Guid> NewUuid { get; init; }
 

@@ -20,6 +20,7 @@ using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Commands;
+using AkkaHa.Devices.Hypervisors.Proxmox;
 using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Hypervisors.Volumes;
 using AkkaHa.Devices.Network;
@@ -121,7 +122,8 @@ public sealed class NodeDaemon
         {
             StaleLocks = new StaleRbdLocks(storages, storageDeadline, _time, _log.Warn),
         };
-        var volumes = new SharedVolumes(storages, _devices.Tools);
+        // Proxmox activates its volumes itself, also for backups of stopped guests.
+        var volumes = new SharedVolumes(_settings.Hypervisor.Type == DriverDefinition.Proxmox ? [] : storages, _devices.Tools);
         using var released = hypervisor.Watch(exit => _ = exit.Id is { } id ? volumes.EndedAsync(id) : Task.CompletedTask);
         var departures = DepartureFile.Open(_settings.Hypervisor.RunDirectory, (bootFolder, _time));
         var vmHost = new VmHost(hypervisor, _time, ownership: ownership, known: new TraitFile(_settings.Hypervisor.RunDirectory, (bootFolder, _time)), volumes: volumes, departures: departures)
@@ -156,8 +158,8 @@ public sealed class NodeDaemon
         var events = new SqliteEventStore(Path.Combine(_settings.DataDirectory, "events.db"), _settings.EventRetention, _time);
         var migrationHost = _settings.Network.MigrationHost(_settings.Self);
         await using var sentry = _devices.Sentry(_settings, vmHost);
-        await using var startGuard = NodeGuard.Applies(_settings)
-            ? new GuardService(boot, NodeGuard.Files(_settings), NodeGuard.Hook(_settings, _time), vmHost, Gateway, _time)
+        await using var startGuard = NodeGuard.Served(_settings, _time) is { } hook
+            ? new GuardService(boot, NodeGuard.Files(_settings), hook, vmHost, Gateway, _time)
             : null;
         var systemUuid = HostFacts.ReadSystemUuid(_settings.SystemUuidFile);
         await using var drivers = new DriverServices(
@@ -201,6 +203,7 @@ public sealed class NodeDaemon
                 Sentry = sentry,
                 Concerns = concerns,
                 CannotRun = () => drivers.CannotRun,
+                Replicas = () => DriverSet.Find<ProxmoxHypervisor>(hypervisor)?.Replicas,
                 Witness = (ILinkWitness?)links ?? probe,
             };
             await RunIncarnation(context, configHost, isFirst, stop).ConfigureAwait(false);

@@ -1,5 +1,6 @@
 using AkkaHa.Cli.Import;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.Proxmox;
 
 namespace AkkaHa.Cli.Tests;
 

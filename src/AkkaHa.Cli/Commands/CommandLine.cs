@@ -69,6 +69,7 @@ internal static class CommandLine
             ConsoleCommand.Create(),
             FenceCommand.Create(),
             GuardCommand.Create(),
+            ProxmoxCommand.Create(),
             StorageCommand.Create(),
             MoveCommands.Migrate(),
             MoveCommands.Relocate(),

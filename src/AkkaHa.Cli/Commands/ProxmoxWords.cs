@@ -16,6 +16,8 @@ internal static class ProxmoxWords
     {
         ["ha-manager", .. var rest] => HaManager(rest),
         ["pvecm", .. var rest] => Pvecm(rest),
+        ["pvesm", "status", .. var rest] => ["storage", "status", .. rest],
+        ["pvesm", ..] => throw new FormatException("Only 'pvesm status' has a counterpart. See: akkaha storage --help"),
         ["groupadd" or "groupset" or "groupremove" or "groupconfig" or "set-maintenance" or "crm-command", ..] => HaManager(typed),
         // Whoever knows groupadd names the nodes of a group by an option here, too.
         ["group", "add" or "set", ..] => [.. typed.Where(word => word != Nodes).Select(word => word.StartsWith(Nodes + "=", StringComparison.Ordinal) ? word[(Nodes.Length + 1)..] : word)],
@@ -39,7 +41,7 @@ internal static class ProxmoxWords
         ["set-maintenance", .. var rest] => ["maintenance", .. rest],
         ["crm-command", .. var rest] => CrmCommand(rest),
         ["rules", ..] => throw new FormatException(
-            "Rules are made with 'akkaha group add' (which nodes) and 'akkaha affinity add' (together or apart); 'akkaha import' brings those of Proxmox."),
+            "Rules are made with 'akkaha group add' (which nodes) and 'akkaha affinity add' (together or apart); 'akkaha proxmox switch-over' brings those of Proxmox."),
         _ => typed,
     };
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.Proxmox;
 
 namespace AkkaHa.Cli.Import;
 

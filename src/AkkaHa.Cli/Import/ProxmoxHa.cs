@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.Proxmox;
 
 namespace AkkaHa.Cli.Import;
 
@@ -40,7 +41,7 @@ internal sealed class ProxmoxHa(ImmutableList<ProxmoxSection> resources, Immutab
         return new ProxmoxHa(Sections("resources.cfg"), Sections("groups.cfg"), Sections("rules.cfg"));
 
         ImmutableList<ProxmoxSection> Sections(string name) =>
-            Path.Combine(folder, name) is var file && File.Exists(file) ? ProxmoxFile.Sections(ProxmoxFile.Lines(file)) : [];
+            Path.Combine(folder, name) is var file && File.Exists(file) ? ProxmoxFile.Sections(ImportFile.Lines(file)) : [];
     }
 
     /// <summary>Why a guest is not to be taken yet; null where Proxmox's HA leaves it alone.</summary>
@@ -57,7 +58,7 @@ internal sealed class ProxmoxHa(ImmutableList<ProxmoxSection> resources, Immutab
         var rule = group is null ? Naming(id, "node-affinity").FirstOrDefault() : null;
         return new HaSettings
         {
-            Group = group is not null ? Group(group, group.Property("restricted"), !ProxmoxFile.IsOn(group.Property("nofailback")))
+            Group = group is not null ? Group(group)
                 : rule is not null ? Group(rule, rule.Property("strict"), failback: true)
                 : null,
             Failback = own?.Property("failback") is { } failback ? ProxmoxFile.IsOn(failback) : null,
@@ -66,6 +67,15 @@ internal sealed class ProxmoxHa(ImmutableList<ProxmoxSection> resources, Immutab
             Rules = [.. Naming(id, "resource-affinity").Select(Rule)],
         };
     }
+
+    public IEnumerable<ResourceGroup> Groups => groups.Select(Group);
+
+    public bool Has(ResourceId id) => ResourceOf(id) is not null;
+
+    public IEnumerable<string>? MembersOfRule(string name) => rules.Find(rule => rule.Name == name)?.List("resources");
+
+    private static ResourceGroup Group(ProxmoxSection group) =>
+        Group(group, group.Property("restricted"), !ProxmoxFile.IsOn(group.Property("nofailback")));
 
     // There the highest priority wins and a node without one has 0; here the lowest wins.
     private static ResourceGroup Group(ProxmoxSection section, string? isStrict, bool failback)

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.Proxmox;
 
 namespace AkkaHa.Cli.Import;
 
@@ -10,6 +11,7 @@ namespace AkkaHa.Cli.Import;
 internal static partial class ProxmoxHardware
 {
     private const string FirmwareFolder = "/usr/share/OVMF";
+    private const string ProxmoxFirmwareFolder = "/usr/share/pve-edk2-firmware";
     private const int FirstVirtioSlot = 10;
     private const int LastVirtioWithSlot = 5;
     private const int IdePerBus = 2;
@@ -102,8 +104,13 @@ internal static partial class ProxmoxHardware
         };
         var variables = disk is null ? null : disks.Volume("efidisk0", value);
         return new FirmwareDefinition(
-            $"{FirmwareFolder}/{code}", variables is { Format: DiskFormat.Raw } ? variables with { Options = is4M ? Variables4M : Variables2M } : variables);
+            FirmwarePath(code, File.Exists), variables is { Format: DiskFormat.Raw } ? variables with { Options = is4M ? Variables4M : Variables2M } : variables);
     }
+
+    /// <summary>Proxmox's own build where this host has it, else that of the package ovmf.</summary>
+    public static string FirmwarePath(string file, Func<string, bool> exists) =>
+        new[] { $"{ProxmoxFirmwareFolder}/{file}", $"{ProxmoxFirmwareFolder}/legacy/{file}" }.FirstOrDefault(exists)
+        ?? $"{FirmwareFolder}/{file}";
 
     /// <summary>Where a disk is on its bus; null where the next free place has to do.</summary>
     public static string? Place(string key, string? controller, string machine)

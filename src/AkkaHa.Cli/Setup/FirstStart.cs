@@ -54,7 +54,7 @@ internal sealed class FirstStart(string file, TimeProvider time)
     private static string[][] Drill(NodeSettings settings) =>
         settings.Storages.Values.Select(s => s.Definition).FirstOrDefault(s => s.KeepsRecords) is { } storage
         && settings.Nodes.Values.LastOrDefault(n => !n.IsArbiter && n.Name != settings.Node && settings.FenceLevels.ContainsKey(n.Name)) is { } node
-            ? [["drill", "canary", Canary, "--disk", $"{storage.Name}:{storage.PathOf("akkaha-canary.raw")}", "--on", node.Name.Value, "--wait"], ["drill", "run", "power-off", node.Name.Value]]
+            ? [["drill", "canary", Canary, "--disk", $"{storage.Name}:{(settings.Hypervisor.Type == "proxmox" ? "auto" : storage.PathOf("akkaha-canary.raw"))}", "--on", node.Name.Value, "--wait"], ["drill", "run", "power-off", node.Name.Value]]
             : [];
 
     /// <summary>Whether all nodes are there. It waits for a cluster that can form, and not for nodes that do not listen yet.</summary>

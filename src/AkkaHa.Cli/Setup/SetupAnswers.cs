@@ -19,11 +19,22 @@ internal sealed record SetupAnswers
     /// <summary>A node that only votes; null where all run guests.</summary>
     public NodeName? Arbiter { get; init; }
 
-    /// <summary>qemu or libvirt.</summary>
+    /// <summary>qemu, libvirt or proxmox.</summary>
     public string Hypervisor { get; init; } = "qemu";
 
     /// <summary>Storages that all nodes share, each with its directory or Ceph pool.</summary>
     public ImmutableSortedDictionary<string, string> Storages { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+
+    /// <summary>The storages that the platform defines, each with its settings as HOCON.</summary>
+    public ImmutableSortedDictionary<string, string> PlatformStorages { get; init; } =
+        ImmutableSortedDictionary<string, string>.Empty;
+
+    /// <summary>Each node's address on the second link; empty without one.</summary>
+    public ImmutableSortedDictionary<NodeName, string> SecondAddresses { get; init; } =
+        ImmutableSortedDictionary<NodeName, string>.Empty;
+
+    /// <summary>Whether softdog's timeout counts as a proof.</summary>
+    public bool AcceptsSoftdog { get; init; }
 
     /// <summary>The address of each node's BMC.</summary>
     public ImmutableSortedDictionary<NodeName, string> Bmcs { get; init; } = ImmutableSortedDictionary<NodeName, string>.Empty;
@@ -49,9 +60,9 @@ internal sealed record SetupAnswers
     {
         if (Nodes.Count < 3)
             yield return string.Create(CultureInfo.InvariantCulture, $"A cluster needs three votes, and this one has {Nodes.Count}: when one node fails, nothing is started elsewhere. Add nodes, or a third that only votes: --arbiter NAME.");
-        if (Nodes.Keys.Where(node => node != Arbiter && !Bmcs.ContainsKey(node)).ToList() is { Count: > 0 } without)
+        if (!AcceptsSoftdog && Nodes.Keys.Where(node => node != Arbiter && !Bmcs.ContainsKey(node)).ToList() is { Count: > 0 } without)
             yield return $"{string.Join(", ", without)} {(without.Count == 1 ? "has" : "have")} no fence device here. Without one or a hardware watchdog a person must say that a lost node is off, before its guests start elsewhere.";
-        if (Storages.IsEmpty)
+        if (Storages.IsEmpty && PlatformStorages.IsEmpty)
             yield return "No shared storage is named: guests can only be started elsewhere if their disks lie on one.";
     }
 

@@ -5,6 +5,7 @@ using System.Text;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Hypervisors.Proxmox;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Security;
 using AkkaHa.Operator;
@@ -25,9 +26,13 @@ internal static class SetupCommand
         var name = new Option<string?>("--name") { Description = "Which of them this host is. Default: its host name." };
         var hypervisor = new Option<string?>("--hypervisor")
         {
-            Description = "qemu or libvirt. Default: libvirt if it runs on this host.",
+            Description = "qemu, libvirt or proxmox. Default: the one that runs on this host.",
         };
-        hypervisor.AcceptOnlyFromAmong("qemu", "libvirt");
+        hypervisor.AcceptOnlyFromAmong("qemu", "libvirt", DriverDefinition.Proxmox);
+        var softdog = new Option<bool>("--softdog")
+        {
+            Description = "Fail over on softdog's timeout, as Proxmox does. A kernel that hangs in part can then run a guest twice.",
+        };
         var storages = new Option<string[]>("--storage") { Description = "A shared directory or Ceph pool, with a name for it: nfs=/mnt/vm, ceph=rbd:POOL:id=USER.", AllowMultipleArgumentsPerToken = true };
         var switches = new Option<string[]>("--bmc") { Description = "The address of each node's BMC: pve1=10.0.1.1,pve2=10.0.1.2.", AllowMultipleArgumentsPerToken = true };
         var user = new Option<string>("--bmc-user") { Description = "Who signs in to the BMCs.", DefaultValueFactory = _ => "fence" };
@@ -43,7 +48,7 @@ internal static class SetupCommand
         var start = new Option<bool?>("--start") { Description = "Start the daemon, now and at each boot, without asking; --start false leaves it.", Arity = ArgumentArity.ZeroOrOne };
         var command = new Command("setup", "Write the first configuration of a cluster, or join one, and say what the cluster lacks. Asks for what is not given.")
         {
-            nodes, arbiter, name, hypervisor, storages, switches, user, password, folder, join, invite, start, address, fqdn,
+            nodes, arbiter, name, hypervisor, storages, switches, user, password, folder, join, invite, start, address, fqdn, softdog,
         };
         command.SetAction((parsed, stop) => CommandRunner.Run(async () =>
         {
@@ -53,7 +58,12 @@ internal static class SetupCommand
                 return await Invite(files, Request(guest)).ConfigureAwait(false);
             if (File.Exists(files.Node))
                 throw new InvalidOperationException($"{files.Node} is there already, and was not changed. Edit it, or remove it to begin anew.");
-            var own = parsed.GetValue(name) ?? Environment.MachineName.Split('.')[0].ToLowerInvariant();
+            var proxmox = new ProxmoxHost();
+            var driver = parsed.GetValue(hypervisor)
+                ?? (proxmox.IsPresent ? DriverDefinition.Proxmox : LibvirtSetup.IsPresent ? "libvirt" : "qemu");
+            var isProxmox = driver == DriverDefinition.Proxmox;
+            var own = parsed.GetValue(name)
+                ?? (isProxmox ? ProxmoxView.Read(proxmox).Self : Environment.MachineName.Split('.')[0].ToLowerInvariant());
             fullName ??= JoinRequest.LocalFqdn();
             if (parsed.GetValue(join) is { } from)
             {
@@ -65,13 +75,23 @@ internal static class SetupCommand
 
             var answers = new SetupAnswers
             {
-                Nodes = SetupAnswers.Addresses(Given(parsed, nodes, "Every node with its address (pve1=10.0.0.1, pve2=10.0.0.2, pve3=10.0.0.3):"), nodes.Name),
+                Nodes = SetupAnswers.Addresses(isProxmox ? parsed.GetValue(nodes) ?? [] : Given(parsed, nodes, "Every node with its address (pve1=10.0.0.1, pve2=10.0.0.2, pve3=10.0.0.3):"), nodes.Name),
                 Arbiter = parsed.GetValue(arbiter) is { } voter ? Commands.Words.Node(voter) : null,
-                Hypervisor = parsed.GetValue(hypervisor) ?? (LibvirtSetup.IsPresent ? "libvirt" : "qemu"),
-                Storages = await SetupStorages.Choose(parsed.GetValue(storages) ?? []).ConfigureAwait(false),
+                Hypervisor = driver,
+                Storages = isProxmox
+                    ? SetupAnswers.Folders(parsed.GetValue(storages) ?? [], storages.Name)
+                    : await SetupStorages.Choose(parsed.GetValue(storages) ?? []).ConfigureAwait(false),
                 Bmcs = SetupAnswers.Addresses(Given(parsed, switches, "The BMC of each node (pve1=10.0.1.1, …), empty for none:"), switches.Name),
                 PowerUser = parsed.GetValue(user)!,
+                AcceptsSoftdog = (isProxmox || parsed.GetValue(softdog)) && ProxmoxSetup.AcceptsSoftdog(parsed.GetValue(softdog)),
             };
+            if (isProxmox)
+            {
+                answers = ProxmoxSetup.Complete(answers, proxmox);
+                Console.WriteLine($"Nodes: {string.Join(", ", answers.Nodes.Select(node => $"{node.Key}={node.Value}"))}");
+                Console.WriteLine($"Storages from Proxmox: {string.Join(", ", answers.PlatformStorages.Keys.DefaultIfEmpty("none"))}");
+            }
+
             var secret = answers.Bmcs.IsEmpty ? null : parsed.GetValue(password) is { } file ? SecretFile.Read(file.FullName) : Secret($"Password of {answers.PowerUser} at the BMCs:", password.Name);
             var founder = Commands.Words.Node(own);
             await Found(files, answers, founder, secret, fullName).ConfigureAwait(false);
@@ -90,6 +110,8 @@ internal static class SetupCommand
 
             async Task<int> End(bool? starts, IEnumerable<string> next, CancellationToken stopping)
             {
+                if (files.Node == NodeOption.DefaultFile)
+                    await ProxmoxSetup.Run(files.Node).ConfigureAwait(false);
                 // Written all the same: what is missing can be mended there.
                 await check(new FileInfo(files.Node)).ConfigureAwait(false);
                 // A configuration in another directory is not the one that this host's service runs.

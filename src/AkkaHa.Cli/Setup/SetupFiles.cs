@@ -41,6 +41,12 @@ internal sealed class SetupFiles(string folder)
         if (answers.Hypervisor == "libvirt")
             text.Append("  hypervisor.libvirt.migration-uri = ").Append(Quoted(LibvirtSetup.MigrationUri)).Append('\n');
         text.Append(CultureInfo.InvariantCulture, $"  tls.authority = {Quoted(Authority)}\n  api.users = {Quoted(Users)}\n");
+        foreach (var (name, address) in answers.SecondAddresses)
+            text.Append(CultureInfo.InvariantCulture, $"  nodes.{name}.second-address = {Quoted(address)}\n");
+        if (answers.AcceptsSoftdog)
+            text.Append("  watchdog.proves-with-softdog = on\n");
+        foreach (var (name, settings) in answers.PlatformStorages)
+            text.Append(CultureInfo.InvariantCulture, $"  storage.{Quoted(name)} {{ {settings} }}\n");
         if (!answers.Storages.IsEmpty)
         {
             text.Append("  storage {\n");
@@ -88,6 +94,6 @@ internal sealed class SetupFiles(string folder)
         ?? $"type = dir, path = {Quoted(place)}, shared = on, mount-point = {Quoted(MountPoint(place))}";
 
     /// <summary>What must be mounted for a shared folder to be there: else its empty mount point would pass for it.</summary>
-    private static string MountPoint(string folder) => DriveInfo.GetDrives().Select(mount => mount.Name)
+    public static string MountPoint(string folder) => DriveInfo.GetDrives().Select(mount => mount.Name)
         .Where(mount => mount != "/" && (folder == mount || folder.StartsWith(mount + "/", StringComparison.Ordinal))).MaxBy(mount => mount.Length) ?? folder;
 }

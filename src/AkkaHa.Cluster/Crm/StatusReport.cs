@@ -65,6 +65,7 @@ internal static class StatusReport
         ResourceRecord resource, ClusterState state, Observations? seen, IEnumerable<StartBlocker> blockers) =>
         blockers.DistinctBy(blocker => blocker.Text).Select(blocker => blocker.Describe())
             .Prepend(Still(resource, state, seen) ?? Sent(resource, seen) ?? resource.Reason)
+            .Append(ReplicaLag.Describe(resource, seen))
             .OfType<string>()
             .Distinct();
 

@@ -38,6 +38,8 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
         var duty = DefinitionDuties.Of(guest, node.Self);
         var mayChange = isFresh && node.IsArmed();
         string? problem = null;
+        if (mayChange && store is ISharedDefinitions shared)
+            await TryAsync("it cannot be followed", () => ObserveAsync(shared, guest, stop)).ConfigureAwait(false);
         if (mayChange && duty == DefinitionDuty.Keep)
             await TryAsync("it cannot be defined", () => store.DefineAsync(guest.Definition, stop))
                 .ConfigureAwait(false);
@@ -73,6 +75,25 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
                 problem = $"{guest.Id} ({guest.Definition.Name}) on {node.Self}: {consequence}: {e.Message}";
             }
         }
+    }
+
+    private async Task ObserveAsync(ISharedDefinitions shared, ResourceRecord guest, CancellationToken stop)
+    {
+        var isStopped = guest.Requested == RequestedState.Stopped;
+        if (await shared.ObserveAsync(guest.Id, isStopped, stop).ConfigureAwait(false) is not { } status)
+            return;
+        if (PlatformChanges.Follow(guest, node.Self, status) is not { } command)
+        {
+            if (PlatformChanges.IsAwaited(guest, node.Self))
+                await shared.FetchAsync(guest.Id, stop).ConfigureAwait(false);
+            return;
+        }
+
+        if (!await shared.IsCurrentAsync(guest.Id, status, stop).ConfigureAwait(false))
+            return;
+        var submit = new Submit(command) { By = $"{guest.Definition.Driver!.Name}@{node.Self}" };
+        if (await node.Ask(submit, _commitTimeout, stop).ConfigureAwait(false) is CommandRefused refused)
+            throw new IOException(refused.Reason);
     }
 
     private async Task DropAsync(ResourceRecord guest, CancellationToken stop)

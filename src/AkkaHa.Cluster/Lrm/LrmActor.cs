@@ -301,6 +301,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
             MigratesLive = _node.MigratesLive,
             Drivers = [.. _node.VmHost.Drivers],
             CannotRun = _node.CannotRun(),
+            Replicas = _node.Replicas() ?? ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty,
             SearchesGuests = _node.VmHost is IGuestSearch,
             HidesStrangers = _node.VmHost is IGuestSearch { HidesStrangers: true },
             FindsCopies = true,

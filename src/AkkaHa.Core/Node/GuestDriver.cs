@@ -141,7 +141,7 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         new GuestEffect.Start(order.Definition, order.Token),
         (g, outcome) =>
             outcome.HeldBy is { } holder ? g.AskAbout(holder, order, outcome)
-            : outcome.Verdict == StartVerdict.Unreachable && g.Now - (since ?? g.Now) < HypervisorPatience
+            : outcome.Verdict is StartVerdict.Unreachable or StartVerdict.Waiting && g.Now - (since ?? g.Now) < HypervisorPatience
                 ? g.Tell(GuestState.Starting, outcome.Detail).Then(g => g.Again(g => g.SpawnAgain(order, outcome, since ?? g.Now), HypervisorPause))
             : outcome is { Verdict: StartVerdict.DiskLocked, Guest: null } && g.Now - (since ?? g.Now) < ImageLockTimeout
                 ? g.AwaitImageLock(order, outcome, since ?? g.Now)
@@ -254,6 +254,8 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     {
         // Its holder may let go of the disk, the disk may come, the gate opens again with the lease, and a hypervisor that is not up yet comes.
         StartVerdict.DiskLocked or StartVerdict.DiskMissing or StartVerdict.NotOwned => FailureCause.Storage,
+        // The one cause that uses up no attempt. The guest is placed anew, since another node may be ready.
+        StartVerdict.Waiting => FailureCause.SelfFence,
         StartVerdict.HostLacks => FailureCause.Capacity,
         StartVerdict.GateClosed or StartVerdict.Unreachable => FailureCause.Dependency,
         StartVerdict.Started or StartVerdict.AlreadyRunning or StartVerdict.Failed => FailureCause.Guest,

@@ -114,7 +114,7 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
     private IEnumerable<string> Programs()
     {
         var hypervisor = settings.Hypervisor;
-        string? ProgramOf(string type) => type switch { "qemu" => hypervisor.Program, "libvirt" => "virsh", "exec" => hypervisor.Command[0], "ocf" => hypervisor.Command[0], _ => null };
+        string? ProgramOf(string type) => type switch { "qemu" => hypervisor.Program, "libvirt" => "virsh", "proxmox" when !settings.Self.IsArbiter => "qm", "exec" => hypervisor.Command[0], "ocf" => hypervisor.Command[0], _ => null };
         var uses = new List<(string Key, string? Program)> { ("akkaha.alerts.command", settings.Alerts?.Command.FirstOrDefault()), ("akkaha.alerts.mail", settings.Alerts?.Mail is null ? null : AlertMail.Sendmail) };
         uses.InsertRange(0, hypervisor.Types.Select(type => ("akkaha.hypervisor", ProgramOf(type))));
         uses.AddRange(settings.HealthCommands.Select(c => ($"akkaha.health.commands.{c.Key}", (string?)c.Value[0])));

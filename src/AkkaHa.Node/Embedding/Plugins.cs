@@ -15,6 +15,7 @@ internal sealed record Plugins
     [
         new QemuDriverType(),
         new LibvirtDriverType(),
+        new ProxmoxDriverType(),
         CommandDriverType.Exec,
         CommandDriverType.Ocf,
         new EmbeddedDriverType(),

@@ -138,8 +138,13 @@ internal sealed class GuardService : IAsyncDisposable
             case [GuardSocket.Status]:
                 var isSettled = _settled?.IsEnforcing == _hook.IsInstalled;
                 return _problem ?? (isSettled ? null : "The cluster has not confirmed the guard's state yet.");
+            // The process is reported from now on, and the node is asked before any start elsewhere.
+            case [GuardSocket.Backup, _]:
+                return _vmHost.IsGateOpen ? null : PermitBroker.NoQuorum;
             case [(GuardSocket.Start or GuardSocket.Migrate) and var kind, var guest]
                 when ResourceId.TryParse(guest, out var id):
+                if (!_hook.StartsPaused && _vmHost.IsSpawning(id) && !_vmHost.IsGateOpen)
+                    return PermitBroker.NoQuorum;
                 var permit = new PermitRequest(_boot, id, kind == GuardSocket.Migrate);
                 return await _permits.DecideAsync(permit, _stop.Token).ConfigureAwait(false);
             default:

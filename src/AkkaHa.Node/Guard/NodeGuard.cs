@@ -1,4 +1,6 @@
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Hypervisors.Proxmox;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Settings;
 
@@ -18,6 +20,16 @@ internal static class NodeGuard
         !settings.Self.IsArbiter && settings.Hypervisor.Has("libvirt")
         && settings.Hypervisor.Type is "libvirt" or "qemu"
         && new Uri(settings.Hypervisor.LibvirtUri).AbsolutePath == "/system";
+
+    public static bool IsProxmox(NodeSettings settings) =>
+        !settings.Self.IsArbiter && settings.Hypervisor.Has(DriverDefinition.Proxmox);
+
+    /// <summary>The hook that the daemon serves; null if the node has none.</summary>
+    public static IGuardHook? Served(NodeSettings settings, TimeProvider time) =>
+        IsProxmox(settings) ? Hookscript(settings, time) : Applies(settings) ? Hook(settings, time) : null;
+
+    public static ProxmoxHook Hookscript(NodeSettings settings, TimeProvider time) =>
+        new(new ProxmoxHost(), Files(settings), Path.Combine(AppContext.BaseDirectory, "akkaha"), new ToolRunner(time));
 
     public static LibvirtHook Hook(NodeSettings settings, TimeProvider time) =>
         new(Files(settings), settings.Hypervisor.LibvirtUri, new ToolRunner(time));

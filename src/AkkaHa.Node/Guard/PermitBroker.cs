@@ -12,7 +12,7 @@ namespace AkkaHa.Node.Guard;
 /// <param name="time">The clock.</param>
 internal sealed class PermitBroker(VmHost vmHost, Func<object, Task<object?>> askCrm, TimeProvider time)
 {
-    private const string NoQuorum = "This node has no quorum or cannot reach the cluster manager. See: akkaha status";
+    public const string NoQuorum = "This node has no quorum or cannot reach the cluster manager. See: akkaha status";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(200);

@@ -123,6 +123,8 @@ internal static class QuorumCommands
         foreach (var voter in status.Voters)
             voters.AddText($"{voter.Node}{(voter.IsArbiter ? " (arbiter)" : "")}", voter.IsHeard ? "yes" : "no", voter.Replica.Length == 0 ? "-" : voter.Replica);
         console.Write(voters);
+        // Scripts written for 'pvecm status' look for this line.
+        console.WriteLine($"Quorate:          {(status.IsQuorate ? "Yes" : "No")}");
     }
 
     private static string Json(QuorumStatus status) => new JsonObject

@@ -177,7 +177,7 @@ internal static class DrillCommand
     private static Command Canary()
     {
         var id = ResourceCommands.Id();
-        var disk = new Option<string>("--disk") { Description = "Where its disk of 1 MiB goes: STORAGE:PATH on a shared storage, as this host sees it, or STORAGE:IMAGE on Ceph.", Required = true };
+        var disk = new Option<string>("--disk") { Description = "Where its disk of 1 MiB goes: STORAGE:PATH on a shared storage, as this host sees it, or STORAGE:IMAGE on Ceph. Proxmox names the disk itself: STORAGE:auto.", Required = true };
         var on = new Option<string?>("--on") { Description = "The node it is configured on: preferred where no rule speaks for another." };
         var wait = new WaitOption();
         var command = OperatorCommand.Asking("canary", "Add a tiny guest that does nothing but count on its disk: drills show with it that nothing runs twice.", [id], [disk, on], parsed =>
@@ -187,6 +187,12 @@ internal static class DrillCommand
             var waiting = wait.Read(parsed);
             return async (client, endpoint, stop) =>
             {
+                if (ProxmoxCanary.For(parsed.GetValue<FileInfo?>("--config")) is { } proxmox)
+                {
+                    await proxmox.Add(client, endpoint, resource, place.Storage, node).ConfigureAwait(false);
+                    return await WaitOption.Until(waiting, client, endpoint, resource, Core.Model.RequestedState.Started, stop).ConfigureAwait(false);
+                }
+
                 place = CanaryPlace.Create(place, parsed.GetValue<FileInfo?>("--config"));
                 var definition = new ResourceDefinition(resource, new Guid(RandomNumberGenerator.GetBytes(16)), "canary", CanaryMemoryMib, 1, [place]) { IsCanary = true };
                 await OperatorCommand.Give(client, endpoint, new AddResource(definition, Core.Model.RequestedState.Started) { Node = node }).ConfigureAwait(false);

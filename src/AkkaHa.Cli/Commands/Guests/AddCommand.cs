@@ -40,6 +40,7 @@ internal sealed class AddCommand
 
     private readonly Option<bool> _all = new("--all") { Description = "Add every domain that can fail over." };
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Show the checks and change nothing." };
+    private readonly Option<bool> _replicated = ProxmoxCommand.ReplicatedOption();
     private readonly Option<bool> _json = JsonOption.Create();
     private readonly ResourceOptions _options = new();
     private readonly WaitOption _wait = new();
@@ -49,7 +50,7 @@ internal sealed class AddCommand
         var add = new AddCommand();
         var command = OperatorCommand.Asking(
             "add", "Make a guest highly available: an existing one, or a new one with --disk.", [add._guest],
-            [add._state, add._on, add._id, add._driver, add._all, add._dryRun, add._json], add.Read);
+            [add._state, add._on, add._id, add._driver, add._all, add._dryRun, add._replicated, add._json], add.Read);
         add._options.AddTo(command);
         add._wait.AddTo(command);
         return command;
@@ -74,6 +75,7 @@ internal sealed class AddCommand
             State = parsed.GetValue(_state) is { } state ? Words.Requested(state) : null,
             Node = parsed.GetValue(_on) is { } node ? Words.Node(node) : null,
             IsDryRun = parsed.GetValue(_dryRun),
+            AcceptsDataLoss = parsed.GetValue(_replicated),
         };
 
         // Built here, so that a bad option is reported before any node is asked.

@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.Hypervisors.Proxmox;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
@@ -17,6 +18,8 @@ internal sealed record AddRequest(string? Guest, ResourceId? Id, Func<ResourceDe
     public NodeName? Node { get; init; }
 
     public bool IsDryRun { get; init; }
+
+    public bool AcceptsDataLoss { get; init; }
 }
 
 /// <summary>Adds guests that exist on a node already, after every node has checked them.</summary>
@@ -63,6 +66,12 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
             Console.WriteLine($"Guests added: {added.Count}.");
         return (added, code);
     }
+
+    public static string? DataLossRefusal(ResourceDefinition guest, bool isAccepted) =>
+        !isAccepted && guest.Driver is { Name: DriverDefinition.Proxmox, Content: ProxmoxHypervisor.Replicated }
+            ? "Its disks are replicated, so a failover loses the writes since the last replication. "
+                + "To accept that, repeat the command with --replicated."
+            : null;
 
     private async Task<bool> AddAsync(Candidate candidate, ReadinessReport? checks)
     {
@@ -125,6 +134,8 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
             Console.WriteLine($"  {line}");
     }
 
+    private static bool IsProxmox(Copy copy) => copy.Guest.Definition.Driver?.Name == DriverDefinition.Proxmox;
+
     private static bool IsFollowed(ResourceDefinition guest) => guest.Driver is { IsFollowed: true };
 
     private async Task<FoundGuestsReport> FindAsync()
@@ -152,8 +163,11 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         {
             var meant = all.FindAll(copy => copy.Guest.Name == wanted) is { Count: > 0 } named
                 ? named
-                : all.FindAll(copy => copy.Guest.HasId && copy.Guest.Definition.Id == request.Id);
-            if (meant.Count == 0 && known.Resources.Find(each => each.Definition.Name == wanted) is { } managed)
+                : all.FindAll(copy => IsProxmox(copy)
+                    ? copy.Guest.Definition.Id.Number == request.Id?.Number
+                    : copy.Guest.HasId && copy.Guest.Definition.Id == request.Id);
+            if (meant.Count == 0 && known.Resources.Find(each =>
+                each.Definition.Name == wanted || (IsFollowed(each.Definition) && each.Id.ToString() == wanted)) is { } managed)
                 throw new FormatException($"{wanted} is managed already, as {managed.Id}. 'akkaha set' changes it.");
             return meant.Count == 0
                 ? throw new FormatException(NotFound(report, wanted, request.Id))
@@ -161,7 +175,8 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         }
 
         List<Candidate> candidates = [];
-        foreach (var copies in all.GroupBy(copy => copy.Guest.Name).OrderBy(same => same.Key, StringComparer.Ordinal))
+        var byGuest = all.GroupBy(copy => IsProxmox(copy) ? copy.Guest.Definition.Id.ToString() : copy.Guest.Name);
+        foreach (var copies in byGuest.OrderBy(same => same.Key, StringComparer.Ordinal))
         {
             try
             {
@@ -183,6 +198,11 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
     {
         static string Nodes(List<Copy> copies) => string.Join(" and ", copies.Select(copy => copy.Node));
         var name = copies[0].Guest.Name;
+        var isProxmox = copies.TrueForAll(IsProxmox);
+        if (isProxmox && copies.Count > 1)
+            throw new FormatException($"Several guests are named '{name}'. Give the id that 'akkaha add' lists.");
+        if (isProxmox && request.Id is { } other && other.Number != copies[0].Guest.Definition.Id.Number)
+            throw new FormatException($"{name} keeps its Proxmox id {copies[0].Guest.Definition.Id}. Leave out --id.");
         var running = copies.FindAll(copy => !copy.Guest.IsOff);
         if (running.Count > 1)
             throw new FormatException(
@@ -192,16 +212,17 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
             throw new FormatException(
                 $"{name} is defined on {Nodes(copies)}. Name the definition to keep with --on NODE.");
         var refused = $"{name} {(guest.IsOff ? "is defined" : "runs")} on {node} and was not added.";
-        if (guest.IsOff && !report.Silent.IsEmpty && request.Node is null)
+        if (!isProxmox && guest.IsOff && !report.Silent.IsEmpty && request.Node is null)
             throw new FormatException(
                 $"{refused} {string.Join(", ", report.Silent)} did not answer, and may run it or have a newer "
                 + $"definition. If you are sure that neither is the case, repeat the command with --on {node}.");
-        if (guest.Obstacle is { } obstacle)
+        if ((guest.Obstacle ?? DataLossRefusal(guest.Definition, request.AcceptsDataLoss)) is { } obstacle)
             throw new FormatException($"{refused} {obstacle}");
         var definition = request.Change(guest.Definition);
         if (IsFollowed(definition) && !definition.HasHardwareOf(guest.Definition))
-            throw new FormatException($"{refused} Its hardware is set with 'virsh edit', not with options of 'add'.");
-        var id = request.Id
+            throw new FormatException(
+                $"{refused} Its hardware is set {(isProxmox ? "in Proxmox" : "with 'virsh edit'")}, not with options of 'add'.");
+        var id = (isProxmox ? null : request.Id)
             ?? (guest.HasId
                 ? definition.Id
                 : ResourceId.Vm(Enumerable.Range(FirstNumber, taken.Count + 1).First(taken.Add)));
@@ -216,7 +237,8 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
     {
         var file = string.Create(CultureInfo.InvariantCulture, $"/etc/pve/qemu-server/{given?.Number}.conf");
         if (given is { } id && File.Exists(file))
-            return $"No disk is given. Proxmox knows {id}: shut it down there, then type: akkaha import {file} --state started";
+            return $"Proxmox knows {id}, but no node offers it. It must be no template, and its node needs "
+                + $"hypervisor.type = proxmox. To take it out of Proxmox instead: akkaha import {file}";
         var silent = report.Silent.IsEmpty ? "" : $" {string.Join(", ", report.Silent)} did not answer.";
         return $"No disk is given, and no guest '{wanted}' runs that is not HA's already.{silent} For a new one say --disk STORAGE:PATH or --from FILE; 'akkaha add' alone lists those that run.";
     }

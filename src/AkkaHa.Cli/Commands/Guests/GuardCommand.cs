@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Hypervisors.Proxmox;
 using AkkaHa.Devices.Network;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Guard;
@@ -21,6 +22,7 @@ internal static class GuardCommand
         OnThisHost("uninstall", "Remove the start guard from this host.", Uninstall),
         OnThisHost("status", "Show whether the start guard works on this host; exit code 1 if not.", Status),
         Hook(),
+        Hookscript(),
     };
 
     public static async Task<int> Install(NodeSettings settings, CancellationToken stop)
@@ -35,7 +37,7 @@ internal static class GuardCommand
     /// <summary>The guard's state on this host.</summary>
     public static async Task<Finding> Check(NodeSettings settings)
     {
-        if (!NodeGuard.Hook(settings, SystemClock.Instance).IsInstalled)
+        if (NodeGuard.Served(settings, SystemClock.Instance) is not { IsInstalled: true })
             return new(true, "No start guard is installed: virsh can start a guest twice. Run: akkaha guard install");
         var socket = NodeGuard.Files(settings).Socket;
         return await GuardSocket.AskAsync(socket, GuardSocket.Status).ConfigureAwait(false) is { } reason
@@ -45,7 +47,8 @@ internal static class GuardCommand
 
     private static async Task<int> Status(NodeSettings settings, CancellationToken stop)
     {
-        RequireLibvirt(settings);
+        if (!NodeGuard.IsProxmox(settings))
+            RequireLibvirt(settings);
         var finding = await Check(settings).WaitAsync(stop).ConfigureAwait(false);
         Console.WriteLine(finding.Text);
         return finding.IsProblem || finding.IsOpen ? ExitCodes.Failed : ExitCodes.Ok;
@@ -53,6 +56,8 @@ internal static class GuardCommand
 
     private static async Task<int> Uninstall(NodeSettings settings, CancellationToken stop)
     {
+        if (NodeGuard.IsProxmox(settings))
+            RequireLibvirt(settings);
         var time = SystemClock.Instance;
         if (!File.Exists(LibvirtHook.DefaultPath))
         {
@@ -88,6 +93,8 @@ internal static class GuardCommand
 
     private static void RequireLibvirt(NodeSettings settings)
     {
+        if (NodeGuard.IsProxmox(settings))
+            throw new InvalidOperationException("On Proxmox, 'akkaha add' and 'akkaha remove' set each guest's guard.");
         if (!NodeGuard.Applies(settings))
         {
             throw new InvalidOperationException($"{settings.Node} cannot use the start guard. It is for nodes that run "
@@ -101,6 +108,25 @@ internal static class GuardCommand
         var command = new Command(name, help) { config };
         command.SetAction((parsed, stop) =>
             CommandRunner.Run(() => run(SettingsReader.ReadFile(parsed.GetValue(config)!.FullName), stop)));
+        return command;
+    }
+
+    private static Command Hookscript()
+    {
+        var data = new Argument<string>("data-directory");
+        var run = new Argument<string>("run-directory");
+        var vmid = new Argument<string>("vmid");
+        var worker = new Argument<int>("worker-pid");
+        var command = new Command("proxmox-hook", "Check the start of a Proxmox guest.") { data, run, vmid, worker };
+        command.Hidden = true;
+        command.SetAction(parsed => CommandRunner.Run(async () =>
+        {
+            var files = new GuardFiles(parsed.GetValue(data)!, parsed.GetValue(run)!);
+            var refusal = await ProxmoxHook.CheckAsync(
+                new ProxmoxHost(), files, parsed.GetValue(vmid)!, parsed.GetValue(worker),
+                Environment.GetEnvironmentVariable).ConfigureAwait(false);
+            return refusal is null ? ExitCodes.Ok : throw new InvalidOperationException(refusal);
+        }));
         return command;
     }
 

@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using AkkaHa.Cli.Import;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.Hypervisors.Proxmox;
 using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Commands;
@@ -24,7 +25,7 @@ internal static class ImportCommand
         var without = new Option<string[]>("--without") { Description = "Keys of the guest's file to leave out, such as usb0: what the guest can do without." };
         var id = new Option<string?>("--id") { Description = "The resource it becomes; without it the file's number tells." };
         var state = new Option<string>("--state") { Description = "started, stopped, disabled or ignored.", DefaultValueFactory = _ => "stopped" };
-        return OperatorCommand.Asking("import", "Make a guest of a Proxmox host highly available; it must not run there any more.", [file], [storages, ha, without, id, state], parsed =>
+        return OperatorCommand.Asking("import", "Take a stopped guest out of Proxmox. To keep it in Proxmox, use 'akkaha add'.", [file], [storages, ha, without, id, state], parsed =>
         {
             var list = parsed.GetValue(storages)!;
             var settings = parsed.GetValue(ha)?.FullName ?? HaFolder(list, parsed.GetValue(file)!);
@@ -44,6 +45,9 @@ internal static class ImportCommand
                     await PutRule(client, endpoint, rule, there.Rules, [.. there.Resources.Select(r => r.Id), guest.Definition.Id]).ConfigureAwait(false);
                 foreach (var (key, value) in ResourceText.Hardware(guest.Definition))
                     await Console.Out.WriteLineAsync($"{key}: {value}").ConfigureAwait(false);
+                var original = Path.GetFileNameWithoutExtension(parsed.GetValue(file)!.Name);
+                Console.WriteLine("Lock the original, so that Proxmox neither starts it nor deletes its disks: "
+                    + $"qm set {(original.All(char.IsAsciiDigit) ? original : "VMID")} --protection 1 --lock migrate");
                 return ExitCodes.Ok;
             };
         });
@@ -94,7 +98,7 @@ internal static class ImportCommand
             : int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var vm) && vm > 0 ? ResourceId.Vm(vm)
             : throw new FormatException($"The name of {file} tells no number: expected --id vm:N.");
         return ProxmoxGuest.Read(
-            resource, new Guid(RandomNumberGenerator.GetBytes(16)), ProxmoxFile.Lines(file.FullName), ProxmoxFile.Storages(ProxmoxFile.Lines(storages.FullName)),
+            resource, new Guid(RandomNumberGenerator.GetBytes(16)), ImportFile.Lines(file.FullName), ProxmoxFile.Storages(ImportFile.Lines(storages.FullName)),
             ProxmoxHa.Read(ha), without);
     }
 }

@@ -18,8 +18,24 @@ internal static class GroupCommands
     private static Command Add()
     {
         var (name, nodes, restricted, failback, force) = Parts();
-        return OperatorCommand.Giving("add", "Make a group of nodes that guests prefer ('akkaha set vm:100 --group NAME'). A guest that runs already moves there by itself only with --failback on.", [name, nodes], [restricted, failback, force], parsed =>
-            new PutGroup(Group(parsed, name, nodes, restricted, failback)) { MustBeNew = true, AllowOffline = parsed.GetValue(force) });
+        return OperatorCommand.Asking("add", "Make a group of nodes that guests prefer ('akkaha set vm:100 --group NAME'). A guest that runs already moves there by itself only with --failback on.", [name, nodes], [restricted, failback, force], parsed =>
+        {
+            var group = Group(parsed, name, nodes, restricted, failback);
+            var command = new PutGroup(group) { MustBeNew = true, AllowOffline = parsed.GetValue(force) };
+            return (client, endpoint, _) => Put(client, endpoint, command);
+        });
+    }
+
+    /// <summary>The nodes by preference. Numbers alone would mislead, since Proxmox counts the other way.</summary>
+    public static string Order(ResourceGroup group) => string.Join(", then ", group.Nodes
+        .GroupBy(node => node.Value, node => node.Key).OrderBy(level => level.Key).Select(level => string.Join(" or ", level)));
+
+    private static async Task<int> Put(OperatorClient client, NodeEndpoint endpoint, PutGroup command)
+    {
+        await OperatorCommand.Give(client, endpoint, command).ConfigureAwait(false);
+        if (command.Group.Nodes.Values.Distinct().Count() > 1)
+            Console.WriteLine($"{command.Group.Name} prefers {Order(command.Group)}.");
+        return ExitCodes.Ok;
     }
 
     private static Command Set()
@@ -38,8 +54,7 @@ internal static class GroupCommands
                     Restricted = parsed.GetValue(restricted) is null ? known.Restricted : given.Restricted,
                     Failback = parsed.GetValue(failback) is null ? known.Failback : given.Failback,
                 };
-                await OperatorCommand.Give(client, endpoint, new PutGroup(group) { AllowOffline = parsed.GetValue(force) }).ConfigureAwait(false);
-                return ExitCodes.Ok;
+                return await Put(client, endpoint, new PutGroup(group) { AllowOffline = parsed.GetValue(force) }).ConfigureAwait(false);
             };
         });
     }

@@ -35,7 +35,7 @@ public static class MigrationsByHand
     public static IEnumerable<string> Problems(ClusterState state, Observations seen) =>
         from report in Reports(state, seen)
         from guest in report.Guests.Values
-        where guest.IsStill && !Standstills.GoesOn(guest.Standstill)
+        where guest.IsStill && !Standstills.GoesOn(guest.Standstill) && guest.Standstill != Standstill.PlatformTask
         where state.Resources.GetValueOrDefault(guest.Id) is { Migration: null, Removed: false } resource && resource.Owner == report.Session
         let source = report.Session.Node
         let target = Reports(state, seen).FirstOrDefault(other => other.Of(guest.Id) is { State: GuestState.Running, IsStill: false })

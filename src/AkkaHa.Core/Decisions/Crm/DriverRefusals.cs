@@ -32,7 +32,8 @@ internal static class DriverRefusals
     // Only the home node has the guest defined. If it never returns, the cluster's copy is the last one.
     private static string? OfRemoval(ClusterState state, ResourceRecord resource)
     {
-        if (resource.Definition.Driver is not { IsFollowed: true } || resource.Requested == RequestedState.Ignored)
+        if (resource.Definition.Driver is not { IsFollowed: true, IsShared: false }
+            || resource.Requested == RequestedState.Ignored)
             return null;
         if (resource.LastNode is not { } home || state.Nodes.GetValueOrDefault(home) is { IsOnline: true })
             return null;

@@ -64,8 +64,17 @@ internal static class StartPermits
         ClusterState state, ResourceRecord guest, NodeName node, Observations seen, PlacementSettings settings)
     {
         var id = guest.Id;
+        var isShared = guest.Definition.Driver is { IsShared: true };
         if (guest is { Actual: ActualState.Started, Owner: { } owner } && owner.Node != node)
-            return Refuse($"{id} is running on {owner.Node}. To move it: akkaha migrate {id} {node}");
+        {
+            var running = $"{id} is running on {owner.Node}. To move it: akkaha migrate {id} {node}";
+            if (!isShared || id.Kind != ResourceKind.Ct)
+                return Refuse(running);
+            // Proxmox migrates a container by stopping it, moving its definition and starting it the ordinary way.
+            var source = seen.ReportOf(state.Nodes[owner.Node])?.Of(id);
+            return source?.Standstill == Standstill.PlatformTask ? null : Wait(running);
+        }
+
         if (guest.IsElsewhere || guest.IsMovedByHand)
             return Refuse($"{id} was migrated away and may be running elsewhere. See: akkaha explain {id}");
         // Reverting to a snapshot stops the guest and starts it again on its owner.
@@ -74,7 +83,7 @@ internal static class StartPermits
         if (guest is not { Owner: null, Actual: ActualState.Stopped or ActualState.Recovery or ActualState.Error })
             return Busy(guest);
         // A definition on any other host is a stale copy, and may name outdated disks.
-        if (guest.LastNode is { } home && home != node)
+        if (!isShared && guest.LastNode is { } home && home != node)
             return Refuse($"{id} belongs to {home}. Start it there, or move it first: akkaha relocate {id} {node}");
         var placeable = MoveChecks.Placeable(guest);
         return new PlacementRound(state.With(placeable), seen, settings).UnitRefusal(placeable, node) is { } reason

@@ -7,6 +7,9 @@ public sealed record DriverDefinition(string Name)
     /// <summary>The longest <see cref="Content"/> that the cluster accepts, in characters.</summary>
     public const int MaxContentLength = 512 * 1024;
 
+    /// <summary>The name of the driver for Proxmox VE.</summary>
+    public const string Proxmox = "proxmox";
+
     /// <summary>The format of <see cref="Content"/>. A driver refuses a version that it does not know.</summary>
     public int Version { get; init; }
 
@@ -24,6 +27,9 @@ public sealed record DriverDefinition(string Name)
 
     /// <summary>Whether the guest is edited with the platform's tools, and the cluster follows.</summary>
     public bool IsFollowed => Source is not null;
+
+    /// <summary>Whether the platform keeps one definition for all nodes, and starts the guest only where that is.</summary>
+    internal bool IsShared => Name == Proxmox;
 
     /// <summary>An entry that carries it counts once more for each KiB.</summary>
     internal int LogWeight => 1 + (Content.Length / 1024);

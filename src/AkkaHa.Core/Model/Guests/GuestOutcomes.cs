@@ -29,6 +29,9 @@ public enum StartVerdict
 
     /// <summary>The hypervisor itself did not answer, and nothing was left of the attempt: the node's trouble, not the guest's.</summary>
     Unreachable,
+
+    /// <summary>The platform is not ready, for example without its own quorum. It does not count as a failure.</summary>
+    Waiting,
 }
 
 /// <summary>

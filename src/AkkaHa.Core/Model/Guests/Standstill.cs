@@ -35,4 +35,7 @@ public enum Standstill
 
     /// <summary>It is the source of a migration that HA has not ordered, and may run on the other host already.</summary>
     Leaving,
+
+    /// <summary>A task of its platform is restarting or migrating it.</summary>
+    PlatformTask,
 }

@@ -19,6 +19,7 @@ internal static class Standstills
         Standstill.DiskError => $"it is paused on {node} by an error of its disk: look at the storage and its free space, then resume it there",
         Standstill.Watchdog => $"it is paused on {node} by its own watchdog: look at it there, then resume or reset it",
         Standstill.Leaving => $"a migration by hand has paused it on {node}. If it has run on the other host, destroy this copy; resume it only if it never has",
+        Standstill.PlatformTask => $"a reboot, backup, rollback or migration is in progress on {node}",
         _ => $"it stands still on {node}",
     };
 

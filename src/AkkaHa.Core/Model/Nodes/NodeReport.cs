@@ -167,6 +167,10 @@ public sealed record NodeReport(
     public ImmutableSortedDictionary<ResourceId, string> CannotRun { get; init; } =
         ImmutableSortedDictionary<ResourceId, string>.Empty;
 
+    /// <summary>The guests of which this node has a replica, each with the time of its data.</summary>
+    public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Replicas { get; init; } =
+        ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty;
+
     /// <summary>Whether its hypervisor has tools of its own that start guests and receive migrations.</summary>
     public bool TakesMovedGuests { get; init; }
 
@@ -203,8 +207,9 @@ public sealed record NodeReport(
 
     /// <summary>Whether the other report of the node says the same, whatever number it has.</summary>
     public bool SaysTheSameAs(NodeReport other) =>
-        this with { Drivers = other.Drivers, CannotRun = other.CannotRun, Sequence = other.Sequence, Storages = other.Storages, Guests = other.Guests, Concerns = other.Concerns, SecondCopies = other.SecondCopies, KilledUnjoined = other.KilledUnjoined, MovedByHand = other.MovedByHand } == other
+        this with { Drivers = other.Drivers, CannotRun = other.CannotRun, Replicas = other.Replicas, Sequence = other.Sequence, Storages = other.Storages, Guests = other.Guests, Concerns = other.Concerns, SecondCopies = other.SecondCopies, KilledUnjoined = other.KilledUnjoined, MovedByHand = other.MovedByHand } == other
         && Drivers.SequenceEqual(other.Drivers) && CannotRun.SequenceEqual(other.CannotRun)
+        && Replicas.SequenceEqual(other.Replicas)
         && KilledUnjoined.SequenceEqual(other.KilledUnjoined) && MovedByHand.SequenceEqual(other.MovedByHand)
         && SecondCopies.SequenceEqual(other.SecondCopies) && Concerns.SequenceEqual(other.Concerns) && Storages.SequenceEqual(other.Storages) && Guests.Values.SequenceEqual(other.Guests.Values);
 

@@ -35,7 +35,7 @@ public static class GuardedHosts
     /// <summary>Whether the guest belongs on the guards' lists.</summary>
     internal static bool IsListed(ClusterState state, ResourceRecord resource) =>
         state.IsArmed && resource is { Removed: false, Requested: RequestedState.Started or RequestedState.Stopped }
-        && resource.Definition.Driver?.Name is null or "libvirt";
+        && resource.Definition.Driver?.Name is null or "libvirt" or DriverDefinition.Proxmox;
 
     internal static GuardEntry EntryOf(ResourceRecord resource) => GuardEntry.Of(resource.Recognized);
 

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Hypervisors.Proxmox;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;
@@ -21,6 +22,7 @@ internal static partial class ForeignProcesses
         where !process.IsDead
         let arguments = process.Arguments()
         where arguments is not null && !ProcessStat.IsNameAlone(arguments) && TraitBook.IsQemu(process.Id, arguments) && !MachineMark.IsOfAnother(process.Id) && ProcessStat.IsOfThisHost(process.Id)
+        where !described.Contains(ProxmoxProcesses.UuidOf(arguments) ?? Guid.AllBitsSet)
         let guest = Read(arguments, TraitBook.WrittenBy(process.Id))
         where guest is not null && !described.Contains(guest.Definition.Uuid)
         select guest;

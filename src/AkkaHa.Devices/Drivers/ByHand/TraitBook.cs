@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Hypervisors.Proxmox;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;
@@ -38,7 +39,14 @@ internal sealed class TraitBook
     /// <param name="pid">The process.</param>
     /// <param name="arguments">Its command line.</param>
     /// <returns>Null where it is none, or no QEMU.</returns>
-    public GuestTraits? Of(int pid, string[]? arguments)
+    public GuestTraits? Of(int pid, string[]? arguments) => Match(pid, arguments) switch
+    {
+        // Its driver knows Proxmox's own processes by their pidfiles, whatever the guests are called.
+        { Driver: DriverDefinition.Proxmox } when ProxmoxProcesses.IsProxmox(arguments!) || arguments is [_] => null,
+        var guest => guest,
+    };
+
+    private GuestTraits? Match(int pid, string[]? arguments)
     {
         // One that was killed tells its program no more, and may still write.
         if (IsEmpty || arguments is null || !(IsQemu(pid, arguments) || WasRecognized(pid)) || MachineMark.IsOfAnother(pid))

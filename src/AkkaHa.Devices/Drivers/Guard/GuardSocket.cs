@@ -13,6 +13,9 @@ public sealed class GuardSocket : IDisposable
     /// <summary>Asks for a permit to receive the guest whose id follows.</summary>
     public const string Migrate = "migrate";
 
+    /// <summary>Asks whether a backup may spawn a paused process of the guest whose id follows.</summary>
+    public const string Backup = "backup";
+
     /// <summary>Shows the daemon that the hook fires.</summary>
     public const string Probe = "probe";
 

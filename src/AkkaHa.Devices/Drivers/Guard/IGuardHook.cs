@@ -6,6 +6,9 @@ public interface IGuardHook
     /// <summary>Whether the hook is in place for this node.</summary>
     bool IsInstalled { get; }
 
+    /// <summary>Whether the daemon's own starts are paused, so that the gate is checked again before they run.</summary>
+    bool StartsPaused => true;
+
     /// <summary>Makes the platform run the hook, which sends <see cref="GuardSocket.Probe"/> to the daemon.</summary>
     /// <returns>What the platform answered, to explain a probe that did not arrive.</returns>
     Task<string> FireAsync(CancellationToken cancellationToken);

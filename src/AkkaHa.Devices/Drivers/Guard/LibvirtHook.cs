@@ -101,5 +101,5 @@ public sealed class LibvirtHook(GuardFiles files, string uri, IToolRunner tools,
 
         """;
 
-    private static string Quoted(string word) => $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+    internal static string Quoted(string word) => $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 }

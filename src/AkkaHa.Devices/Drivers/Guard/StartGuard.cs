@@ -10,7 +10,11 @@ namespace AkkaHa.Devices.Guard;
 /// <param name="Disks">The disks that it will write.</param>
 /// <param name="Starter">The process that carries out the start.</param>
 /// <param name="IsMigration">Whether the guest arrives by live migration.</param>
-internal sealed record StartAttempt(string Name, Guid Uuid, IReadOnlyList<string> Disks, int Starter, bool IsMigration);
+internal sealed record StartAttempt(string Name, Guid Uuid, IReadOnlyList<string> Disks, int Starter, bool IsMigration)
+{
+    /// <summary>Whether a backup spawns it paused, which does not change its requested state.</summary>
+    public bool IsBackup { get; init; }
+}
 
 /// <summary>The platform-independent part of a hook. It never calls the hypervisor.</summary>
 internal static class StartGuard
@@ -25,7 +29,8 @@ internal static class StartGuard
         // Recorded before asking: every scan that follows the permit, or the end of the lease, must see this start.
         var pending = new PendingStarts(files.RunDirectory);
         pending.Add(attempt.Name, guest, attempt.Starter);
-        var request = $"{(attempt.IsMigration ? GuardSocket.Migrate : GuardSocket.Start)} {guest.Id}";
+        var kind = attempt.IsBackup ? GuardSocket.Backup : attempt.IsMigration ? GuardSocket.Migrate : GuardSocket.Start;
+        var request = $"{kind} {guest.Id}";
         if (await GuardSocket.AskAsync(files.Socket, request).ConfigureAwait(false) is not { } reason)
             return null;
         pending.Remove(attempt.Name);

@@ -3,6 +3,7 @@ using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Hypervisors.Proxmox;
 using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Processes;
 
@@ -19,6 +20,7 @@ public static class LivingGuests
         || GuestProcess.FindAll(runDirectory).Count > 0
         || LibvirtProcess.AnyOf(runDirectory)
         || (libvirtNode is not null && LibvirtProcess.FindAll(new TraitFile(runDirectory).Names()).Count > 0)
+        || new ProxmoxProcesses(new ProxmoxHost()).AnyManaged(new TraitFile(runDirectory))
         || AnyRecorded(runDirectory);
 
     /// <summary>Whether a guest is recorded that a command runs. It is no process that could be found: as long as it is recorded, it may live.</summary>

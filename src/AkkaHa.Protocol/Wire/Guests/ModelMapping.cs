@@ -127,6 +127,7 @@ internal static class ModelMapping
             Foreign = new ForeignLoadPb { Guests = report.Foreign.Guests, MemoryMib = report.Foreign.MemoryMib, Cpus = report.Foreign.Cpus },
             MigratesLive = report.MigratesLive,
             Drivers = { report.Drivers },
+            Replicas = { report.Replicas.ToDictionary(r => r.Key.ToString(), r => (uint)r.Value.ToUnixTimeSeconds()) },
             CannotRun = { report.CannotRun.ToDictionary(guest => guest.Key.ToString(), guest => guest.Value) },
             SearchesGuests = report.SearchesGuests,
             HidesStrangers = report.HidesStrangers,
@@ -202,6 +203,8 @@ internal static class ModelMapping
                 Foreign = wire.Foreign is { } foreign ? new ForeignLoad(foreign.Guests, foreign.MemoryMib, foreign.Cpus) : ForeignLoad.None,
                 MigratesLive = wire.MigratesLive,
                 Drivers = [.. wire.Drivers],
+                Replicas = wire.Replicas.ToImmutableSortedDictionary(
+                    replica => ResourceId.Parse(replica.Key), replica => DateTimeOffset.FromUnixTimeSeconds(replica.Value)),
                 CannotRun = wire.CannotRun.ToImmutableSortedDictionary(g => ResourceId.Parse(g.Key), g => g.Value),
                 SearchesGuests = wire.SearchesGuests,
                 HidesStrangers = wire.HidesStrangers,

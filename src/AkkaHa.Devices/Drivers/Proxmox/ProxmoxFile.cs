@@ -1,14 +1,14 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
-using AkkaHa.Node.Hocon;
 
-namespace AkkaHa.Cli.Import;
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
 /// <summary>A value of a Proxmox file with options: <c>nfs:100/vm-100-disk-0.qcow2,cache=none,size=8G</c>.</summary>
 /// <param name="Main">What stands there without a name; empty if nothing does.</param>
 /// <param name="Options">The rest by name.</param>
-internal sealed record ProxmoxValue(string Main, ImmutableSortedDictionary<string, string> Options)
+public sealed record ProxmoxValue(string Main, ImmutableSortedDictionary<string, string> Options)
 {
+    /// <summary>Splits a value.</summary>
     public static ProxmoxValue Parse(string text)
     {
         var parts = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
@@ -22,6 +22,7 @@ internal sealed record ProxmoxValue(string Main, ImmutableSortedDictionary<strin
         return new ProxmoxValue(parts.FirstOrDefault(part => !part.Contains('=', StringComparison.Ordinal)) ?? "", options.ToImmutable());
     }
 
+    /// <summary>An option; null if it is not set.</summary>
     public string? Option(string name) => Options.GetValueOrDefault(name);
 
     /// <summary>Whether an option is on, in any of the words that Proxmox takes for it.</summary>
@@ -29,8 +30,9 @@ internal sealed record ProxmoxValue(string Main, ImmutableSortedDictionary<strin
 }
 
 /// <summary>A section of a file such as <c>storage.cfg</c>: <c>TYPE: NAME</c>, and the properties in the indented lines below.</summary>
-internal sealed record ProxmoxSection(string Type, string Name, ImmutableSortedDictionary<string, string> Properties)
+public sealed record ProxmoxSection(string Type, string Name, ImmutableSortedDictionary<string, string> Properties)
 {
+    /// <summary>A property; null if it is not set.</summary>
     public string? Property(string name) => Properties.GetValueOrDefault(name);
 
     /// <summary>The parts of a property that is a list.</summary>
@@ -38,23 +40,9 @@ internal sealed record ProxmoxSection(string Type, string Name, ImmutableSortedD
 }
 
 /// <summary>Reads the kinds of files that a Proxmox host keeps its guests, storages and HA settings in.</summary>
-internal static partial class ProxmoxFile
+public static partial class ProxmoxFile
 {
     private const string Pending = "[PENDING]";
-
-    /// <summary>The lines of a file, in whatever encoding it was saved.</summary>
-    /// <exception cref="FormatException">It is not there, or is no text.</exception>
-    public static string[] Lines(string path)
-    {
-        try
-        {
-            return SourceFile.ReadIfThere(path)?.Split('\n') ?? throw new FormatException($"{path}: there is no such file.");
-        }
-        catch (IOException e)
-        {
-            throw new FormatException($"{path} cannot be read: {e.Message}.", e);
-        }
-    }
 
     /// <summary>
     /// What the guest is from its next start on: the first part of the file, with the changes that wait for that start. What follows another
@@ -115,6 +103,7 @@ internal static partial class ProxmoxFile
     /// <summary>The parts of a list, whatever separates them.</summary>
     public static string[] List(string text) => text.Split([',', ';', ' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
 
+    /// <summary>Whether Proxmox reads the text as true.</summary>
     public static bool IsOn(string? text) => text?.ToLowerInvariant() is "1" or "on" or "yes" or "true";
 
     [GeneratedRegex(@"\A([a-z][a-z0-9_\-]*?\d*):\s*(\S.*)\z", RegexOptions.CultureInvariant)]

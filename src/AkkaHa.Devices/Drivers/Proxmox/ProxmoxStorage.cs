@@ -1,13 +1,13 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Cli.Import;
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
 /// <summary>A storage as Proxmox knows it.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Type">Its type: <c>nfs</c>, <c>rbd</c>, <c>lvmthin</c>.</param>
 /// <param name="Properties">What else is said of it.</param>
-internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedDictionary<string, string> Properties)
+public sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedDictionary<string, string> Properties)
 {
     private const string Images = "images";
 
@@ -33,11 +33,19 @@ internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedD
             $"The storage '{Name}' is of type {Type}: where its volumes lie is not in its settings. Ask 'pvesm path {Name}:{volume}' on the Proxmox host, and add the guest with 'akkaha add --disk {Name}:PATH'."),
     };
 
-    private string Folder =>
-        $"{(Property("path") ?? $"/mnt/pve/{Name}").TrimEnd('/')}/{ImagesFolder}";
+    /// <summary>Whether AkkaHa probes it. Shared storages of other types are left to Proxmox.</summary>
+    public bool IsProbed => IsShared && Type is not ("iscsi" or "iscsidirect" or "zfs");
 
-    private string ImagesFolder =>
-        ProxmoxFile.List(Property("content-dirs") ?? "").Select(part => part.Split('=', 2)).FirstOrDefault(part => part is [Images, _])?[1].Trim('/') ?? Images;
+    /// <summary>The directory of a storage with files.</summary>
+    public string Root => (Property("path") ?? $"/mnt/pve/{Name}").TrimEnd('/');
+
+    private string Folder => DirectoryOf(Images, Images);
+
+    internal bool IsOn(string node) =>
+        !ProxmoxFile.IsOn(Property("disable")) && ProxmoxFile.List(Property("nodes") ?? node).Contains(node);
+
+    internal string DirectoryOf(string content, string usual) =>
+        $"{Root}/{ProxmoxValue.Parse(Property("content-dirs") ?? "").Option(content)?.Trim('/') ?? usual}";
 
     // A linked clone is called BASEID/BASE/ID/NAME; its own image is the second half.
     private static string ImageOf(string volume) => volume.Split('/') is [_, _, var id, var name] ? $"{id}/{name}" : volume;
@@ -61,7 +69,8 @@ internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedD
     /// <summary>Where the key of a Ceph cluster that is not Proxmox's own lies on each host; null for other storages.</summary>
     public string? Keyring => Type == "rbd" && Property("monhost") is not null ? $"/etc/pve/priv/ceph/{Name}.keyring" : null;
 
-    private string? Property(string name) => Properties.GetValueOrDefault(name);
+    /// <summary>A property; null if it is not set.</summary>
+    public string? Property(string name) => Properties.GetValueOrDefault(name);
 
     private string Required(string property) => Property(property) ?? throw new FormatException($"The storage '{Name}' has no {property}.");
 }

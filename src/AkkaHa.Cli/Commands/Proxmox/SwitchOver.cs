@@ -1,0 +1,158 @@
+using System.Text.Json;
+using AkkaHa.Cli.Import;
+using AkkaHa.Core.Log;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Operator;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Cli.Commands;
+
+/// <summary>Moves guests from ha-manager to AkkaHa. Each is added only after ha-manager has let go of it.</summary>
+internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, ProxmoxSteps steps)
+{
+    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+
+    private string Folder => steps.Host.Etc + "/ha";
+
+    public async Task<int> Run(bool acceptsDataLoss, CancellationToken stop)
+    {
+        var (view, ha) = (steps.ReadQuorate(), ProxmoxHa.Read(Folder));
+        var known = await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
+        var guests = await Plan(view, ha, acceptsDataLoss).ConfigureAwait(false);
+        // Guests that an interrupted run has added are still listed there, as ignored.
+        var all = view.HaResources.Select(IdOf).Intersect(known.Resources.Select(guest => guest.Id))
+            .Union(guests.Select(guest => guest.Definition.Id)).ToList();
+        foreach (var id in view.HaResources.Select(IdOf).Except(all))
+            Console.WriteLine($"{id} is skipped, because ha-manager ignores it. To add it: akkaha add {id}");
+        var backup = FormattableString.Invariant(
+            $"/var/backups/proxmox-ha-{SystemClock.Instance.GetUtcNow():yyyyMMdd-HHmmss}");
+        if (all.Count > 0)
+            await steps.Run("cp", "-r", Folder, backup).ConfigureAwait(false);
+        foreach (var group in ha.Groups.Concat(all.Select(id => ha.Of(id).Group)).OfType<ResourceGroup>().DistinctBy(g => g.Name))
+        {
+            var put = new PutGroup(group) { AllowOffline = true };
+            await Give($"group {group.Name}: {GroupCommands.Order(group)}", put).ConfigureAwait(false);
+        }
+
+        await Transfer(guests, view, stop).ConfigureAwait(false);
+        foreach (var whole in all.SelectMany(id => ha.Of(id).Rules).DistinctBy(rule => rule.Name))
+        {
+            var rule = whole with { Resources = whole.Resources.Intersect(all) };
+            if (rule.Resources.Count < 2 || known.Rules.Exists(each => each.Name == rule.Name))
+                Console.WriteLine($"rule {rule.Name} is skipped: it exists already, or has fewer than two managed guests");
+            else
+                await Give($"rule {rule.Name}: {string.Join(", ", rule.Resources)}", new PutAffinity(rule)).ConfigureAwait(false);
+        }
+
+        if (Policy() is { } policy && Enum.TryParse<ShutdownPolicy>(policy, ignoreCase: true, out var parsed))
+            await Give($"shutdown policy: {policy}", new SetShutdownPolicy(parsed)).ConfigureAwait(false);
+        foreach (var id in all)
+            await steps.Run("ha-manager", "remove", id.ToString()).ConfigureAwait(false);
+        return await steps.Finish(client, endpoint, "akkaha proxmox watchdog", $"Guests switched to AkkaHa: {all.Count}.")
+            .ConfigureAwait(false);
+    }
+
+    private async Task<List<AddResource>> Plan(ProxmoxView view, ProxmoxHa ha, bool acceptsDataLoss)
+    {
+        var report = await client.FoundGuests(endpoint, FoundGuestsRequest.ClientTimeout).ConfigureAwait(false);
+        var storages = (await client.Storages(endpoint, StatusCommand.Timeout).ConfigureAwait(false)).Storages;
+        var found = report.Nodes.SelectMany(node => node.Guests, (_, guest) => guest.Definition).ToList();
+        var (guests, problems, states) = (new List<AddResource>(), new List<string>(), ManagerStates());
+        foreach (var resource in view.HaResources.Where(resource => view.IsHaManaged(IdOf(resource))))
+        {
+            var (id, settings) = (IdOf(resource), ha.Of(IdOf(resource)));
+            var guest = found.Find(each => each.Id == id && each.Driver?.Name == DriverDefinition.Proxmox);
+            var problem = guest is null ? "AkkaHa has it already, or does not run on its node. See: akkaha status"
+                : view.Guests.GetValueOrDefault(id)?.Lock is { } held ? $"Proxmox has locked it ({held})."
+                : states.GetValueOrDefault(id.ToString()) is { } state and not ("started" or "stopped")
+                    ? $"It is in the state '{state}'. See: ha-manager status"
+                : !storages.IsEmpty && guest.Disks.Find(d => !storages.Exists(s => s.Storage == d.Storage)) is { } disk
+                    ? $"The storage of {disk.Path} is not configured. Add it: akkaha config edit"
+                : guest.Driver!.BoundBecause ?? ExistingGuests.DataLossRefusal(guest, acceptsDataLoss);
+            if (problem is not null)
+            {
+                problems.Add($"{id}: {problem}");
+                continue;
+            }
+
+            var definition = guest! with
+            {
+                Group = settings.Group?.Name,
+                Failback = settings.Failback,
+                MaxRestart = settings.MaxRestart,
+                MaxRelocate = settings.MaxRelocate,
+            };
+            var isOff = StateOf(resource) is "stopped" or "disabled";
+            guests.Add(new(definition, isOff ? RequestedState.Stopped : RequestedState.Started) { Node = definition.Driver!.Source });
+        }
+
+        return problems.Count == 0
+            ? guests
+            : throw new InvalidOperationException(string.Join("\n  ", problems.Prepend("Nothing was changed.")));
+    }
+
+    private async Task Transfer(List<AddResource> guests, ProxmoxView before, CancellationToken stop)
+    {
+        List<ResourceId> unowned = [];
+        try
+        {
+            foreach (var id in guests.Select(guest => guest.Definition.Id))
+            {
+                stop.ThrowIfCancellationRequested();
+                unowned.Add(id);
+                await steps.Run("ha-manager", "set", id.ToString(), "--state", "ignored").ConfigureAwait(false);
+            }
+
+            await steps.Do("wait until ha-manager has let go", () => AwaitRelease(unowned, stop)).ConfigureAwait(false);
+            foreach (var guest in guests)
+            {
+                stop.ThrowIfCancellationRequested();
+                await steps.Do(
+                    $"add {guest.Definition.Id} on {guest.Node}",
+                    () => client.TakeOver(endpoint, guest, FoundGuestsRequest.ClientTimeout)).ConfigureAwait(false);
+                unowned.Remove(guest.Definition.Id);
+            }
+        }
+        finally
+        {
+            // If an add that timed out was committed after all, the driver sees ha-manager's entry and yields.
+            foreach (var resource in before.HaResources.Where(resource => unowned.Contains(IdOf(resource))))
+                await steps.Run("ha-manager", "set", $"{IdOf(resource)}", "--state", StateOf(resource)).ConfigureAwait(false);
+        }
+    }
+
+    private async Task AwaitRelease(List<ResourceId> guests, CancellationToken stop)
+    {
+        var time = SystemClock.Instance;
+        var began = time.GetTimestamp();
+        while (ManagerStates().Keys.Intersect(guests.Select(id => id.ToString())).FirstOrDefault() is { } held)
+        {
+            if (time.GetElapsedTime(began) >= ReleaseTimeout)
+                throw new InvalidOperationException($"ha-manager has not let go of {held}. See: ha-manager status");
+            await Task.Delay(PollInterval, time, stop).ConfigureAwait(false);
+        }
+    }
+
+    private Dictionary<string, string> ManagerStates()
+    {
+        var file = Folder + "/manager_status";
+        using var status = JsonDocument.Parse(File.Exists(file) && File.ReadAllText(file) is [_, ..] text ? text : "{}");
+        return status.RootElement.TryGetProperty("service_status", out var services)
+            ? services.EnumerateObject().ToDictionary(each => each.Name, each => each.Value.GetProperty("state").ToString())
+            : [];
+    }
+
+    private string? Policy() => steps.Host.Etc + "/datacenter.cfg" is var file && File.Exists(file)
+        ? ProxmoxValue.Parse(ProxmoxFile.Guest(ImportFile.Lines(file)).GetValueOrDefault("ha", "")).Option("shutdown_policy")
+        : null;
+
+    private Task Give(string what, LogCommand command) =>
+        steps.Do(what, () => client.Submit(endpoint, command, StatusCommand.Timeout));
+
+    private static ResourceId IdOf(ProxmoxSection resource) => ResourceId.Parse($"{resource.Type}:{resource.Name}");
+
+    private static string StateOf(ProxmoxSection resource) => resource.Property("state") ?? "started";
+}

@@ -1,0 +1,90 @@
+using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Devices.Watchdog;
+using AkkaHa.Node.Settings;
+
+namespace AkkaHa.Cli.Setup;
+
+/// <summary>
+/// Moves a host's watchdog between watchdog-mux and AkkaHa. The device has one user, and as a client of watchdog-mux
+/// AkkaHa would inherit its timeout of 60 s.
+/// </summary>
+/// <param name="host">This host.</param>
+/// <param name="nodeFile">The node's configuration.</param>
+/// <param name="run">Runs a command, and throws if it fails.</param>
+internal sealed class ProxmoxWatchdog(ProxmoxHost host, string nodeFile, Func<string[], Task> run)
+{
+    private const string Device = "/dev/watchdog";
+    private const string Setting = $"akkaha.watchdog.device = {Device} # set by 'akkaha proxmox watchdog'";
+
+    // Proxmox blacklists watchdog drivers, and watchdog-mux would have loaded this one.
+    private const string LoadDriver = """
+        [Service]
+        Environment=WATCHDOG_MODULE=softdog
+        EnvironmentFile=-/etc/default/pve-ha-manager
+        ExecStartPre=-/bin/sh -c 'test -e /dev/watchdog || modprobe ${WATCHDOG_MODULE}'
+
+        """;
+
+    private static readonly string[] _managers = ["pve-ha-lrm", "pve-ha-crm"];
+
+    private string DropIn => host.Root + "/etc/systemd/system/akkaha.service.d/proxmox-watchdog.conf";
+
+    public static WatchdogFacts? Facts(ProxmoxHost host) =>
+        WatchdogFacts.Read(Device, kernelFolder: host.Root + WatchdogFacts.KernelFolder);
+
+    public async Task<string> Take(WatchdogSettings settings, ProxmoxView view)
+    {
+        if (settings.Device is not null && !File.Exists(DropIn) && WatchdogFacts.HolderOf(settings.Device) is null)
+            return $"AkkaHa is configured for {settings.Device} already.";
+        if (Facts(host) is not { } facts)
+            return "This host has no watchdog, so failover needs a fence device.";
+        if (facts.Doubt(settings.ProvesWithSoftdog) is { } doubt)
+            return $"watchdog-mux keeps the watchdog of this host: {doubt}.";
+        if (facts.NoWayOut == true)
+            return "watchdog-mux keeps the watchdog: its driver has nowayout set, so a handover would reset this host.";
+        if (view.Guests.Keys.Any(view.IsHaManaged))
+            return "watchdog-mux keeps the watchdog while ha-manager has guests. Next: akkaha proxmox switch-over";
+
+        await Systemctl(["stop", .. _managers]).ConfigureAwait(false);
+        if (Path.Exists(host.Root + "/run/watchdog-mux.active"))
+        {
+            await Systemctl(["start", .. _managers]).ConfigureAwait(false);
+            throw new InvalidOperationException("watchdog-mux still has a client, so stopping it would reset this host.");
+        }
+
+        Directory.CreateDirectory(Path.GetDirectoryName(DropIn)!);
+        await File.WriteAllTextAsync(DropIn, LoadDriver).ConfigureAwait(false);
+        await Systemctl(["mask", "--now", .. _managers, "watchdog-mux"]).ConfigureAwait(false);
+        if (settings.Device is null)
+            await File.AppendAllTextAsync(nodeFile, $"\n{Setting}\n").ConfigureAwait(false);
+        await Systemctl(["try-restart", "akkaha"]).ConfigureAwait(false);
+        return $"AkkaHa has the watchdog ({facts.Identity}). Proxmox's HA services are masked.";
+    }
+
+    public async Task<string> Release()
+    {
+        if (!File.Exists(DropIn))
+            return "AkkaHa has not taken the watchdog of this host.";
+        // A daemon that stops without guests disarms the watchdog.
+        await Systemctl(["stop", "akkaha"]).ConfigureAwait(false);
+        try
+        {
+            if (WatchdogFacts.HolderOf(host.Root + Device) is { } holder)
+                throw new InvalidOperationException($"The watchdog is still in use ({holder}): managed guests run here.");
+            var lines = await File.ReadAllLinesAsync(nodeFile).ConfigureAwait(false);
+            await File.WriteAllLinesAsync(nodeFile, lines.Where(line => line != Setting)).ConfigureAwait(false);
+            await Systemctl(["unmask", "watchdog-mux", .. _managers]).ConfigureAwait(false);
+            await Systemctl(["start", "watchdog-mux", .. _managers]).ConfigureAwait(false);
+            File.Delete(DropIn);
+            await Systemctl(["daemon-reload"]).ConfigureAwait(false);
+        }
+        finally
+        {
+            await Systemctl(["start", "akkaha"]).ConfigureAwait(false);
+        }
+
+        return "watchdog-mux has the watchdog again.";
+    }
+
+    private Task Systemctl(string[] arguments) => run(["systemctl", .. arguments]);
+}

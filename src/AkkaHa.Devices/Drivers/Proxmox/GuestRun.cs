@@ -1,0 +1,89 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
+
+/// <summary>A guest's stay on this node. It spans several processes if a reboot, backup or rollback replaces them.</summary>
+/// <param name="firstPid">The node knows the guest by this process for the whole stay.</param>
+internal sealed class GuestRun(int firstPid)
+{
+    private const long RecentSeconds = 5;
+
+    private static readonly TimeSpan Spawning = TimeSpan.FromSeconds(10);
+
+    public int FirstPid => firstPid;
+
+    public ProcessStat? Process { get; private set; }
+
+    public bool IsIncoming { get; private set; }
+
+    /// <summary>Whether it was spawned paused, for a migration or a backup, and has not run yet.</summary>
+    public bool IsWaiting { get; private set; }
+
+    /// <summary>QEMU's answer to <c>query-status</c>; null if there is none.</summary>
+    public string? Status { get; private set; }
+
+    /// <summary>Set when this node stops, kills or migrates it.</summary>
+    public GuestExitReason? OrderedEnd { get; set; }
+
+    /// <summary>Whether a backup has worked on it since its process ended.</summary>
+    public bool IsInBackup { get; set; }
+
+    private long StartTicks { get; set; }
+
+    public void Attach(ProcessStat? process)
+    {
+        (Process, Status) = (process, null);
+        if (process is null)
+            return;
+        var arguments = process.Arguments() ?? [];
+        var hasRun = StartTicks > 0 && !IsWaiting;
+        IsIncoming = arguments.Contains("-incoming");
+        IsWaiting = !hasRun && arguments.Contains("-S") && process.Uptime() < Spawning;
+        (StartTicks, IsInBackup) = (process.StartTicks, false);
+    }
+
+    public void Note(string? status, bool isConfigElsewhere)
+    {
+        Status = status;
+        if (status is not null)
+        {
+            IsWaiting = status == "inmigrate" || (status == "prelaunch" && (IsWaiting || Process?.Id == firstPid))
+                || (status == "paused" && IsIncoming && isConfigElsewhere);
+        }
+    }
+
+    public (RunState State, Standstill Standstill) StateOf(bool isMigrating) => Status switch
+    {
+        _ when IsWaiting => (IsIncoming ? RunState.Incoming : RunState.Prelaunch, Standstill.Unsaid),
+        // The target resumes before the source ends, which must not look like a second copy.
+        _ when Process is null || isMigrating => (RunState.Paused, Standstill.PlatformTask),
+        // Proxmox keeps the process of a guest that has shut down until its backup is complete.
+        "shutdown" or "prelaunch" or "save-vm" or "finish-migrate" => (RunState.Paused, Standstill.PlatformTask),
+        "postmigrate" => (RunState.Paused, Standstill.Leaving),
+        null => (RunState.Running, Standstill.None),
+        _ => QemuStatus.Of(Status),
+    };
+
+    /// <summary>Why it has ended, by the tasks that began during its last process and ran until just now.</summary>
+    public (GuestExitReason Reason, string Text) Ending(List<ProxmoxTask> tasks, bool isElsewhere, DateTimeOffset now)
+    {
+        if (OrderedEnd is { } ordered)
+            return (ordered, ordered == GuestExitReason.MigratedAway ? "was migrated" : "was stopped by this node");
+        if (IsWaiting)
+            return (GuestExitReason.Stopped, "had a paused process for a migration or backup, which has ended");
+        var recent = tasks.FindAll(task =>
+            task.StartTicks >= StartTicks && !(now.ToUnixTimeSeconds() - task.EndedAt > RecentSeconds));
+        if (recent.Exists(task => task is { IsMigration: true, IsOk: true }))
+        {
+            return isElsewhere
+                ? (GuestExitReason.MigratedAway, "was migrated in Proxmox")
+                : (GuestExitReason.GuestShutdown, "was migrated to another cluster");
+        }
+
+        return !IsInBackup && recent.Find(task => task.IsStop || task.IsRollback) is { } stop
+            ? (GuestExitReason.GuestShutdown, $"was stopped in Proxmox (task {stop.Type})")
+            : (GuestExitReason.Crashed, "crashed or powered itself off");
+    }
+}

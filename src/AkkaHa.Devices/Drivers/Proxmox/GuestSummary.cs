@@ -1,0 +1,111 @@
+using System.Globalization;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
+
+/// <summary>What the cluster needs to know about a Proxmox guest: its size, its disks, and what binds it to a node.</summary>
+internal sealed class GuestSummary
+{
+    private const int DefaultMemoryMib = 512;
+
+    private readonly ProxmoxConfig _config;
+    private readonly ProxmoxView _view;
+    private readonly List<DiskDefinition> _disks = [];
+    private readonly List<string> _bonds = [];
+
+    public GuestSummary(ProxmoxConfig config, ProxmoxView view)
+    {
+        (_config, _view) = (config, view);
+        foreach (var (key, text) in config.Keys)
+        {
+            var value = ProxmoxValue.Parse(text);
+            switch (string.Concat(key.TakeWhile(char.IsAsciiLetter)))
+            {
+                case "ide" or "sata" or "scsi" or "virtio" or "efidisk" or "tpmstate" or "rootfs" or "mp":
+                    AddVolume(key, value);
+                    break;
+                case "net" when value.Option("bridge") is { } bridge:
+                    Needs.Add(($"the bridge {bridge}", $"/sys/class/net/{bridge}"));
+                    break;
+                case "hostpci" or "usb" when value.Option("mapping") is null
+                    && (value.Option("host") ?? value.Main) != "spice":
+                    _bonds.Add($"Its {key} is a device of one host. Use a resource mapping, or detach it.");
+                    break;
+                default:
+                    break;
+            }
+        }
+    }
+
+    /// <summary>Its replicated ZFS datasets.</summary>
+    public List<string> Datasets { get; } = [];
+
+    /// <summary>The storages of its volumes.</summary>
+    public List<ProxmoxStorage> Storages { get; } = [];
+
+    /// <summary>The local files that a node must have.</summary>
+    public List<(string What, string Path)> Needs { get; } = [];
+
+    public ResourceDefinition Describe(NodeName node, bool acceptsDataLoss)
+    {
+        var id = _config.Id;
+        var name = _config.Keys.GetValueOrDefault(id.Kind == ResourceKind.Vm ? "name" : "hostname", "");
+        var memory = ProxmoxValue.Parse(_config.Keys.GetValueOrDefault("memory", ""));
+        var memoryMib = Number(memory.Option("current") ?? memory.Main) ?? DefaultMemoryMib;
+        var cpus = Count("vcpus") ?? ((Count("sockets") ?? 1) * (Count("cores") ?? 1));
+        var unaccepted = Datasets.Count > 0 && !acceptsDataLoss
+            ? $"It has a replicated disk now. Remove it from HA, then run: akkaha add {id} --replicated"
+            : null;
+        return new(id, ProxmoxHost.UuidOf(id), name, memoryMib, cpus, [.. _disks])
+        {
+            OnShutdown = GuestShutdownPolicy.Stop,
+            Driver = new(DriverDefinition.Proxmox)
+            {
+                Source = node,
+                Content = acceptsDataLoss ? ProxmoxHypervisor.Replicated : "",
+                BoundBecause = _bonds.FirstOrDefault() ?? unaccepted,
+            },
+        };
+    }
+
+    private void AddVolume(string key, ProxmoxValue value)
+    {
+        var volume = value.Option("file") ?? value.Option("volume") ?? value.Main;
+        var isCd = value.Option("media") == "cdrom";
+        if (volume.Split(':', 2) is not [var name, var image] || !_view.Storages.TryGetValue(name, out var storage))
+        {
+            if (!isCd && volume != "none" && !value.Has("shared"))
+                _bonds.Add($"Its {key} ({volume}) is on no storage. If all nodes have it, mark it with shared=1.");
+            return;
+        }
+
+        Storages.Add(storage);
+        if (isCd)
+        {
+            if (!storage.IsShared && image.Split('/', 2) is ["iso", var file])
+                Needs.Add(($"the CD image {volume}", $"{storage.DirectoryOf("iso", "template/iso")}/{file}"));
+        }
+        else if (storage.IsProbed)
+        {
+            var options = value.Has("ro") ? "readonly=on" : "";
+            _disks.Add(new(name, storage.PathOf(image)) { Format = storage.FormatOf(image), Options = options });
+        }
+        else if (storage.Type == "zfspool" && HasReplicationJob() && ProxmoxFile.IsOn(value.Option("replicate") ?? "1"))
+        {
+            Datasets.Add($"{storage.Property("pool")}/{image.Split('/')[^1]}");
+        }
+        else if (!storage.IsShared && !ProxmoxFile.IsOn(storage.Property("shared")))
+        {
+            var remedy = storage.Type == "zfspool" ? ", or replicate it" : "";
+            _bonds.Add($"Its {key} is on the local storage {name}. Move it to a shared storage{remedy}.");
+        }
+    }
+
+    private bool HasReplicationJob() => _view.Replications.Exists(job =>
+        job.Name.Split('-')[0] == ProxmoxHost.Vmid(_config.Id) && job.Property("remove_job") is null);
+
+    private int? Count(string key) => Number(_config.Keys.GetValueOrDefault(key));
+
+    private static int? Number(string? text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 0 ? number : null;
+}

@@ -1,0 +1,199 @@
+using System.Net.Sockets;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
+
+/// <summary>Follows one managed guest on this node. Listing and killing it never wait for pmxcfs.</summary>
+internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action<GuestExit> onExit)
+{
+    public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+
+    private static readonly TimeSpan StatusInterval = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MonitorTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan GapBetweenTasks = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RebootTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan FollowTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly ProxmoxProcesses _processes = new(cluster.Host);
+    private readonly TaskCompletionSource _polled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Lock _lock = new();
+    private GuestRun? _run;
+    private long? _statusAt;
+    private long? _aliveAt;
+    private long? _heldAt;
+    private long? _startedAt;
+    private bool _wasOff;
+    private volatile bool _isReleased;
+
+    public ResourceId Id => id;
+
+    /// <summary>Completes once it is known whether an existing process runs or only waits.</summary>
+    public Task Polled => _polled.Task;
+
+    /// <summary>Whether the cluster is migrating it here, and has not handed it over yet.</summary>
+    public bool IsExpected { get; set; }
+
+    /// <summary>Whether it has just begun to run. The guard misses a start that resumes a backup's process.</summary>
+    public bool IsNewlyStarted => IsWithin(_startedAt, FollowTimeout);
+
+    public bool HasProcess => Refresh()?.Process is not null;
+
+    public bool IsSeenRunning => Refresh() is { Status: "running" } && Migration is null;
+
+    public ProxmoxTask? Migration =>
+        ProxmoxTask.Of(cluster.Host, id, null).Find(task => task is { IsMigration: true, IsRunning: true });
+
+    public void AcknowledgeStart() => _startedAt = null;
+
+    public RunningGuest? Describe()
+    {
+        var guest = new RunningGuest(VmDefinition.NameOf(id), ProxmoxHost.UuidOf(id), 0, RunState.Incoming);
+        lock (_lock)
+        {
+            if (Refresh() is not { } run)
+                return IsExpected ? guest : null;
+            var (state, standstill) = run.StateOf(Migration is not null);
+            return guest with
+            {
+                ProcessId = run.FirstPid,
+                // A guest that ran before its requested state has followed would be stopped.
+                State = IsExpected && !run.IsWaiting ? RunState.Arrived : IsNewlyStarted ? RunState.Prelaunch : state,
+                Standstill = standstill,
+                Uptime = run.Process?.Uptime() ?? TimeSpan.Zero,
+            };
+        }
+    }
+
+    public void ExpectEnd(GuestExitReason? reason) => Refresh()?.OrderedEnd = reason;
+
+    /// <summary>Reports the end of a guest that this node has stopped. False while it has a process.</summary>
+    public bool TryFinish() => Refresh() is not { } run || TryFinish(run, run.Ending([], false, default));
+
+    /// <summary>The guest belongs to Proxmox alone from now on, and no longer depends on this node's lease.</summary>
+    public void Release()
+    {
+        GuestRun? run;
+        lock (_lock)
+            (run, _run, _isReleased) = (_run, null, true);
+        if (run is not null)
+            Report(run, (GuestExitReason.Stopped, "was handed back to Proxmox, and keeps running"));
+    }
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        while (!_isReleased && !stop.IsCancellationRequested)
+        {
+            // A poll that fails leaves the guest as it was last seen.
+            await PollAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _polled.TrySetResult();
+            await Task.Delay(PollInterval, cluster.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>Sends one command. The socket takes one client at a time, and Proxmox needs it too.</summary>
+    /// <returns>The status in the answer, if any.</returns>
+    public async Task<string?> AskQemuAsync(string command, CancellationToken stop)
+    {
+        try
+        {
+            using var qemu = await QmpClient.ConnectAsync(
+                cluster.Host.RunFile(id, "qmp"), MonitorTimeout, cluster.Time, _ => { }, stop).ConfigureAwait(false);
+            return (string?)(await qemu.ExecuteAsync(command, null, MonitorTimeout, stop).ConfigureAwait(false))?["status"];
+        }
+        catch (Exception e) when (e is SocketException or QmpException)
+        {
+            return null;
+        }
+    }
+
+    private async Task PollAsync(CancellationToken stop)
+    {
+        if (Refresh() is not { } run)
+            return;
+        if (run.Process is not { } process)
+        {
+            await JudgeEndAsync(run).ConfigureAwait(false);
+            return;
+        }
+
+        var isSteady = !run.IsWaiting && run.Status is "running" or "paused" or "suspended";
+        if (id.Kind == ResourceKind.Ct || (isSteady && IsWithin(_statusAt, StatusInterval)))
+            return;
+        var status = Migration is null ? await AskQemuAsync("query-status", stop).ConfigureAwait(false) : null;
+        var view = run.IsIncoming && status is "paused" or "inmigrate"
+            ? await cluster.TryReadAsync().ConfigureAwait(false)
+            : null;
+        lock (_lock)
+        {
+            if (!ReferenceEquals(run.Process, process))
+                return;
+            _statusAt = cluster.Time.GetTimestamp();
+            run.Note(status, view?.IsElsewhere(id) == true);
+            // The source of its migration has failed. Nobody will resume this copy, and it would block the failover.
+            if (run.IsWaiting && view is { IsQuorate: true } && view.IsElsewhere(id)
+                && !view.Online.ContainsKey(view.Guests[id].Node))
+                _processes.Kill(id, sparesMonitor: false);
+        }
+    }
+
+    private async Task JudgeEndAsync(GuestRun run)
+    {
+        var now = cluster.Time.GetUtcNow();
+        var view = await cluster.TryReadAsync().ConfigureAwait(false);
+        var tasks = ProxmoxTask.Of(cluster.Host, id, view);
+        var holders = tasks.FindAll(task => task is { MayRestart: true, IsRunning: true });
+        run.IsInBackup |= holders.Exists(task => task.IsBackup);
+        var isRebooting = File.Exists(cluster.Host.RebootMarker(id)) && IsWithin(_aliveAt, RebootTimeout);
+        if (holders.Count > 0 || isRebooting)
+            _heldAt = cluster.Time.GetTimestamp();
+        var ending = run.Ending(tasks, view?.IsElsewhere(id) != false, now);
+        var mayReturn = ending.Reason is GuestExitReason.Crashed or GuestExitReason.GuestShutdown;
+        if (!mayReturn || !IsWithin(_heldAt, GapBetweenTasks))
+            TryFinish(run, ending);
+    }
+
+    private GuestRun? Refresh()
+    {
+        lock (_lock)
+        {
+            if (_isReleased)
+                return null;
+            var isSame = _run?.Process is { } known
+                && ProcessStat.Read(known.Id) is { IsDead: false } now && now.StartTicks == known.StartTicks;
+            if (!isSame)
+            {
+                var process = _processes.Find(id);
+                _run ??= process is null ? null : new GuestRun(process.Id);
+                _run?.Attach(process);
+            }
+
+            if (_run?.Process is not null)
+                (_aliveAt, _heldAt) = (cluster.Time.GetTimestamp(), null);
+            if (_wasOff && _run is { IsWaiting: false, IsIncoming: false })
+                _startedAt = _aliveAt;
+            _wasOff = _run is null or { IsWaiting: true };
+            return _run;
+        }
+    }
+
+    private bool TryFinish(GuestRun run, (GuestExitReason, string) ending)
+    {
+        lock (_lock)
+        {
+            if (Refresh() != run || run.Process is not null)
+                return _run is null;
+            (_run, _startedAt) = (null, null);
+        }
+
+        Report(run, ending);
+        return true;
+    }
+
+    private void Report(GuestRun run, (GuestExitReason Reason, string Text) ending) => onExit(
+        new(VmDefinition.NameOf(id), ProxmoxHost.UuidOf(id), run.FirstPid, ending.Reason, $"{id} {ending.Text}."));
+
+    private bool IsWithin(long? since, TimeSpan span) => since is { } at && cluster.Time.GetElapsedTime(at) < span;
+}

@@ -1,0 +1,119 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
+
+/// <summary>The driver's access to Proxmox. Calls into pmxcfs can block, so they run on threads of their own.</summary>
+internal sealed class ProxmoxCluster(ProxmoxHost host, IToolRunner tools, TimeProvider time)
+{
+    public static readonly TimeSpan ToolTimeout = TimeSpan.FromMinutes(10);
+
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(1);
+
+    private readonly DeviceThread _threads = new("pmxcfs", abandonedLimit: 64);
+    private readonly Lock _lock = new();
+    private Task<ProxmoxView>? _reading;
+    private long _readAt;
+    private volatile ProxmoxView? _last;
+
+    public ProxmoxHost Host => host;
+
+    public IToolRunner Tools => tools;
+
+    public TimeProvider Time => time;
+
+    /// <summary>The newest view, without waiting; null if the last read failed.</summary>
+    public ProxmoxView? Last => _last;
+
+    /// <summary>A view that all polls share.</summary>
+    public Task<ProxmoxView> RecentAsync()
+    {
+        lock (_lock)
+        {
+            var isDue = _reading is null || (_reading.IsCompleted && time.GetElapsedTime(_readAt) >= MaxAge);
+            return isDue ? ReadAsync() : _reading!;
+        }
+    }
+
+    public Task<ProxmoxView> ReadAsync()
+    {
+        lock (_lock)
+        {
+            _readAt = time.GetTimestamp();
+            return _reading = CallAsync(Read);
+        }
+    }
+
+    public async Task<ProxmoxView?> TryReadAsync()
+    {
+        var reading = ReadAsync();
+        await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return reading.IsCompletedSuccessfully ? await reading.ConfigureAwait(false) : null;
+    }
+
+    public async Task MoveAsync(ProxmoxConfig config, string node)
+    {
+        await CallAsync(() =>
+        {
+            // With 'overwrite' this is a plain rename. pmxcfs refuses links and second copies.
+            File.Move(host.ConfigOf(config.Id, config.Node), host.ConfigOf(config.Id, node), overwrite: true);
+            return true;
+        }).ConfigureAwait(false);
+        await TryReadAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Runs qm or pct for a guest. Returns null on success, or else the error.</summary>
+    public Task<string?> RunAsync(ResourceId id, string verb, string[] options, CancellationToken cancellationToken) =>
+        RunAsync(
+            new(host.Tool(ProxmoxHost.ToolName(id)), [verb, ProxmoxHost.Vmid(id), .. options], ToolTimeout),
+            cancellationToken);
+
+    public async Task<string?> RunAsync(ToolCommand command, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var result = await tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
+            return result.Succeeded ? null
+                : result.TimedOut ? $"{command.Program} timed out"
+                : Errors($"{result.Output}\n{result.Error}".Split('\n'));
+        }
+        catch (ToolMissingException e)
+        {
+            return e.Message;
+        }
+    }
+
+    /// <summary>Proxmox's last line only says that a task has failed. The cause precedes it.</summary>
+    public static string Errors(string[] lines)
+    {
+        var marked = lines.Where(line => line.Contains("ERROR: ", StringComparison.Ordinal)).Take(1);
+        return string.Join("; ", marked.Union(lines.Where(line => line.Trim().Length > 0).TakeLast(3)));
+    }
+
+    private ProxmoxView Read()
+    {
+        try
+        {
+            return _last = ProxmoxView.Read(host, _last);
+        }
+        catch (IOException)
+        {
+            // A configuration has moved during the read, or pmxcfs restarts and counts its versions anew.
+            _last = null;
+            return _last = ProxmoxView.Read(host);
+        }
+    }
+
+    private async Task<T> CallAsync<T>(Func<T> call)
+    {
+        try
+        {
+            return await _threads.RunAsync(call, CallTimeout, time).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is TimeoutException or UnauthorizedAccessException)
+        {
+            throw new IOException($"{host.Etc} is blocked or read-only. See: pvecm status", e);
+        }
+    }
+}

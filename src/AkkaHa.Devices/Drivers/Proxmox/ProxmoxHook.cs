@@ -1,0 +1,116 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
+
+/// <summary>
+/// The start guard as a hookscript. A guest has one slot, so the script's name includes the user's own hookscript,
+/// which it calls. That way snapshots, backups and clones keep both.
+/// </summary>
+/// <param name="host">This host.</param>
+/// <param name="files">The node's files.</param>
+/// <param name="program">The path of <c>akkaha</c>.</param>
+/// <param name="tools">Runs the script for a test.</param>
+public sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string program, IToolRunner tools) : IGuardHook
+{
+    private const string Snippets = ":snippets/";
+    private const string Plain = "local" + Snippets + "akkaha-guard";
+    private const UnixFileMode Executable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(30);
+    private static readonly Lock _writing = new();
+
+    /// <summary>Always: the driver writes the scripts, and Proxmox refuses a start whose script is missing.</summary>
+    public bool IsInstalled => true;
+
+    /// <inheritdoc />
+    public bool StartsPaused => false;
+
+    /// <summary>The <c>pre-start</c> phase. Returns why the guest must not start, or null if it may.</summary>
+    /// <param name="host">This host.</param>
+    /// <param name="files">The node's files.</param>
+    /// <param name="vmid">The guest's number.</param>
+    /// <param name="worker">The process that runs the hookscript.</param>
+    /// <param name="variable">Reads the environment.</param>
+    public static Task<string?> CheckAsync(
+        ProxmoxHost host, GuardFiles files, string vmid, int worker, Func<string, string?> variable)
+    {
+        if (vmid == GuardSocket.Probe)
+            return GuardSocket.AskAsync(files.Socket, GuardSocket.Probe);
+        bool IsMeant(GuardEntry entry) => ProxmoxHost.Vmid(entry.Id) == vmid && entry.Uuid == ProxmoxHost.UuidOf(entry.Id);
+        if (files.ReadList().Find(IsMeant) is not { } guest)
+            return Task.FromResult<string?>(null);
+        if (variable("PVE_LOG_ID") == "pve-guests")
+            return Task.FromResult<string?>($"AkkaHa decides when {guest.Id} starts. Switch off its 'Start at boot'.");
+        var isMigration = !string.IsNullOrEmpty(variable("PVE_MIGRATED_FROM"));
+        return StartGuard.CheckAsync(files, new(vmid, guest.Uuid, [], worker, isMigration)
+        {
+            IsBackup = guest.Id.Kind == ResourceKind.Vm
+                && ProxmoxTask.All(host).Any(task => task.Pid == worker && task is { IsBackup: true, IsRunning: true }),
+        });
+    }
+
+    /// <inheritdoc />
+    public async Task<string> FireAsync(CancellationToken cancellationToken)
+    {
+        string[] arguments = ["guard", "proxmox-hook", files.DataDirectory, files.RunDirectory, GuardSocket.Probe, "0"];
+        return (await tools.RunAsync(new(program, arguments, ProbeTimeout), cancellationToken).ConfigureAwait(false))
+            .LastWords;
+    }
+
+    /// <summary>The user's own hookscript behind a guest's setting.</summary>
+    internal static string? Unwrap(string? hookscript) => hookscript?.Split('+', 3) switch
+    {
+        [Plain] => null,
+        [Plain, var storage, var file] => storage + Snippets + file,
+        _ => hookscript,
+    };
+
+    /// <summary>Writes the script that guards a guest with this setting, and returns the script's volume.</summary>
+    internal string Provide(string? hookscript, ProxmoxView view)
+    {
+        var own = Unwrap(hookscript);
+        var script = Script(own is null ? "exit 0" : $"exec {Quoted(PathOf(own, view))} \"$@\"");
+        var volume = own is null ? Plain : $"{Plain}+{own.Replace(Snippets, "+", StringComparison.Ordinal)}";
+        var path = PathOf(volume, view);
+        lock (_writing)
+        {
+            if (!File.Exists(path) || File.ReadAllText(path) != script)
+            {
+                Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+                DurableFile.Replace(path, script);
+            }
+
+            if (!OperatingSystem.IsWindows() && File.GetUnixFileMode(path) != Executable)
+                File.SetUnixFileMode(path, Executable);
+        }
+
+        return volume;
+    }
+
+    private string PathOf(string volume, ProxmoxView view) =>
+        volume.Split(Snippets) is [var name, var file] && !file.Contains('/', StringComparison.Ordinal)
+        && view.Storages.TryGetValue(name, out var storage)
+            ? $"{host.Root}{storage.DirectoryOf("snippets", "snippets")}/{file}"
+            : throw new IOException($"its hookscript {volume} is no snippet on a known storage");
+
+    private string Script(string last) => $"""
+        #!/bin/sh
+        # AkkaHa's start guard, written by its daemon. It passes all guests that AkkaHa does not manage.
+        akkaha={Quoted(program)}
+        case "$2" in
+        pre-start)
+            if [ -e "$akkaha" ] && grep -qsE "^(vm|ct):$1 " {Quoted(files.List)}; then
+                "$akkaha" guard proxmox-hook {Quoted(files.DataDirectory)} {Quoted(files.RunDirectory)} "$1" "$PPID" ||
+                    exit 1
+            fi ;;
+        post-start)
+            rm -f {Quoted(new PendingStarts(files.RunDirectory).Folder)}/"$1{PendingStarts.Suffix}" ;;
+        esac
+        {last}
+
+        """;
+
+    private static string Quoted(string word) => LibvirtHook.Quoted(word);
+}

@@ -1,0 +1,47 @@
+using System.Globalization;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
+
+/// <summary>Where Proxmox VE keeps its programs and files.</summary>
+/// <param name="Root">A prefix of all paths; empty on a real host.</param>
+public sealed record ProxmoxHost(string Root = "")
+{
+    /// <summary>The mount point of pmxcfs. Calls there block while corosync's membership changes.</summary>
+    public string Etc => Root + "/etc/pve";
+
+    /// <summary>Whether this is a Proxmox node.</summary>
+    public bool IsPresent => File.Exists(Tool("qm")) && Directory.Exists(Etc);
+
+    /// <summary>The path of one of Proxmox's programs.</summary>
+    public string Tool(string name) => $"{Root}/usr/sbin/{name}";
+
+    /// <summary>The guest's number, as Proxmox's tools take it.</summary>
+    public static string Vmid(ResourceId id) => id.Number.ToString(CultureInfo.InvariantCulture);
+
+    /// <summary>Proxmox identifies a guest by its number: containers have no UUID, and that of a VM can change.</summary>
+    internal static Guid UuidOf(ResourceId id) => new(id.Number, (short)id.Kind, 0x5056, "proxmox\0"u8.ToArray());
+
+    internal static string ToolName(ResourceId id) => id.Kind == ResourceKind.Vm ? "qm" : "pct";
+
+    internal string ConfigOf(ResourceId id, string node) =>
+        $"{Etc}/nodes/{node}/{(id.Kind == ResourceKind.Vm ? "qemu-server" : "lxc")}/{Vmid(id)}.conf";
+
+    internal string RunFile(ResourceId id, string extension) => $"{Root}/run/qemu-server/{Vmid(id)}.{extension}";
+
+    internal string RebootMarker(ResourceId id) =>
+        id.Kind == ResourceKind.Vm ? RunFile(id, "reboot") : $"{Root}/var/lib/lxc/{Vmid(id)}/reboot";
+
+    /// <summary>The lines of a file; none if it does not exist.</summary>
+    internal static string[] Lines(string path)
+    {
+        try
+        {
+            return File.Exists(path) ? File.ReadAllLines(path) : [];
+        }
+        catch (IOException) when (!File.Exists(path))
+        {
+            return [];
+        }
+    }
+}

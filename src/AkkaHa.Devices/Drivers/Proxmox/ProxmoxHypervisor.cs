@@ -1,0 +1,205 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
+
+/// <summary>Runs the VMs and containers of Proxmox VE in place, through <c>qm</c> and <c>pct</c>.</summary>
+public sealed class ProxmoxHypervisor
+    : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, ICopyFinder
+{
+    /// <summary>The <see cref="DriverDefinition.Content"/> of a guest that may fail over to a ZFS replica.</summary>
+    public const string Replicated = "replicated";
+
+    /// <summary>A file in the run directory with the node's name, from which a canary learns where it runs.</summary>
+    public const string NodeNameFile = "node-name";
+
+    private static readonly TimeSpan FirstPollTimeout = TimeSpan.FromMilliseconds(500);
+
+    private readonly ConcurrentDictionary<ResourceId, GuestWatcher> _guests = new();
+    private readonly CancellationTokenSource _stop = new();
+    private readonly ExitWatchers _exits = new();
+    private readonly ProxmoxCluster _cluster;
+    private readonly ProxmoxReadiness _readiness;
+    private readonly ProxmoxLifecycle _lifecycle;
+    private readonly ProxmoxMigration _migration;
+    private readonly ProxmoxDefinitions _definitions;
+
+    /// <summary>Creates the driver of a node.</summary>
+    public ProxmoxHypervisor(
+        NodeName node, string runDirectory, ProxmoxHost host, ProxmoxHook hook, IToolRunner tools, TimeProvider time)
+    {
+        _cluster = new(host, tools, time);
+        var mover = new ConfigMover(_cluster);
+        _readiness = new(_cluster);
+        _lifecycle = new(_cluster, _readiness, mover, hook);
+        _migration = new(_cluster, _lifecycle, runDirectory);
+        _definitions = new(node, _cluster, mover, hook, id => _guests.GetValueOrDefault(id));
+        Directory.CreateDirectory(runDirectory);
+        WholeFile.Write(Path.Combine(runDirectory, NodeNameFile), string.Concat(node.Value.Take(Canary.CanaryState.WriterLength)));
+    }
+
+    /// <inheritdoc />
+    public string Kind => DriverDefinition.Proxmox;
+
+    /// <inheritdoc />
+    public IDefinitionStore Definitions => _definitions;
+
+    /// <inheritdoc />
+    public bool HidesStrangers => false;
+
+    /// <inheritdoc cref="NodeReport.Replicas" />
+    public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Replicas => _readiness.Replicas;
+
+    /// <inheritdoc />
+    public Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default) =>
+        Task.FromResult(new HypervisorCapabilities(LiveMigration: true, AcpiShutdown: true, "Proxmox VE"));
+
+    /// <inheritdoc />
+    public void Know(IEnumerable<GuestTraits> guests)
+    {
+        var managed = guests.Where(guest => guest.Uuid == ProxmoxHost.UuidOf(guest.Id)).Select(g => g.Id).ToList();
+        managed.ForEach(id => Watcher(id));
+        foreach (var id in _guests.Keys.Except(managed))
+        {
+            if (_guests.TryRemove(id, out var removed))
+                removed.Release();
+        }
+    }
+
+    /// <inheritdoc />
+    public async Task<IReadOnlyDictionary<ResourceId, string>> CheckAsync(
+        IReadOnlyList<VmDefinition> guests, CancellationToken cancellationToken = default)
+    {
+        var view = await _cluster.TryReadAsync().ConfigureAwait(false);
+        Dictionary<ResourceId, string> problems = [];
+        foreach (var guest in guests)
+        {
+            var problem = view is null
+                ? "/etc/pve does not answer (see: systemctl status pve-cluster)"
+                : await _readiness.ProblemAsync(guest.Id, view, cancellationToken).ConfigureAwait(false);
+            if (problem is not null)
+                problems[guest.Id] = problem;
+        }
+
+        return problems;
+    }
+
+    /// <summary>Starts the guest. Proxmox cannot start one paused, so the start guard checks the gate instead.</summary>
+    public Task<StartOutcome> SpawnPausedAsync(
+        VmDefinition definition, Token token, CancellationToken cancellationToken = default) =>
+        definition.Uuid == ProxmoxHost.UuidOf(definition.Id)
+            ? _lifecycle.StartAsync(Watcher(definition.Id), cancellationToken)
+            : Task.FromResult(new StartOutcome(
+                StartVerdict.Failed,
+                $"{definition.Id} is no Proxmox guest. Remove it, create it in Proxmox, and add it without --disk."));
+
+    /// <inheritdoc />
+    public Task<StartOutcome> ContinueAsync(ResourceId id, CancellationToken cancellationToken = default) =>
+        Task.FromResult(ProxmoxLifecycle.Confirm(Watcher(id)));
+
+    /// <inheritdoc />
+    public Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        _guests.TryGetValue(id, out var guest)
+            ? _lifecycle.StopAsync(guest, timeout, cancellationToken)
+            : Task.FromResult(new StopOutcome(StopVerdict.NotRunning, $"{id} does not run on this node."));
+
+    /// <inheritdoc />
+    public Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default) =>
+        StopAsync(id, TimeSpan.Zero, cancellationToken);
+
+    /// <inheritdoc />
+    public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default)
+    {
+        await Task.WhenAll(_guests.Values.Select(guest => guest.Polled))
+            .IsCompletedWithinAsync(FirstPollTimeout, _cluster.Time, cancellationToken).ConfigureAwait(false);
+        return [.. _guests.Values.Select(guest => guest.Describe()).OfType<RunningGuest>()];
+    }
+
+    /// <summary>Reports a task that works on a stopped guest, such as a restore, as a writer of its disks.</summary>
+    public Task<RunningGuest?> SearchAsync(
+        VmDefinition definition, bool isPlaced, CancellationToken cancellationToken = default) => Task.FromResult(
+        _guests.GetValueOrDefault(definition.Id) is { } guest && guest.Describe() is null
+        && ProxmoxTask.Locking(_cluster.Host, guest.Id, _cluster.Last) is { } task
+            ? new RunningGuest($"the Proxmox task {task.Type}", Guid.Empty, task.Pid, RunState.Running)
+            : null);
+
+    /// <inheritdoc />
+    public IDisposable Watch(Action<GuestExit> onExit) => _exits.Add(onExit);
+
+    /// <inheritdoc />
+    public async Task<IncomingOutcome> PrepareIncomingAsync(
+        VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default)
+    {
+        var guest = Watcher(definition.Id);
+        if (guest.Describe() is { IsWaiting: false } present)
+            return new(new(StartVerdict.AlreadyRunning, $"{guest.Id} is running here already.", present));
+        if (await _cluster.TryReadAsync().ConfigureAwait(false) is not { IsQuorate: true } view)
+            return new(new(StartVerdict.HostLacks, $"{guest.Id} cannot be received: {ProxmoxReadiness.NoQuorum}."));
+        guest.IsExpected = true;
+        return new(new(StartVerdict.Started, $"{guest.Id} is expected.", guest.Describe()), view.Self);
+    }
+
+    /// <inheritdoc />
+    public Task<MigrationOutcome> CopyToSwitchOverAsync(
+        ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress,
+        CancellationToken cancellationToken = default) =>
+        _migration.SendAsync(Watcher(id), address, limits, cancellationToken);
+
+    /// <inheritdoc />
+    public Task<MigrationOutcome> CompleteAsync(ResourceId id, CancellationToken cancellationToken = default) =>
+        MigrationAsync(id, cancellationToken);
+
+    /// <inheritdoc />
+    public Task<MigrationOutcome> CancelMigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
+        _migration.CancelAsync(Watcher(id), cancellationToken);
+
+    /// <inheritdoc />
+    public Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
+        Task.FromResult(_guests.TryGetValue(id, out var guest)
+            ? _migration.StageOf(guest)
+            : new(MigrationStage.None, $"{id} is not managed."));
+
+    /// <inheritdoc />
+    public Task<string?> ResetAsync(ResourceId id, CancellationToken cancellationToken = default) =>
+        _cluster.RunAsync(id, id.Kind == ResourceKind.Vm ? "reset" : "reboot", [], cancellationToken);
+
+    /// <inheritdoc />
+    public Task<AgentAnswer> PingAgentAsync(
+        ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        // A backup occupies the agent's socket while it freezes the file systems.
+        ProxmoxTask.Locking(_cluster.Host, id, _cluster.Last) is null
+            ? GuestAgent.PingAsync(_cluster.Host.RunFile(id, "qga"), timeout, _cluster.Time, cancellationToken)
+            : Task.FromResult(AgentAnswer.NotAsked);
+
+    /// <inheritdoc />
+    public Task<IReadOnlyList<FoundGuest>> FindAsync(
+        IReadOnlySet<Guid> known, CancellationToken cancellationToken = default) =>
+        _definitions.FindAsync(known, cancellationToken);
+
+    /// <inheritdoc />
+    public Task<HandOverOutcome> HandOverAsync(
+        Guid guest, HandOverStep step, CancellationToken cancellationToken = default) =>
+        _definitions.HandOverAsync(guest, step, cancellationToken);
+
+    /// <inheritdoc />
+    public async ValueTask DisposeAsync()
+    {
+        _exits.Clear();
+        if (!_stop.IsCancellationRequested)
+            await _stop.CancelAsync().ConfigureAwait(false);
+        _stop.Dispose();
+    }
+
+    private GuestWatcher Watcher(ResourceId id)
+    {
+        var created = new GuestWatcher(id, _cluster, _exits.Tell);
+        var guest = _guests.GetOrAdd(id, created);
+        if (guest == created)
+            _ = guest.RunAsync(_stop.Token);
+        return guest;
+    }
+}

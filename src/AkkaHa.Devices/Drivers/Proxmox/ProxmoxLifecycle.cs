@@ -1,0 +1,163 @@
+using System.Globalization;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
+
+/// <summary>Starts, stops and kills guests.</summary>
+internal sealed class ProxmoxLifecycle(
+    ProxmoxCluster cluster, ProxmoxReadiness readiness, ConfigMover mover, ProxmoxHook hook)
+{
+    private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan KillInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan MonitorGrace = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ToolMargin = TimeSpan.FromSeconds(15);
+
+    public async Task<StartOutcome> StartAsync(GuestWatcher guest, CancellationToken cancellationToken)
+    {
+        var id = guest.Id;
+        guest.IsExpected = false;
+        guest.AcknowledgeStart();
+        if (guest.Describe() is { } present)
+        {
+            return present.IsWaiting
+                ? Wait("a Proxmox task has a paused process of it")
+                : new(StartVerdict.AlreadyRunning, $"{id} is running.", present);
+        }
+
+        try
+        {
+            if (await PrepareAsync(id, cancellationToken).ConfigureAwait(false) is { } refusal)
+                return refusal;
+            var error = await cluster.RunAsync(id, "start", [], cancellationToken).ConfigureAwait(false);
+            if (guest.HasProcess)
+                return Confirm(guest);
+            guest.TryFinish();
+            if (!(await cluster.ReadAsync().ConfigureAwait(false)).IsQuorate)
+                return Wait(ProxmoxReadiness.NoQuorum);
+            return new(Judge(error ?? ""), $"Proxmox could not start {id}: {error ?? "it ended at once"}");
+        }
+        catch (IOException e) when (!guest.HasProcess)
+        {
+            return Wait(e.Message);
+        }
+        catch (OperationCanceledException)
+        {
+            await KillAsync(guest).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    public static StartOutcome Confirm(GuestWatcher guest)
+    {
+        guest.IsExpected = false;
+        guest.AcknowledgeStart();
+        return guest.Describe() is { } running
+            ? new(StartVerdict.Started, $"{guest.Id} is running.", running)
+            : new(StartVerdict.Failed, $"{guest.Id} ended right after its start.");
+    }
+
+    public async Task<StopOutcome> StopAsync(GuestWatcher guest, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        if (timeout <= TimeSpan.Zero || guest.Describe() is null)
+            return await KillAsync(guest).ConfigureAwait(false);
+        guest.IsExpected = false;
+        await AwaitTasksAsync(guest, () => true, cancellationToken).ConfigureAwait(false);
+        guest.ExpectEnd(GuestExitReason.Stopped);
+        var began = cluster.Time.GetTimestamp();
+        if (guest.HasProcess)
+            await ShutDownAsync(guest, timeout, cancellationToken).ConfigureAwait(false);
+        while (!guest.TryFinish())
+        {
+            if (cluster.Time.GetElapsedTime(began) >= timeout)
+                return (await KillAsync(guest).ConfigureAwait(false)).After(guest.Id, timeout);
+            await Task.Delay(GuestWatcher.PollInterval, cluster.Time, cancellationToken).ConfigureAwait(false);
+        }
+
+        return new(StopVerdict.Stopped, $"{guest.Id} has shut down.");
+    }
+
+    public async Task<StopOutcome> KillAsync(GuestWatcher guest)
+    {
+        var (id, host) = (guest.Id, cluster.Host);
+        guest.IsExpected = false;
+        foreach (var task in ProxmoxTask.Of(host, id, null).Where(task => task is { IsStart: true, IsRunning: true }))
+            ProcessTree.Kill(task.Pid);
+        if (guest.Describe() is null)
+            return new(StopVerdict.NotRunning, $"{id} does not run on this node.");
+        var began = cluster.Time.GetTimestamp();
+        while (cluster.Time.GetElapsedTime(began) is var elapsed && elapsed < KillTimeout)
+        {
+            guest.ExpectEnd(GuestExitReason.Killed);
+            new ProxmoxProcesses(host).Kill(id, sparesMonitor: elapsed < MonitorGrace);
+            if (File.Exists(host.RebootMarker(id)))
+                File.Delete(host.RebootMarker(id));
+            if (guest.TryFinish())
+                return new(StopVerdict.Killed, $"{id} was killed.");
+            await Task.Delay(KillInterval, cluster.Time).ConfigureAwait(false);
+        }
+
+        return new(StopVerdict.Failed, $"{id} was sent SIGKILL and still has a process. Check its storage.");
+    }
+
+    /// <summary>Lets a backup, snapshot or reboot finish first.</summary>
+    public async Task AwaitTasksAsync(GuestWatcher guest, Func<bool> hasTime, CancellationToken cancellationToken)
+    {
+        while (hasTime())
+        {
+            var view = await cluster.TryReadAsync().ConfigureAwait(false);
+            var isRestarting = !guest.HasProcess && guest.Describe() is not null;
+            if (!isRestarting && ProxmoxTask.Locking(cluster.Host, guest.Id, view) is null)
+                return;
+            await Task.Delay(GuestWatcher.PollInterval, cluster.Time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<StartOutcome?> PrepareAsync(ResourceId id, CancellationToken cancellationToken)
+    {
+        var view = await cluster.ReadAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (view.IsHaManaged(id))
+            return Wait($"ha-manager manages it too. Run: ha-manager remove {id}");
+        if (ProxmoxTask.Locking(cluster.Host, id, view) is { } task)
+            return Wait($"the task {task.Type} has locked it");
+        if (await readiness.ProblemAsync(id, view, cancellationToken).ConfigureAwait(false) is { } problem)
+            return view.IsQuorate ? new(StartVerdict.HostLacks, $"{view.Self} cannot run {id}: {problem}.") : Wait(problem);
+        var config = view.Guests[id];
+        if (config.Lock is "rollback" or "create" or "destroyed")
+        {
+            return new(StartVerdict.Failed, $"{id} has the lock '{config.Lock}', so its disks may be incomplete. "
+                + $"Run '{ProxmoxHost.ToolName(id)} unlock {ProxmoxHost.Vmid(id)}' and repeat that operation.");
+        }
+
+        hook.Provide(config.Hookscript, view);
+        await mover.TakeAsync(config, view, cancellationToken).ConfigureAwait(false);
+        // A hibernated guest resumes under its lock. Any other is left over: no member has reported a task.
+        return config.Lock is not (null or "suspended")
+            && await cluster.RunAsync(id, "unlock", [], cancellationToken).ConfigureAwait(false) is { } error
+                ? Wait(error)
+                : null;
+    }
+
+    private async Task ShutDownAsync(GuestWatcher guest, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var (host, vmid) = (cluster.Host, ProxmoxHost.Vmid(guest.Id));
+        var seconds = Math.Ceiling(timeout.TotalSeconds).ToString(CultureInfo.InvariantCulture);
+        var shutdown = new ToolCommand(
+            host.Tool(ProxmoxHost.ToolName(guest.Id)), ["shutdown", vmid, "--timeout", seconds], timeout + ToolMargin);
+        if (await cluster.RunAsync(shutdown, cancellationToken).ConfigureAwait(false) is null)
+            return;
+        // Proxmox refuses with a leftover lock and without pmxcfs. The guest still gets a clean shutdown.
+        var signal = new ToolCommand(host.Root + "/usr/bin/lxc-stop", ["-n", vmid, "--nokill", "--nowait"], ToolMargin);
+        await (guest.Id.Kind == ResourceKind.Vm
+            ? guest.AskQemuAsync("system_powerdown", cancellationToken)
+            : cluster.RunAsync(signal, cancellationToken)).ConfigureAwait(false);
+    }
+
+    private static StartVerdict Judge(string error) =>
+        error.Contains("storage '", StringComparison.Ordinal) || error.Contains("volume '", StringComparison.Ordinal)
+            ? StartVerdict.DiskMissing
+            : error.Contains("hookscript error", StringComparison.Ordinal) ? StartVerdict.HostLacks
+            : StartTrouble.Judge(error);
+
+    private static StartOutcome Wait(string reason) => new(StartVerdict.Waiting, $"waits for Proxmox: {reason}");
+}

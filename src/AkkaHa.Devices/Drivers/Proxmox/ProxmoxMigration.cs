@@ -1,0 +1,78 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
+
+/// <summary>
+/// The source's side of a live migration. <c>qm migrate</c> cannot stop at the switch-over: it moves the configuration
+/// and resumes the target. The cluster has both nodes in may-run meanwhile, and commits the new owner afterwards.
+/// </summary>
+internal sealed class ProxmoxMigration(ProxmoxCluster cluster, ProxmoxLifecycle lifecycle, string runDirectory)
+{
+    private readonly ConcurrentDictionary<ResourceId, bool> _sent = new();
+
+    public async Task<MigrationOutcome> SendAsync(
+        GuestWatcher guest, string node, MigrationLimits limits, CancellationToken cancellationToken)
+    {
+        var (id, time) = (guest.Id, cluster.Time);
+        var began = time.GetTimestamp();
+        _sent.TryRemove(id, out _);
+        await lifecycle.AwaitTasksAsync(guest, HasTime, CancellationToken.None).ConfigureAwait(false);
+        if (!HasTime())
+            return new(MigrationStage.Failed, $"The migration of {id} was cancelled or timed out before it began.");
+
+        // A file, since a pipe would break the migration when the daemon restarts.
+        var log = Path.Combine(runDirectory, VmDefinition.NameOf(id) + ".migration.log");
+        File.Delete(log);
+        string[] bandwidth = limits.BandwidthBytes is { } bytes
+            ? ["--bwlimit", Math.Max(1, bytes / 1024).ToString(CultureInfo.InvariantCulture)]
+            : [];
+        string[] arguments = ["migrate", ProxmoxHost.Vmid(id), node, "--online", "--with-local-disks", .. bandwidth];
+        using var qm = ChildProcess.Start(new(cluster.Host.Tool("qm"), arguments)
+        {
+            Output = ChildStream.AppendTo(log),
+            Error = ChildStream.AppendTo(log),
+        });
+        while (!await qm.Process.Exited.IsCompletedWithinAsync(GuestWatcher.PollInterval, time, CancellationToken.None)
+            .ConfigureAwait(false))
+        {
+            if (!HasTime())
+                await CancelAsync(guest, CancellationToken.None).ConfigureAwait(false);
+        }
+
+        var hasMoved = (await cluster.TryReadAsync().ConfigureAwait(false))?.IsElsewhere(id)
+            ?? (await qm.Process.Exited.ConfigureAwait(false)).Code == 0;
+        if (!hasMoved)
+            return new(MigrationStage.Failed, $"qm migrate failed: {ProxmoxCluster.Errors(ProxmoxHost.Lines(log))}");
+        _sent[id] = true;
+        guest.ExpectEnd(GuestExitReason.MigratedAway);
+        guest.TryFinish();
+        return new(MigrationStage.AtSwitchOver, $"Proxmox has moved {id} to {node}.");
+
+        bool HasTime() => !cancellationToken.IsCancellationRequested && limits.Deadline?.HasExpired != true
+            && time.GetElapsedTime(began) < limits.Timeout;
+    }
+
+    public async Task<MigrationOutcome> CancelAsync(GuestWatcher guest, CancellationToken cancellationToken)
+    {
+        if (guest.Migration is not { } task)
+            return StageOf(guest);
+        // The worker cleans up on SIGTERM. Once the configuration has moved, it must finish instead.
+        if ((await cluster.TryReadAsync().ConfigureAwait(false))?.IsElsewhere(guest.Id) != true && task.IsRunning)
+            LibC.Kill(task.Pid, LibC.SigTerm);
+        while (task.IsRunning)
+            await Task.Delay(GuestWatcher.PollInterval, cluster.Time, cancellationToken).ConfigureAwait(false);
+        if ((await cluster.TryReadAsync().ConfigureAwait(false))?.IsElsewhere(guest.Id) == true)
+            _sent[guest.Id] = true;
+        return StageOf(guest);
+    }
+
+    public MigrationOutcome StageOf(GuestWatcher guest) =>
+        guest.Migration is not null ? new(MigrationStage.Copying, $"Proxmox is migrating {guest.Id}.")
+        : _sent.ContainsKey(guest.Id) && cluster.Last?.Local(guest.Id) is null
+            ? new(MigrationStage.Completed, $"{guest.Id} was migrated.")
+        : guest.Describe() is null ? new(MigrationStage.Unknown, $"{guest.Id} does not run on this node.")
+        : new(MigrationStage.None, $"{guest.Id} is not being migrated.");
+}

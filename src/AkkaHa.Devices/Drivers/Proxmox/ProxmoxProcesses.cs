@@ -1,0 +1,73 @@
+using System.Globalization;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
+
+/// <summary>Finds and kills guests by pidfile and cgroup. Unlike qm and pct, that works without pmxcfs.</summary>
+internal sealed class ProxmoxProcesses(ProxmoxHost host)
+{
+    private const string RunDirectory = "/run/qemu-server/";
+
+    /// <summary>Whether Proxmox has started the QEMU with this command line.</summary>
+    public static bool IsProxmox(string[] arguments) =>
+        TraitBook.After(arguments, "-pidfile")?.Contains(RunDirectory, StringComparison.Ordinal) == true;
+
+    public static Guid? UuidOf(string[] arguments) => IsProxmox(arguments)
+        && FoundGuest.IdOf(Path.GetFileNameWithoutExtension(TraitBook.After(arguments, "-pidfile")!)) is { } id
+            ? ProxmoxHost.UuidOf(id)
+            : null;
+
+    public bool AnyManaged(TraitFile known) => File.Exists(host.Tool("qm")) && known.WrittenAt is not null
+        && known.Read().Any(guest =>
+            guest is { Driver: DriverDefinition.Proxmox, IsRemoved: false } && Find(guest.Id) is not null);
+
+    /// <summary>A VM's QEMU, or the oldest process of a container.</summary>
+    public ProcessStat? Find(ResourceId id) => id.Kind == ResourceKind.Vm
+        ? Alive(host.RunFile(id, "pid")).Concat(Members(Cgroup(id))).FirstOrDefault(process => IsQemuOf(process, id))
+        : Members(MonitorCgroup(id)).Concat(Members(Cgroup(id))).MinBy(process => process.StartTicks);
+
+    /// <param name="id">The guest.</param>
+    /// <param name="sparesMonitor">Whether a container's monitor may still unmount its volumes.</param>
+    public void Kill(ResourceId id, bool sparesMonitor)
+    {
+        if (id.Kind == ResourceKind.Vm && Find(id) is { } qemu)
+            LibC.Kill(qemu.Id, LibC.SigKill);
+        foreach (var process in Members(Cgroup(id)).Concat(sparesMonitor ? [] : Members(MonitorCgroup(id))))
+            LibC.Kill(process.Id, LibC.SigKill);
+    }
+
+    private static string Cgroup(ResourceId id) =>
+        id.Kind == ResourceKind.Vm ? $"qemu.slice/{ProxmoxHost.Vmid(id)}.scope" : $"lxc/{ProxmoxHost.Vmid(id)}";
+
+    private static string MonitorCgroup(ResourceId id) => $"lxc.monitor/{ProxmoxHost.Vmid(id)}";
+
+    // A killed QEMU loses its command line before its last write, and a stale pidfile may name any process.
+    private static bool IsQemuOf(ProcessStat process, ResourceId id) =>
+        process.Arguments() is { } arguments && TraitBook.IsQemu(process.Id, arguments)
+        && (ProcessStat.IsNameAlone(arguments) || TraitBook.After(arguments, "-pidfile")
+            ?.EndsWith($"{RunDirectory}{ProxmoxHost.Vmid(id)}.pid", StringComparison.Ordinal) == true);
+
+    private IEnumerable<ProcessStat> Members(string cgroup) =>
+        Below($"{host.Root}/sys/fs/cgroup/{cgroup}").Concat(Below($"{host.Root}/sys/fs/cgroup/unified/{cgroup}"));
+
+    private static List<ProcessStat> Below(string directory)
+    {
+        try
+        {
+            // A threaded cgroup cannot list processes. Its parent lists them.
+            return !Directory.Exists(directory) || ProxmoxHost.Lines(directory + "/cgroup.type") is ["threaded"]
+                ? []
+                : [.. Alive(directory + "/cgroup.procs"), .. Directory.GetDirectories(directory).SelectMany(Below)];
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return [];
+        }
+    }
+
+    private static IEnumerable<ProcessStat> Alive(string file) => ProxmoxHost.Lines(file)
+        .Select(line => int.TryParse(line, CultureInfo.InvariantCulture, out var pid) ? ProcessStat.Read(pid) : null)
+        .OfType<ProcessStat>().Where(process => !process.IsDead);
+}

@@ -1,0 +1,56 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
+
+/// <summary>Checks whether this node could start a guest, and how old its ZFS replicas are.</summary>
+internal sealed partial class ProxmoxReadiness(ProxmoxCluster cluster)
+{
+    public const string NoQuorum = "corosync has no quorum, so /etc/pve is read-only (see: pvecm status)";
+
+    private static readonly TimeSpan ZfsTimeout = TimeSpan.FromSeconds(15);
+
+    private ImmutableSortedDictionary<ResourceId, DateTimeOffset> _replicas =
+        ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty;
+
+    public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Replicas => _replicas;
+
+    public async Task<string?> ProblemAsync(ResourceId id, ProxmoxView view, CancellationToken cancellationToken)
+    {
+        if (!view.IsQuorate)
+            return NoQuorum;
+        if (!view.Guests.TryGetValue(id, out var config))
+            return $"Proxmox has no guest {id}";
+        var guest = new GuestSummary(config, view);
+        var needsReplica = guest.Datasets.Count > 0 && config.Node != view.Self;
+        var synced = needsReplica ? await SyncedAtAsync(guest.Datasets, cancellationToken).ConfigureAwait(false) : null;
+        ImmutableInterlocked.Update(ref _replicas, all => synced is { } at ? all.SetItem(id, at) : all.Remove(id));
+        if (needsReplica && synced is null)
+            return "it has no replica of all disks (see: pvesr status)";
+        if (guest.Storages.Find(storage => !storage.IsOn(view.Self)) is { } missing)
+            return $"the storage {missing.Name} is not enabled there";
+        return guest.Needs.Where(need => !Path.Exists(cluster.Host.Root + need.Path))
+            .Select(need => $"it lacks {need.What}").FirstOrDefault();
+    }
+
+    // The snapshots are asked, and not the job's state: that is on the guest's node, and fails with it.
+    private async Task<DateTimeOffset?> SyncedAtAsync(List<string> datasets, CancellationToken cancellationToken)
+    {
+        if (ToolPath.Find(cluster.Host.Root + "/sbin/zfs") is not { } zfs)
+            return null;
+        string[] list = ["list", "-H", "-t", "snapshot", "-o", "name", "-d", "1", .. datasets];
+        var command = new ToolCommand(zfs, list, ZfsTimeout) { OutputLimitBytes = 16 << 20 };
+        var result = await cluster.Tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
+        var times = Snapshot().Matches(result.Output).ToLookup(
+            match => match.Groups[1].Value, match => long.Parse(match.Groups[2].Value, CultureInfo.InvariantCulture));
+        return datasets.TrueForAll(times.Contains)
+            ? DateTimeOffset.FromUnixTimeSeconds(datasets.Min(dataset => times[dataset].Max()))
+            : null;
+    }
+
+    [GeneratedRegex("^(.+)@__replicate_[0-9-]+_([0-9]{1,11})__$", RegexOptions.Multiline)]
+    private static partial Regex Snapshot();
+}

@@ -1,0 +1,62 @@
+using System.Globalization;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
+
+/// <summary>An entry in a node's list of running and recent tasks.</summary>
+/// <param name="Pid">Its worker.</param>
+/// <param name="StartTicks">When that process began.</param>
+/// <param name="Type">Such as <c>qmstart</c>.</param>
+/// <param name="Vmid">Its guest; empty for a backup of several.</param>
+/// <param name="EndedAt">Unix time; null until Proxmox has recorded the end.</param>
+/// <param name="IsOk">Whether it has succeeded.</param>
+internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string Vmid, long? EndedAt, bool IsOk)
+{
+    public bool IsRunning =>
+        EndedAt is null && ProcessStat.Read(Pid) is { IsDead: false } worker && worker.StartTicks == StartTicks;
+
+    public bool IsStart => Type is "qmstart" or "vzstart";
+
+    public bool IsStop => Type is "qmstop" or "qmshutdown" or "qmsuspend" or "vzstop" or "vzshutdown" or "vzsuspend";
+
+    public bool IsMigration => Type is "qmigrate" or "vzmigrate";
+
+    public bool IsRollback => Type is "qmrollback" or "vzrollback";
+
+    public bool IsBackup => Type == "vzdump";
+
+    /// <summary>Whether it may start the guest again, here or elsewhere, after the guest's process has ended.</summary>
+    public bool MayRestart => IsStart || IsMigration || IsRollback || IsBackup || Type is "qmreboot" or "vzreboot";
+
+    public static IEnumerable<ProxmoxTask> All(ProxmoxHost host) =>
+        ProxmoxHost.Lines(host.Root + "/var/log/pve/tasks/active").Select(Parse).OfType<ProxmoxTask>();
+
+    /// <summary>The tasks of a guest, except consoles. A backup job works on the guest that it has locked.</summary>
+    public static List<ProxmoxTask> Of(ProxmoxHost host, ResourceId id, ProxmoxView? view) =>
+    [
+        .. from task in All(host)
+           where task.IsBackup
+               ? (task.Vmid.Length == 0 || task.Vmid == ProxmoxHost.Vmid(id))
+                   && view?.Local(id)?.Lock is "backup" or "snapshot" or "snapshot-delete"
+               : task.Vmid == ProxmoxHost.Vmid(id) && !task.Type.EndsWith("proxy", StringComparison.Ordinal)
+           select task,
+    ];
+
+    /// <summary>The running task that holds the guest's lock. Without one, a lock is left over.</summary>
+    public static ProxmoxTask? Locking(ProxmoxHost host, ResourceId id, ProxmoxView? view) =>
+        view?.Local(id)?.Lock is null ? null : Of(host, id, view).Find(task => task.IsRunning);
+
+    public static ProxmoxTask? Parse(string line)
+    {
+        var fields = line.Split(' ');
+        if (fields[0].Split(':') is not ["UPID", _, var pid, var ticks, _, var type, var vmid, _, ""]
+            || Hex(pid) is not (> 1 and <= int.MaxValue and var worker) || Hex(ticks) is not { } start)
+            return null;
+        var isOk = fields.ElementAtOrDefault(3) is "OK" or "WARNINGS:";
+        return new((int)worker, start, type, vmid, Hex(fields.ElementAtOrDefault(2)), isOk);
+    }
+
+    private static long? Hex(string? text) =>
+        long.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value) ? value : null;
+}

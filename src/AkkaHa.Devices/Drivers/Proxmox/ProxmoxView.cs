@@ -1,0 +1,95 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
+
+/// <summary>A guest's configuration file.</summary>
+/// <param name="Id">The guest.</param>
+/// <param name="Node">The node in whose directory it is. Only that node can start the guest.</param>
+/// <param name="Version">Changes with each write.</param>
+/// <param name="Keys">Its settings, without snapshots and pending changes.</param>
+public sealed record ProxmoxConfig(
+    ResourceId Id, string Node, long Version, ImmutableSortedDictionary<string, string> Keys)
+{
+    /// <summary>The operation that has locked the guest, such as <c>backup</c>.</summary>
+    public string? Lock => Keys.GetValueOrDefault("lock");
+
+    internal string? Hookscript => Keys.GetValueOrDefault("hookscript");
+}
+
+/// <summary>What pmxcfs showed at one moment.</summary>
+/// <param name="Self">This node's name in Proxmox.</param>
+/// <param name="IsQuorate">Whether corosync has quorum here.</param>
+/// <param name="Online">The addresses of corosync's members, by name.</param>
+/// <param name="Guests">All guests of the cluster.</param>
+/// <param name="Storages">Its storages.</param>
+/// <param name="Replications">Its replication jobs.</param>
+/// <param name="HaResources">The resources of ha-manager.</param>
+public sealed record ProxmoxView(
+    string Self,
+    bool IsQuorate,
+    IReadOnlyDictionary<string, string> Online,
+    IReadOnlyDictionary<ResourceId, ProxmoxConfig> Guests,
+    IReadOnlyDictionary<string, ProxmoxStorage> Storages,
+    ImmutableList<ProxmoxSection> Replications,
+    ImmutableList<ProxmoxSection> HaResources)
+{
+    /// <summary>Reads pmxcfs, and takes unchanged configurations from an earlier view.</summary>
+    /// <exception cref="IOException">It is not mounted.</exception>
+    public static ProxmoxView Read(ProxmoxHost host, ProxmoxView? earlier = null)
+    {
+        try
+        {
+            using var members = JsonDocument.Parse(File.ReadAllText(host.Etc + "/.members"));
+            var root = members.RootElement;
+            return new(
+                root.GetProperty("nodename").ToString(),
+                !root.TryGetProperty("cluster", out var cluster) || cluster.GetProperty("quorate").GetInt32() == 1,
+                Entries(root, "nodelist").Where(node => node.Value.GetProperty("online").GetInt32() == 1).ToDictionary(
+                    node => node.Name, node => node.Value.TryGetProperty("ip", out var ip) ? ip.ToString() : node.Name),
+                ReadGuests(host, earlier).ToDictionary(guest => guest.Id),
+                ProxmoxFile.Storages(ProxmoxHost.Lines(host.Etc + "/storage.cfg").Prepend("\tpath /var/lib/vz")
+                    .Prepend("dir: local")),
+                ProxmoxFile.Sections(ProxmoxHost.Lines(host.Etc + "/replication.cfg")),
+                ProxmoxFile.Sections(ProxmoxHost.Lines(host.Etc + "/ha/resources.cfg")));
+        }
+        catch (Exception e) when (e is IOException or JsonException or UnauthorizedAccessException)
+        {
+            throw new IOException($"{host.Etc} cannot be read ({e.Message}). See: systemctl status pve-cluster", e);
+        }
+    }
+
+    /// <summary>Whether Proxmox's own HA manages the guest.</summary>
+    public bool IsHaManaged(ResourceId id) =>
+        HaResources.Exists(each => each.Name == ProxmoxHost.Vmid(id) && each.Property("state") != "ignored");
+
+    internal ProxmoxConfig? Local(ResourceId id) =>
+        Guests.TryGetValue(id, out var config) && config.Node == Self ? config : null;
+
+    internal bool IsElsewhere(ResourceId id) => Guests.ContainsKey(id) && Local(id) is null;
+
+    private static IEnumerable<ProxmoxConfig> ReadGuests(ProxmoxHost host, ProxmoxView? earlier)
+    {
+        using var list = JsonDocument.Parse(File.ReadAllText(host.Etc + "/.vmlist"));
+        foreach (var entry in Entries(list.RootElement, "ids"))
+        {
+            var kind = entry.Value.GetProperty("type").ValueEquals("qemu") ? "vm" : "ct";
+            if (!ResourceId.TryParse($"{kind}:{entry.Name}", out var id))
+                continue;
+            var node = entry.Value.GetProperty("node").ToString();
+            var version = entry.Value.GetProperty("version").GetInt64();
+            if (earlier?.Guests.GetValueOrDefault(id) is { } known && (known.Node, known.Version) == (node, version))
+            {
+                yield return known;
+                continue;
+            }
+
+            var current = File.ReadLines(host.ConfigOf(id, node)).TakeWhile(line => !line.StartsWith('['));
+            yield return new(id, node, version, ProxmoxFile.Guest(current));
+        }
+    }
+
+    private static List<JsonProperty> Entries(JsonElement parent, string name) =>
+        parent.TryGetProperty(name, out var child) ? [.. child.EnumerateObject()] : [];
+}

@@ -1,0 +1,21 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Node.Guard;
+using AkkaHa.Node.Settings;
+
+namespace AkkaHa.Node.Drivers;
+
+/// <summary>VMs and containers of Proxmox VE.</summary>
+internal sealed class ProxmoxDriverType() : DriverType(DriverDefinition.Proxmox)
+{
+    // A node has one start guard, and Proxmox's would not see the manual starts of another platform.
+    public override HypervisorSettings Read(Section section, HypervisorSettings settings) =>
+        settings.Has(Name) && settings.Types.FirstOrDefault(type => type != Name && type != "qemu") is { } other
+            ? throw section.Wrong("additional-types", $"combines proxmox with {other}; only qemu can run beside it")
+            : settings;
+
+    public override IHypervisor Create(NodeSettings settings, DriverTools host) => new ProxmoxHypervisor(
+        settings.Node, settings.Hypervisor.RunDirectory, new ProxmoxHost(), NodeGuard.Hookscript(settings, host.Time),
+        host.Tools, host.Time);
+}

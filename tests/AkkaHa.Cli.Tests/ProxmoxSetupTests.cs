@@ -1,0 +1,92 @@
+using AkkaHa.Cli.Commands;
+using AkkaHa.Cli.Import;
+using AkkaHa.Cli.Setup;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Node.Settings;
+
+namespace AkkaHa.Cli.Tests;
+
+public sealed class ProxmoxSetupTests : IDisposable
+{
+    private readonly ProxmoxHost _host = new(Directory.CreateTempSubdirectory().FullName);
+
+    public ProxmoxSetupTests()
+    {
+        Write("etc/pve/.members", """{"nodename": "pve1"}""");
+        Write("etc/pve/.vmlist", "{}");
+    }
+
+    public void Dispose() => Directory.Delete(_host.Root, recursive: true);
+
+    [Fact]
+    public void Nodes_links_and_shared_storages_become_a_valid_configuration()
+    {
+        Write("etc/pve/corosync.conf", string.Concat("123".Select(n =>
+            $"node {{\r\n name: pve{n}\n ring1_addr: 127.0.1.{n}\n ring0_addr: 127.0.0.{n} # first\n}}\n")));
+        Write("etc/pve/storage.cfg", "nfs: vm\n\tnodes pve1,pve2\nnfs: iso\n\tcontent iso\nrbd: ceph\n\tpool vms\n"
+            + "lvm: san\n\tvgname vg\n\tshared 1\nzfspool: zfs\n\tpool tank\n");
+        var typed = new SetupAnswers { Nodes = SetupAnswers.Addresses([], ""), Hypervisor = "proxmox" };
+
+        var text = new SetupFiles(_host.Root).ClusterText(ProxmoxSetup.Complete(typed, _host));
+
+        var own = "akkaha { node = pve1, data-directory = /var/lib/akkaha, tls.authority = \"\", api.users = \"\" }";
+        var settings = SettingsReader.ReadFile(Write("node.conf", text + own));
+        Assert.Equal("ceph san vm", string.Join(' ', settings.Storages.Keys));
+        Assert.False(settings.Storages["vm"].IsOn(new NodeName("pve3")));
+        Assert.Equal("127.0.0.1 127.0.1.1", $"{settings.Self.Host} {settings.Self.SecondAddress}");
+    }
+
+    [Fact]
+    public async Task Softdog_is_taken_only_by_choice_and_never_from_a_client_of_watchdog_mux()
+    {
+        Write("sys/class/watchdog/watchdog0/identity", "Software Watchdog");
+        var (file, client, ran) = (Write("node.conf", ""), Write("run/watchdog-mux.active", ""), new List<string>());
+        var watchdog = new ProxmoxWatchdog(_host, file, words =>
+        {
+            ran.Add(words[1]);
+            return Task.CompletedTask;
+        });
+        Task Take(bool accepts) =>
+            watchdog.Take(new(null, TimeSpan.Zero) { ProvesWithSoftdog = accepts }, ProxmoxView.Read(_host));
+
+        await Take(accepts: false);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => Take(accepts: true));
+        File.Delete(client);
+        await Take(accepts: true);
+
+        Assert.Equal("stop start stop mask try-restart", string.Join(' ', ran));
+        Assert.Contains("/dev/watchdog", await File.ReadAllTextAsync(file), StringComparison.Ordinal);
+        await watchdog.Release();
+        Assert.Empty((await File.ReadAllTextAsync(file)).Trim());
+    }
+
+    [Theory]
+    [InlineData(false, "groupadd fast --nodes pve1:1,pve2:2 --restricted 1 --nofailback 0")]
+    [InlineData(true, "rules add node-affinity fast --resources vm:100 --nodes pve1:1,pve2:2 --strict 1")]
+    public void A_group_keeps_its_order_on_the_way_over_and_back(bool hasRules, string expected)
+    {
+        var ha = new ProxmoxHa([], ProxmoxFile.Sections(["group: fast", "\tnodes pve1,pve2:9", "\trestricted 1"]), []);
+        var group = ha.Groups.Single();
+        var guest = new ResourceDefinition(ResourceId.Vm(100), Guid.Empty, "", 1, 1, []) { Group = group.Name };
+
+        var commands = new ProxmoxHaExport(new([], [], []), hasRules, [guest]).Commands([group], []);
+
+        Assert.Equal("pve2, then pve1", GroupCommands.Order(group));
+        Assert.Contains(expected, commands.Select(words => string.Join(' ', words)));
+    }
+
+    [Theory]
+    [InlineData("/usr/share/pve-edk2-firmware/OVMF_CODE.fd")]
+    [InlineData("/usr/share/OVMF/OVMF_CODE.fd")]
+    public void Import_finds_the_firmware_where_the_host_has_it(string path) =>
+        Assert.Equal(path, ProxmoxHardware.FirmwarePath("OVMF_CODE.fd", file => file == path));
+
+    private string Write(string name, string text)
+    {
+        var path = Path.Combine(_host.Root, name);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        File.WriteAllText(path, text);
+        return path;
+    }
+}

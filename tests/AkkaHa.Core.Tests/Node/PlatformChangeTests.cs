@@ -1,0 +1,56 @@
+using AkkaHa.Core.Decisions.Storages;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.Node;
+using AkkaHa.Core.State;
+using AkkaHa.Core.Tests.Decisions.Placement;
+
+namespace AkkaHa.Core.Tests.Node;
+
+public sealed class PlatformChangeTests
+{
+    private static readonly NodeName _home = Cluster.Node(1);
+    private static readonly NodeName _other = Cluster.Node(2);
+    private static readonly PlatformStatus _here = new(true, IsHere: true, false, false);
+
+    private static readonly ResourceRecord _stopped = new(
+        Cluster.Definition(1) with { Driver = new(DriverDefinition.Proxmox) { Source = _home } },
+        RequestedState.Stopped, ActualState.Stopped)
+    {
+        LastNode = _home,
+    };
+
+    [Fact]
+    public void An_offline_migration_is_followed_and_a_relocation_is_carried_out()
+    {
+        Assert.Equal(_other, Assert.IsType<MoveResource>(PlatformChanges.Follow(_stopped, _other, _here)).Target);
+        Assert.False(PlatformChanges.IsAwaited(_stopped, _home));
+
+        var relocated = _stopped with { LastNode = _other };
+        Assert.Null(PlatformChanges.Follow(relocated, _home, _here));
+        Assert.True(PlatformChanges.IsAwaited(relocated, _other));
+    }
+
+    [Fact]
+    public void Starts_deletions_and_another_manager_are_followed()
+    {
+        RequestedState? After(PlatformStatus status) =>
+            (PlatformChanges.Follow(_stopped, _home, status) as SetRequested)?.Requested;
+
+        Assert.Null(PlatformChanges.Follow(_stopped, _home, _here));
+        Assert.Equal(RequestedState.Started, After(_here with { IsNewlyStarted = true }));
+        Assert.Equal(RequestedState.Ignored, After(_here with { HasOtherManager = true }));
+        Assert.IsType<RemoveResource>(PlatformChanges.Follow(_stopped, _home, new(false, false, false, false)));
+    }
+
+    [Fact]
+    public void The_status_gives_the_age_of_each_replica()
+    {
+        var seen = new Cluster(3).Run().Seen();
+        var report = seen.Reports[_other];
+        report = report with { Replicas = report.Replicas.Add(_stopped.Id, seen.Clock.AddSeconds(-400)) };
+
+        var text = ReplicaLag.Describe(_stopped, seen with { Reports = seen.Reports.SetItem(_other, report) });
+
+        Assert.Equal("a failover loses the writes of up to 7 min on pve2", text);
+    }
+}

@@ -1,0 +1,202 @@
+#!/usr/bin/python3
+"""A stand-in for two Proxmox nodes, a and b. 'proxmox.py DIRECTORY' plays pmxcfs; its copies play qm, pct, ssh and zfs.
+
+Exit codes, files and the order of steps are those observed with qemu-server 8.4 (docs/proxmox.md).
+Containers, backups and ZFS follow Proxmox's sources.
+"""
+import contextlib, json, os, socket, subprocess, sys, time, zlib
+from pathlib import Path
+
+STARTUP_SECONDS = 1.5
+STOP_POLL_SECONDS = 1
+program = Path(sys.argv[0])
+
+
+def write(path, text, mode=0o644):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    new = path.with_name(f'{path.name}.{os.getpid()}')
+    new.write_text(text)
+    new.chmod(mode)
+    new.rename(path)
+
+
+def publish():
+    ids = {file.stem: dict(node=file.parts[-3], type=file.parts[-2].split('-')[0], version=zlib.crc32(file.read_bytes()))
+           for file in cluster.glob('nodes/*/*/*.conf')}
+    for name in 'ab':
+        write(cluster / name / 'etc/pve/.members', json.dumps(dict(
+            nodename=name, cluster=dict(quorate=int(not (cluster / 'no-quorum').exists())),
+            nodelist={each: dict(online=1, ip=each) for each in 'ab'})))
+        write(cluster / name / 'etc/pve/.vmlist', json.dumps(dict(ids=ids)))
+
+
+def pmxcfs():
+    for name in 'ab':
+        host = cluster / name
+        for tool in 'usr/sbin/qm', 'usr/sbin/pct', 'usr/bin/ssh', 'sbin/zfs':
+            write(host / tool, program.read_text(), 0o755)
+        for directory in f'nodes/{name}/qemu-server', f'nodes/{name}/lxc', f'{name}/run/qemu-server', f'{name}/etc/pve/ha':
+            (cluster / directory).mkdir(parents=True)
+        write(host / 'etc/pve/storage.cfg', 'nfs: nfs\n\nzfspool: zfs\n\tpool tank\n')
+        write(host / 'etc/pve/replication.cfg', 'local: 200-0\n\ttarget b\n')
+        write(host / 'var/lib/vz/snippets/own', f'#!/bin/sh\necho "$@" >>{cluster}/own.log\n', 0o755)
+        write(host / 'var/log/pve/tasks/active', '')
+        (host / 'etc/pve/nodes').symlink_to(cluster / 'nodes')
+    write(cluster / 'nodes/a/qemu-server/100.conf', 'ide0: nfs:100/vm-100-disk-0.raw\n')
+    write(cluster / 'nodes/a/lxc/200.conf', 'rootfs: zfs:subvol-200-disk-0\n')
+    parent = os.getppid()
+    while os.getppid() == parent:
+        with contextlib.suppress(FileNotFoundError):
+            publish()
+        time.sleep(0.05)
+
+
+def die(text, code=255):
+    print(text, file=sys.stderr)
+    sys.exit(code)
+
+
+def stat(pid):
+    return Path(f'/proc/{pid}/stat').read_text().rsplit(')')[-1].split()
+
+
+def run_file(extension, host=None):
+    return (host or root) / f'run/qemu-server/{vmid}.{extension}'
+
+
+def is_running():
+    with contextlib.suppress(OSError):
+        return stat(int(run_file('pid').read_text()))[0] != 'Z'
+
+
+def settle():
+    """Unlike pmxcfs, the stand-in updates its list of guests with a delay."""
+    entry = dict(node=file.parts[-3], version=zlib.crc32(file.read_bytes()))
+    while not entry.items() <= json.loads((cluster / 'b/etc/pve/.vmlist').read_text())['ids'].get(vmid, {}).items():
+        time.sleep(0.02)
+
+
+def save(**changes):
+    config.update(changes)
+    write(file, ''.join(f'{key}: {value}\n' for key, value in config.items() if value))
+    settle()
+
+
+@contextlib.contextmanager
+def task(kind):
+    active = root / 'var/log/pve/tasks/active'
+    upid = f'UPID:{root.name}:{os.getpid():08X}:{int(stat("self")[19]):08X}:{int(time.time()):08X}:{kind}:{vmid}:root@pam:'
+    write(active, f'{upid} 0\n' + active.read_text())
+    status = 'failed'
+    try:
+        yield
+        status = 'OK'
+    finally:
+        write(active, active.read_text().replace(f'{upid} 0', f'{upid} 1 {int(time.time()):08X} {status}'))
+
+
+def qmp(command, host=None, **arguments):
+    with socket.socket(socket.AF_UNIX) as connection:
+        connection.connect(str(run_file('qmp', host)))
+        lines = connection.makefile()
+        for request in dict(execute='qmp_capabilities'), dict(execute=command, arguments=arguments):
+            connection.sendall(json.dumps(request).encode())
+            answer = next((each for each in map(json.loads, lines) if 'return' in each or 'error' in each), {})
+        return answer.get('return')
+
+
+def hook(phase, host):
+    if 'hookscript' in config and subprocess.call([host / 'var/lib/vz' / config['hookscript'].split(':')[1], vmid, phase]):
+        die(f'hookscript error for {vmid} on {phase}')
+
+
+def start(host, *extra):
+    hook('pre-start', host)
+    if is_vm:
+        subprocess.check_call([
+            'qemu-system-x86_64', '-accel', 'tcg', '-m', '16', '-nodefaults', '-display', 'none', '-daemonize',
+            '-pidfile', run_file('pid', host), '-qmp', f'unix:{run_file("qmp", host)},server=on,wait=off',
+            '-fw_cfg', f'name=opt/i,string={host.name}', '-drive', f'file={cluster}/disk,format=raw,file.locking=off', *extra])
+    else:
+        init = subprocess.Popen(['sleep', '120'], start_new_session=True, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        write(host / f'sys/fs/cgroup/lxc/{vmid}/ns/cgroup.procs', f'{init.pid}\n')
+    hook('post-start', host)
+
+
+def stop(command='system_powerdown'):
+    with contextlib.suppress(ConnectionError):
+        qmp(command)
+    while is_running():
+        time.sleep(STOP_POLL_SECONDS)
+
+
+def migrate(target):
+    global file
+    save(lock='migrate')
+    if is_live := is_running():
+        uri = f'unix:{run_file("migrate", target)}'
+        start(target, '-incoming', uri, '-S')
+        qmp('migrate', uri=uri)
+        while qmp('query-status', target)['status'] == 'inmigrate':
+            time.sleep(0.1)
+    file = file.rename(cluster / 'nodes' / target.name / file.parent.name / file.name)
+    settle()
+    if is_live:
+        qmp('cont', target)
+        stop('quit')
+    time.sleep(STARTUP_SECONDS)
+    save(lock=None)
+
+
+if program.suffix == '.py':
+    cluster = Path(sys.argv[1])
+    sys.exit(pmxcfs())
+root = program.parents[1 if program.name == 'zfs' else 2]
+cluster = root.parent
+if program.name == 'zfs':
+    os.execvp('cat', ['cat', cluster / 'snapshots'])
+if program.name == 'ssh':
+    os.execve('/bin/sh', ['sh', '-c', sys.argv[-1]], dict(PATH=f'{cluster}/{sys.argv[-2].split("@")[1]}/usr/sbin'))
+
+time.sleep(STARTUP_SECONDS)
+verb, vmid, *options = sys.argv[1:]
+is_vm = program.name == 'qm'
+file = cluster / 'nodes' / root.name / ('qemu-server' if is_vm else 'lxc') / f'{vmid}.conf'
+if verb == 'start' and (cluster / 'no-quorum').exists():
+    die('no quorum', 2)
+if not file.exists():
+    die(f'{file} does not exist')
+config = dict(line.split(': ', 1) for line in file.read_text().splitlines())
+if verb == 'unlock':
+    save(lock=None)
+elif 'lock' in config:
+    die(f'locked ({config["lock"]})')
+elif verb == 'set':
+    save(**({options[1]: None} if options[0] == '--delete' else {options[0][2:]: options[1]}))
+elif verb == 'start':
+    with task('qmstart' if is_vm else 'vzstart'):
+        die('already running') if is_running() else start(root)
+elif verb == 'shutdown':
+    with task('qmshutdown'):
+        stop()
+elif verb == 'migrate':
+    with task('qmigrate' if is_vm else 'vzmigrate'):
+        migrate(cluster / options[0])
+elif verb == 'reboot':
+    with task('qmreboot'):
+        run_file('reboot').touch()
+        stop()
+    time.sleep(STARTUP_SECONDS)
+    run_file('reboot').unlink()
+    with task('qmstart'):
+        start(root)
+elif verb == 'backup':  # vzdump --mode stop
+    with task('vzdump'):
+        save(lock='backup')
+        with task('qmshutdown'):
+            stop()
+        start(root, '-S')
+        qmp('cont')
+        save(lock=None)
+else:
+    die(f'unknown command {verb}')

@@ -1,0 +1,170 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Tests.Proxmox;
+
+/// <summary>Two nodes of a stand-in for Proxmox, over real QEMU without image locks.</summary>
+[Requires("qemu-system-x86_64", "python3")]
+public sealed class ProxmoxDriverTests : IAsyncLifetime, IDisposable
+{
+    private static readonly ResourceId _vm = StandInNode.Vm.Id;
+
+    private readonly TempFolder _folder = new();
+    private ChildProcess _pmxcfs = null!;
+    private StandInNode _a = null!;
+    private StandInNode _b = null!;
+
+    private CanaryState? Written => CanaryDisk.Read(_folder["disk"]).State;
+
+    public async Task InitializeAsync()
+    {
+        CanaryDisk.Create(_folder["disk"]);
+        string[] arguments = [Path.Combine(AppContext.BaseDirectory, "Assets", "proxmox.py"), _folder.Path];
+        _pmxcfs = ChildProcess.Start(new("python3", arguments));
+        await Until(() => File.Exists(_folder["b/etc/pve/.vmlist"]));
+        (_a, _b) = (new(_folder.Path, "a"), new(_folder.Path, "b"));
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _a.DisposeAsync();
+        await _b.DisposeAsync();
+        await _pmxcfs.Process.KillAndWaitAsync(StandInNode.Timeout, TimeProvider.System);
+    }
+
+    public void Dispose()
+    {
+        _pmxcfs.Dispose();
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task A_failover_waits_for_quorum_then_moves_the_configuration_and_drops_a_leftover_lock()
+    {
+        await Boot();
+        await _a.Qm("set 100 --lock backup");
+        Assert.Equal(StopVerdict.Killed, (await _a.Driver.KillAsync(_vm)).Verdict);
+        _folder.Write("no-quorum", "");
+        await Until(() => !ProxmoxView.Read(_b.Host).IsQuorate);
+
+        Assert.Equal(StartVerdict.Waiting, (await _b.Start()).Verdict);
+        File.Delete(_folder["no-quorum"]);
+        await Until(() => ProxmoxView.Read(_b.Host).IsQuorate);
+        await Boot(_b, "b");
+
+        await _a.Qm("start 100", 255);
+        Assert.Equal(StopVerdict.Stopped, (await _b.Driver.StopAsync(_vm, StandInNode.Timeout)).Verdict);
+        Assert.True(Written is { Conflicts: 0, Boots: 2, IsClean: true });
+    }
+
+    [Fact]
+    public async Task A_reboot_and_a_backup_are_no_exit_and_a_shutdown_is_no_crash()
+    {
+        await Boot();
+        await _a.Qm("reboot 100");
+        await Until(() => Written?.Boots == 2);
+        await _a.Qm("backup 100");
+        await Until(() => Written?.Boots == 3);
+        Assert.Equal(0, _a.Exits);
+
+        await _a.Qm("shutdown 100");
+        Assert.Equal(GuestExitReason.GuestShutdown, await _a.NextExit());
+        await Boot();
+        new ProxmoxProcesses(_a.Host).Kill(_vm, sparesMonitor: false);
+        Assert.Equal(GuestExitReason.Crashed, await _a.NextExit());
+    }
+
+    [Fact]
+    public async Task Ordered_and_manual_migrations_keep_the_guest_running()
+    {
+        await Boot();
+        var incoming = await _b.Driver.PrepareIncomingAsync(StandInNode.Vm, Token.None, "");
+        var sent = await _a.Driver.CopyToSwitchOverAsync(_vm, incoming.Address!, new MigrationLimits(), _ => { });
+        Assert.True(sent.Stage == MigrationStage.AtSwitchOver, sent.Detail);
+        Assert.Equal(MigrationStage.Completed, (await _a.Driver.CompleteAsync(_vm)).Stage);
+        Assert.True((await _b.Driver.ContinueAsync(_vm)).Runs);
+
+        await _b.Qm("migrate 100 a --online");
+
+        Assert.Equal(GuestExitReason.MigratedAway, await _b.NextExit());
+        var counter = Written!.Counter;
+        await Until(() => Written!.Counter > counter);
+        Assert.True(Written is { Conflicts: 0, Boots: 1 });
+    }
+
+    [Fact]
+    public async Task The_guard_calls_the_users_hookscript_and_a_removed_guest_runs_on_without_it()
+    {
+        await _a.Qm("set 100 --hookscript local:snippets/own");
+        var held = await _a.Driver.HandOverAsync(StandInNode.Vm.Uuid, HandOverStep.Hold);
+        _a.Files.WriteList([GuardEntry.Of(held.Guest!)]);
+        await _a.Qm("start 100", 255);
+        _a.Files.WriteList([]);
+        await Boot();
+        Assert.Equal(["100 pre-start", "100 post-start"], await File.ReadAllLinesAsync(_folder["own.log"]));
+
+        _a.Driver.Know([]);
+        await _a.Driver.HandOverAsync(StandInNode.Vm.Uuid, HandOverStep.GiveBack);
+
+        Assert.Equal(StopVerdict.NotRunning, (await _a.Driver.KillAsync(_vm)).Verdict);
+        Assert.NotNull(new ProxmoxProcesses(_a.Host).Find(_vm));
+        Assert.Equal("local:snippets/own", ProxmoxView.Read(_a.Host).Guests[_vm].Hookscript);
+    }
+
+    [Fact]
+    public async Task A_half_restored_guest_and_one_of_ha_manager_are_not_started()
+    {
+        await _a.Qm("set 100 --lock rollback");
+        Assert.Contains("disks may be incomplete", (await _b.Start()).Detail, StringComparison.Ordinal);
+        _folder.Write("a/etc/pve/ha/resources.cfg", "ct: 200\n");
+        Assert.Equal(StartVerdict.Waiting, (await _a.Start(StandInNode.Container)).Verdict);
+    }
+
+    [Fact]
+    public async Task A_replicated_container_needs_a_replica_and_is_synchronized_while_its_node_lives()
+    {
+        var container = StandInNode.Container;
+        Assert.Equal(StartVerdict.HostLacks, (await _b.Start(container)).Verdict);
+        _folder.Write("snapshots", "tank/subvol-200-disk-0@__replicate_200-0_1700000000__\n");
+        Assert.Empty(await _b.Driver.CheckAsync([container]));
+        Assert.Equal(1700000000, _b.Driver.Replicas[container.Id].ToUnixTimeSeconds());
+
+        var started = await _b.Start(container);
+
+        Assert.True(started.Runs, started.Detail);
+        Assert.Contains(ProxmoxTask.All(_a.Host), task => task is { Type: "vzmigrate", IsOk: true });
+        Assert.Equal(StopVerdict.Killed, (await _b.Driver.KillAsync(container.Id)).Verdict);
+        Assert.True(ProcessStat.Read(started.Guest!.ProcessId) is null or { IsDead: true });
+    }
+
+    [Fact]
+    public void A_damaged_task_line_never_names_init_or_a_process_group()
+    {
+        const string Line = "UPID:pve1:00000053:0006E297:6B352186:qmigrate:100:root@pam: 1 6B35219B OK";
+        Assert.Equal(new ProxmoxTask(0x53, 0x6E297, "qmigrate", "100", 0x6B35219B, true), ProxmoxTask.Parse(Line));
+        var random = new Random(1);
+        for (var round = 0; round < 5000; round++)
+        {
+            var damaged = string.Concat(Line.Select(c => random.Next(20) == 0 ? "0F: -"[random.Next(5)] : c));
+            Assert.True(ProxmoxTask.Parse(damaged) is null or { Pid: > 1 });
+        }
+    }
+
+    private async Task Boot(StandInNode? node = null, string name = "a")
+    {
+        var boots = Written?.Boots ?? 0;
+        var started = await (node ?? _a).Start();
+        Assert.True(started.Runs, started.Detail);
+        await Until(() => Written is { } state && state.Boots > boots && state.Writer == name);
+    }
+
+    private static async Task Until(Func<bool> condition)
+    {
+        using var timeout = new CancellationTokenSource(StandInNode.Timeout);
+        while (!condition())
+            await Task.Delay(50, timeout.Token);
+    }
+}

@@ -1,0 +1,56 @@
+using System.Threading.Channels;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Tests.Proxmox;
+
+/// <summary>The driver on one node of Assets/proxmox.py.</summary>
+internal sealed class StandInNode : IAsyncDisposable
+{
+    public static readonly VmDefinition Vm = Guest("vm:100");
+    public static readonly VmDefinition Container = Guest("ct:200");
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
+
+    private readonly Channel<GuestExit> _exits = Channel.CreateUnbounded<GuestExit>();
+
+    public StandInNode(string cluster, string name)
+    {
+        Host = new($"{cluster}/{name}");
+        Files = new(Host.Root, Host.Root + "/run");
+        var hook = new ProxmoxHook(Host, Files, "/bin/false", Real.Tools);
+        Driver = new(new(name), Files.RunDirectory, Host, hook, Real.Tools, TimeProvider.System);
+        Driver.Watch(exit => _exits.Writer.TryWrite(exit));
+        Driver.Know([GuestTraits.Of(Vm), GuestTraits.Of(Container)]);
+    }
+
+    public ProxmoxHost Host { get; }
+
+    public GuardFiles Files { get; }
+
+    public ProxmoxHypervisor Driver { get; }
+
+    public int Exits => _exits.Reader.Count;
+
+    public async Task<GuestExitReason> NextExit() => (await _exits.Reader.ReadAsync().AsTask().WaitAsync(Timeout)).Reason;
+
+    public Task<StartOutcome> Start(VmDefinition? guest = null) => Driver.SpawnPausedAsync(guest ?? Vm, Token.None);
+
+    public async Task Qm(string line, int code = 0)
+    {
+        var result = await Real.Tools.RunAsync(new ToolCommand(Host.Tool("qm"), line.Split(' '), Timeout));
+        Assert.True(result.Exit.Code == code, $"{result.Exit}: {result.Error}");
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        new ProxmoxProcesses(Host).Kill(Vm.Id, sparesMonitor: false);
+        new ProxmoxProcesses(Host).Kill(Container.Id, sparesMonitor: false);
+        return Driver.DisposeAsync();
+    }
+
+    private static VmDefinition Guest(string id) => new(ResourceId.Parse(id), ProxmoxHost.UuidOf(ResourceId.Parse(id)), []);
+}
