@@ -48,6 +48,9 @@ public static class ActorNames
     /// <summary>Uses the fence devices of this node for the CRM.</summary>
     public const string FenceRelay = "fence-relay";
 
+    /// <summary>Registers the storage clients of the node's guests.</summary>
+    public const string StorageClients = "storage-clients";
+
     /// <summary>Looks whether the node's services still take messages.</summary>
     public const string Services = "services";
 

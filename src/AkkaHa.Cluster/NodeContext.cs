@@ -136,6 +136,9 @@ public sealed record NodeContext
     /// <summary>The records beside the disks of this node's guests; null where nobody keeps any.</summary>
     public IDiskOwnership? DiskOwnership { get; init; }
 
+    /// <summary>Fences single guests at their storages; null if no storage can.</summary>
+    public IStorageFence? StorageFence { get; init; }
+
     /// <summary>Sees what is behind the names of disks; null where names alone tell.</summary>
     public IDiskSight? DiskSight { get; init; }
 

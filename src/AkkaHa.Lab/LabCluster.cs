@@ -72,6 +72,7 @@ internal sealed class LabCluster : IAsyncDisposable
             HasWatchdogs = options.HasWatchdogs,
             NetworkName = options.HasNamespaces ? $"ah{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(3))}" : null,
             UsesCeph = options.UsesCeph,
+            Osds = options.Osds,
             HasTls = options.HasTls,
             HasQuarantine = options.HasQuarantine,
             Settings = options.Settings,

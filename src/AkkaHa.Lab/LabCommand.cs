@@ -19,6 +19,7 @@ internal static class LabCommand
     private static readonly Option<DirectoryInfo?> _reports = new("--reports") { Description = "Where reports are saved; this folder if it is not given." };
     private static readonly Option<string> _hypervisor = Choice("--hypervisor", "What runs the VMs.", "auto", "qemu", "embedded");
     private static readonly Option<string> _storage = Choice("--storage", "What holds the disks.", "dir", "ceph");
+    private static readonly Option<int> _osds = new("--osds") { Description = "How many OSDs --storage ceph has.", DefaultValueFactory = _ => 1 };
     private static readonly Option<long?> _bandwidth = new("--migration-bandwidth") { Description = "Bytes per second that a migration may take." };
     private static readonly Option<FileInfo?> _settings = new("--settings") { Description = "A file of settings for every node over the defaults, such as config/fast.conf." };
     private static readonly Option<string> _power = Choice("--power", "What switches the machines.", "auto", "ipmi", "controller", "none");
@@ -32,7 +33,7 @@ internal static class LabCommand
 
     public static Command Create()
     {
-        var up = new Command("up", "Start a lab and leave it running.") { _folder, _nodes, _vms, _arbiter, _hypervisor, _storage, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces };
+        var up = new Command("up", "Start a lab and leave it running.") { _folder, _nodes, _vms, _arbiter, _hypervisor, _storage, _osds, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces };
         up.SetAction((parsed, stop) => CommandRunner.Run(() => Up(parsed, stop)));
         var status = new Command("status", "How a lab's cluster stands.") { _folder };
         status.SetAction((parsed, stop) => CommandRunner.Run(() => Status(Folder(parsed), stop)));
@@ -46,7 +47,7 @@ internal static class LabCommand
         var rounds = new Option<int>("--rounds") { Description = "How many.", DefaultValueFactory = _ => 100 };
         var migrate = new Command("migrate", "Move a VM from node to node; cut the source or the destination in every second round.")
         {
-            rounds, _folder, _nodes, _vms, _hypervisor, _storage, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces, _json, _reports,
+            rounds, _folder, _nodes, _vms, _hypervisor, _storage, _osds, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces, _json, _reports,
         };
         migrate.SetAction((parsed, stop) => CommandRunner.Run(() =>
         {
@@ -64,7 +65,7 @@ internal static class LabCommand
         var seed = new Option<int>("--seed") { Description = "What the commands and failures are drawn from.", DefaultValueFactory = _ => 1 };
         var command = new Command("commands", "Give random operator commands and break machines at random; no acknowledged command may be lost, and no VM forgotten or run twice.")
         {
-            minutes, seed, _folder, _nodes, _vms, _arbiter, _hypervisor, _storage, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces, _json, _reports,
+            minutes, seed, _folder, _nodes, _vms, _arbiter, _hypervisor, _storage, _osds, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces, _json, _reports,
         };
         command.SetAction((parsed, stop) => CommandRunner.Run(() =>
         {
@@ -83,7 +84,7 @@ internal static class LabCommand
         var drill = new Command("drill", "Start a lab, break it on purpose, report, and take it down.");
         foreach (var (name, description, run) in Drills)
         {
-            var command = new Command(name, description) { _folder, _nodes, _vms, _arbiter, _hypervisor, _storage, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces, _json, limit, _reports };
+            var command = new Command(name, description) { _folder, _nodes, _vms, _arbiter, _hypervisor, _storage, _osds, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces, _json, limit, _reports };
             command.SetAction((parsed, stop) => CommandRunner.Run(() => RunDrill(
                 Options(parsed, ScratchFolder), run, TimeSpan.FromSeconds(parsed.GetValue(limit) ?? DefaultLimit(name, parsed)), parsed.GetValue(_json), parsed.GetValue(_reports), stop)));
             drill.Subcommands.Add(command);
@@ -95,7 +96,7 @@ internal static class LabCommand
     private static int DefaultLimit(string drill, ParseResult parsed) => (parsed.GetValue(_power) == "none" ? 30 : 15) + drill switch
     {
         "kill-daemon" or "freeze-daemon" => 60,
-        "cluster-cut" or "one-way" => 15,
+        "cluster-cut" or "one-way" or "freeze-host" => 15,
         _ => 0,
     };
 
@@ -107,6 +108,7 @@ internal static class LabCommand
         ("power-off-other", "Cut the power of a node that does not host the CRM.", (lab, limit, tell, stop) => new FailoverDrill(lab, NodeFault.OtherPowerCut, limit).Run(tell, stop)),
         ("kill-daemon", "kill -9 the daemon of the CRM's node; its VMs run on.", (lab, limit, tell, stop) => new FailoverDrill(lab, NodeFault.DaemonKill, limit).Run(tell, stop)),
         ("freeze-daemon", "SIGSTOP the daemon of the CRM's node; its VMs run on.", (lab, limit, tell, stop) => new FailoverDrill(lab, NodeFault.DaemonFreeze, limit).Run(tell, stop)),
+        ("freeze-host", "SIGSTOP the CRM's whole node, then thaw it. Needs --storage ceph --power none.", (lab, limit, tell, stop) => new FrozenHostDrill(lab, limit).Run(tell, stop)),
         ("no-quorum", "Cut all nodes but one: nothing may start.", (lab, _, tell, stop) => new NoQuorumDrill(lab, TimeSpan.FromSeconds(15)).Run(tell, stop)),
         ("power-off-twice", "Cut the CRM's node, bring it back, cut the CRM's node again.", (lab, limit, tell, stop) => new TwiceDrill(lab, limit).Run(tell, stop)),
         ("migrate", "Move every VM to another node and back, live.", (lab, _, tell, stop) => new MigrationDrill(lab).Run(tell, stop)),
@@ -211,6 +213,7 @@ internal static class LabCommand
         HasWatchdogs = parsed.GetValue(_watchdog),
         HasNamespaces = parsed.GetValue(_namespaces),
         UsesCeph = parsed.GetValue(_storage) == "ceph",
+        Osds = InRange(parsed.GetValue(_osds), "--osds", 1, 9),
         HasTls = parsed.GetValue(_tls),
         Settings = parsed.GetValue(_settings)?.FullName,
     };

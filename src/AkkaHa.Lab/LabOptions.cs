@@ -18,6 +18,9 @@ internal sealed record LabOptions(string Folder, int Nodes, int Vms, bool HasArb
     /// <summary>Whether the disks are images in a Ceph cluster of its own.</summary>
     public bool UsesCeph { get; init; }
 
+    /// <summary>With how many OSDs that cluster is created.</summary>
+    public int Osds { get; init; } = 1;
+
     /// <summary>Whether nodes and operator know each other by certificates.</summary>
     public bool HasTls { get; init; }
 

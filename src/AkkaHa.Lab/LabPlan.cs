@@ -41,6 +41,9 @@ internal sealed record LabPlan(string Folder, string AddressPrefix, int NodeCoun
     /// <summary>Whether the disks are images in a Ceph cluster of its own.</summary>
     public bool UsesCeph { get; init; }
 
+    /// <summary>With how many OSDs that cluster is created.</summary>
+    public int Osds { get; init; } = 1;
+
     public const int RemotingPort = 4400;
 
     private const int PagePort = 4480;
@@ -137,7 +140,8 @@ internal sealed record LabPlan(string Folder, string AddressPrefix, int NodeCoun
     /// <summary>Its Ceph cluster, which runs only if <see cref="UsesCeph"/>.</summary>
     public LabCeph Ceph => new(
         Path.Combine(Folder, "ceph"),
-        Addresses?.Address(LabLink.Storage, LabNetwork.StorageServer) ?? Address(Name(1)));
+        Addresses?.Address(LabLink.Storage, LabNetwork.StorageServer) ?? Address(Name(1)),
+        Osds);
 
     public RbdImage Image(ResourceId vm) => new(Ceph.Access, vm.ToString().Replace(':', '-'));
 

@@ -78,6 +78,8 @@ public static class NodeActors
             system.ActorOf(Props.Create(() => new SentryActor(node, events)), "sentry");
         var fenceTest = system.ActorOf(Props.Create(() => new FenceTestActor(node, events)), ActorNames.FenceTest);
         system.ActorOf(Props.Create(() => new FenceRelayActor(node)), ActorNames.FenceRelay);
+        if (node.StorageFence is { } storageFence)
+            system.ActorOf(Props.Create(() => new StorageClientActor(storageFence, events)), ActorNames.StorageClients);
         var gateway = system.ActorOf(Props.Create(() => new GatewayActor(node, commands, replica, bootstrap, membership, events, fenceTest)), ActorNames.Gateway);
         system.ActorOf(Props.Create(() => new QuorumActor(node, commands, membership)), ActorNames.Quorum);
         system.ActorOf(Props.Create(() => new DepartureActor(node, replica)), ActorNames.Departure);

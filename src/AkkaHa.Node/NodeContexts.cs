@@ -81,6 +81,7 @@ internal static class NodeContexts
                 // The log may still hold an arbiter as the node that it once was. To switch it off would cost a vote, and end no guest.
                 Fenceable = [.. machine.FenceLevels.Where(n => !n.Value.IsEmpty).Select(n => n.Key).Except(settings.Arbiters)],
                 Unswitchable = [.. machine.FenceLevels.Where(n => !n.Value.Exists(level => level.TrueForAll(d => d.SwitchesPower))).Select(n => n.Key)],
+                FencingStorages = [.. settings.Storages.Where(s => s.Value.Definition.Fences).Select(s => s.Key)],
             },
             Resolver = ResolverSettings.Of(timing.StableAfter, timing.HeartbeatInterval + timing.AcceptablePause),
             Formation = FormationSettings.Default with { QuorumTimeout = timing.QuorumTimeout },

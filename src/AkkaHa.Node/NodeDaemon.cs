@@ -196,6 +196,7 @@ public sealed class NodeDaemon
                 DiskSight = sight,
                 Canaries = canaries,
                 DiskOwnership = ownership,
+                StorageFence = new CephFence(storages, _time),
                 SystemUuid = systemUuid,
                 Migration = _settings.Hypervisor.Migration,
                 MigrationHost = migrationHost,

@@ -119,6 +119,8 @@ internal static class SetupCommand
                     await LibvirtSetup.Run(Node.Settings.SettingsReader.ReadFile(files.Node), stopping).ConfigureAwait(false);
                 foreach (var line in Commands.ToleranceCheck.TradeOff(Node.Settings.SettingsReader.ReadFile(files.Node)))
                     Console.WriteLine(line);
+                foreach (var finding in Commands.StorageFailoverCheck.Look(Node.Settings.SettingsReader.ReadFile(files.Node)))
+                    Console.WriteLine(finding.Text);
                 await new FirstStart(files.Node, SystemClock.Instance).Run(starts, next, stopping).ConfigureAwait(false);
                 return ExitCodes.Ok;
             }

@@ -252,7 +252,7 @@ public sealed class CrmActor : ReceiveActor, IWithTimers
         _power.ProbeAddresses(probes.Addresses);
         _orders.SendSearches(seen, probes);
         _orders.SendSessionUpdates(seen);
-        _fencing.CarryOut();
+        _fencing.CarryOut(seen);
         _drills.CarryOut(committed, seen);
         _observer.Seen = Seen.WithoutSettled(committed, PowerRequests.Open(committed));
     }

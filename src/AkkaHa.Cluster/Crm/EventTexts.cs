@@ -29,6 +29,8 @@ internal static class EventTexts
                 EventKinds.FenceConfirmed, proof.Boot.Node.Value, $"{proof.Boot} is back and says itself that it runs nothing: it is not fenced any more", epoch),
             ProveBoot c => new RecordEvent(
                 EventKinds.FenceConfirmed, c.Proof.Boot.Node.Value, $"{c.Proof.Boot} is proven off by {c.Proof.By}", epoch),
+            ConfirmStorageFence c => new RecordEvent(
+                EventKinds.FenceConfirmed, c.Id.ToString(), $"Ceph has blocklisted {c.Id} on {c.Boot}", epoch),
             ApproveFencing c => new RecordEvent(EventKinds.FenceApproved, c.Node.Value, $"{c.Node} may be fenced though many nodes were lost at once", epoch),
             JudgeDevice c => new RecordEvent(
                 c.IsBelieved ? EventKinds.FenceTestPassed : EventKinds.FenceTestFailed, c.Node.Value,

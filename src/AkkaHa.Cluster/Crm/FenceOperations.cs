@@ -1,6 +1,7 @@
 using Akka.Actor;
 using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.Leases;
+using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
@@ -17,27 +18,34 @@ internal sealed class FenceOperations(CrmContext crm, CrmLog log)
     private readonly Dictionary<NodeName, string> _deviceProgress = [];
     private readonly Dictionary<NodeName, string> _boundProgress = [];
 
+    private readonly StorageFenceOperations? _storages =
+        crm.Node.StorageFence is { } fence ? new(crm, log, fence) : null;
+
     public void OnProgress(FenceProgress progress) => _deviceProgress[progress.Node] = progress.Text;
 
     public void OnProgress(BoundProgress progress) => _boundProgress[progress.Node] = progress.Text;
 
     public Dictionary<NodeName, string> Progress() => _deviceProgress.Concat(_boundProgress)
+        .Concat(_storages?.Progress ?? [])
         .GroupBy(progress => progress.Key, progress => progress.Value)
         .ToDictionary(node => node.Key, node => string.Join("; ", node.Where(text => text.Length > 0)));
 
-    public void CarryOut()
+    public void CarryOut(Observations seen)
     {
         var (committed, leader) = (log.Committed, log.Leader!);
         var until = leader.AuthorityUntil(crm.Node.Times.AuthorityTtl)!.Value;
         // The replica of this node may be behind.
         crm.Node.PowerOwners.Follow(committed);
-        _devices.Tell(new PursueFences(Orders.OpenFences(committed), leader.Epoch, until)
+        var byDevice = Orders.OpenFences(committed)
+            .RemoveAll(task => StorageFences.AreOnlyFence(task.Attempt.Boot.Node, crm.Node.Manager));
+        _devices.Tell(new PursueFences(byDevice, leader.Epoch, until)
         {
             Power = PowerRequests.Open(committed),
             Doubted = DeviceDoubts.Of(committed),
             LeadsSince = leader.NoOpIndex,
         });
         _bounds.Tell(new PursueBounds(Orders.OpenBounds(committed), committed.Configuration, leader.Epoch));
+        _storages?.CarryOut(seen);
     }
 
     public void OnCommitted(CommittedEntry committed)

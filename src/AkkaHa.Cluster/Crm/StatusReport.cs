@@ -91,7 +91,7 @@ internal static class StatusReport
     {
         var hosts = state.Nodes.Values.Where(n => n.Condition == NodeCondition.Online && !context.Arbiters.Contains(n.Name)).ToList();
         var gap = FenceGap.Of(context.FenceLevels, [.. hosts.Select(n => n.Name)]).Except(hosts.Where(n => n.Terms.IsArmed).Select(n => n.Name)).ToList();
-        return gap.Count == 0 ? [] : [FenceGap.Text(gap)];
+        return gap.Count == 0 || StorageFences.CoverAllGuests(state, context.Manager) ? [] : [FenceGap.Text(gap)];
     }
 
     // The daemon of an arbiter never says what runs there, so nothing but a person's word ends the wait for it.
@@ -129,6 +129,10 @@ internal static class StatusReport
             NodeCondition.Lost when seen is not null && record.Fence is null && !LostNodes.EndsByTime(record)
                 && LostNodes.MayBeBooting(state, record, seen, context.Manager) =>
                 $"not fenced, because it may still be booting. If it is dead, {FencePursuit.WayOut(name)}",
+            NodeCondition.Lost when record.Fence is not null && !LostNodes.EndsByTime(record)
+                && StorageFences.AreOnlyFence(name, context.Manager) =>
+                (fencing.GetValueOrDefault(name, "") is { Length: > 0 } detail ? $"{detail}; " : "")
+                + $"only its guests on Ceph can be fenced. If it is dead, {FencePursuit.WayOut(name)}",
             NodeCondition.Lost => fencing.GetValueOrDefault(name, "") is { Length: > 0 } progress ? progress : LostNodes.WaitsFor(record, view.Members.Contains(name)),
             NodeCondition.Offline when record.Power is { Open: true } power =>
                 fencing.GetValueOrDefault(name, "") is { Length: > 0 } switching ? switching : $"is to be switched {(power.IsOn ? "on" : "off")}",

@@ -52,6 +52,9 @@ public sealed record ManagerSettings(TimeSpan RejoinGrace)
     /// <summary>The nodes of which no fence level switches power. Their devices prove nothing, and switch nothing on again.</summary>
     public ImmutableSortedSet<NodeName> Unswitchable { get; init; } = [];
 
+    /// <summary>The storages that can fence single guests.</summary>
+    public ImmutableHashSet<string> FencingStorages { get; init; } = [];
+
     /// <summary>Whether a fence level of a node can switch it off and on.</summary>
     public bool CanSwitch(NodeName node) => Fenceable?.Contains(node) != false && !Unswitchable.Contains(node);
 }

@@ -45,6 +45,7 @@ public static class ClusterStateMachine
             PardonNode c => NodeTransitions.Apply(state, c),
             RearmBoot c => NodeTransitions.Apply(state, entry, c),
             SetFreezeTerms c => c.Apply(state, entry),
+            ConfirmStorageFence c => c.Apply(state, entry),
             CommitConfig c => c.Apply(state),
             AddNode c => c.Apply(state),
             RemoveNode c => c.Apply(state),

@@ -48,6 +48,9 @@ public sealed class DiskCheck(IToolRunner tools, TimeSpan timeout) : IDiskCheck
                 { TimedOut: false } when await IsWrittenAsync(disk.Path, format).ConfigureAwait(false) => InUse(disk.Path, format),
                 { TimedOut: true } => FormattableString.Invariant($"could not be checked within {timeout.TotalSeconds:0.#} s"),
                 { Succeeded: true } => "has no errors",
+                // On NFS a running guest may hold no lock.
+                { Exit.Code: Corrupt } when NfsMount.Of(disk.Path) is not null =>
+                    $"is DAMAGED or in use; type 'qemu-img check -f {format} {disk.Path}' once the guest is stopped",
                 { Exit.Code: Corrupt } => "is DAMAGED; restore it from a backup, or try 'qemu-img check -r all' on a copy while the guest is stopped",
                 { Exit.Code: Leaks } => "has lost some space and is sound otherwise",
                 _ => $"could not be checked: {result.LastWords}",

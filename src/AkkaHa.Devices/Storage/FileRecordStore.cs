@@ -1,10 +1,21 @@
+using System.Text;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Storage;
 
-/// <summary>Keeps each owner record in a file under <c>.akkaha</c>, and updates it under a file lock.</summary>
+/// <summary>Keeps each owner record in a file under <c>.akkaha</c>. It takes no lock that a dead node could leave.</summary>
+/// <remarks>
+/// An update creates a draft, deletes all other drafts of the record, reads the record, and renames its draft over it.
+/// Of two overlapping updates, one therefore either reads the other's result or loses its draft and starts again.
+/// </remarks>
 internal sealed class FileRecordStore(StorageDefinition storage) : IRecordStore
 {
+    private const int NoSpace = 28;
+    private const int StaleHandle = 116;
+    private const int OverQuota = 122;
+
+    private readonly string _drafts = Path.GetFullPath(Path.Combine(storage.Path, ".akkaha", "drafts"));
+
     public IDisposable? Enter() => ShareOwner.ForRecords(storage.Path);
 
     public string Describe(string name) => PathOf(name);
@@ -13,9 +24,10 @@ internal sealed class FileRecordStore(StorageDefinition storage) : IRecordStore
     {
         try
         {
-            return File.ReadAllText(PathOf(name));
+            using var reader = new StreamReader(new FileStream(SharedFile.Open(PathOf(name)), FileAccess.Read));
+            return reader.ReadToEnd();
         }
-        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        catch (FileNotFoundException)
         {
             return null;
         }
@@ -27,26 +39,55 @@ internal sealed class FileRecordStore(StorageDefinition storage) : IRecordStore
             throw new IOException(problem);
         if (!Directory.Exists(storage.Path))
             throw new IOException($"{storage.Path} is not there; is the storage mounted?");
-        var path = PathOf(name);
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        using var guard = LockFile.TryTake(path + ".lock");
-        if (guard is null)
-            return false;
-        var found = Read(name);
-        if (update(found) is not { } text)
-            return true;
         try
         {
-            DurableFile.Replace(path, text);
+            Replace(name, update);
         }
-        catch (IOException) when (found is not null)
+        catch (IOException e) when (e is FileNotFoundException or { HResult: StaleHandle })
         {
-            // A full storage must not keep the guests of a dead node from their disks.
-            DurableFile.Overwrite(path, text);
+            return false;
+        }
+        catch (IOException e) when (e.HResult is NoSpace or OverQuota && File.Exists(PathOf(name)))
+        {
+            return TryOverwrite(name, update);
         }
 
-        if (Read(name)?.TrimEnd('\n') != text.TrimEnd('\n'))
-            throw new IOException("what is read back is not what was written");
+        return true;
+    }
+
+    private void Replace(string name, Func<string?, string?> update)
+    {
+        var draft = Path.Combine(_drafts, $"{name}.{Path.GetRandomFileName()}");
+        Directory.CreateDirectory(_drafts);
+        SharedFile.Open(draft, LibC.OWriteOnly | LibC.OCreate).Dispose();
+        try
+        {
+            foreach (var other in Directory.GetFiles(_drafts, $"{name}.*").Where(other => other != draft))
+                File.Delete(other);
+            // Opening the directory makes an NFS client revalidate the names that it has cached.
+            DurableFile.SyncFolderOf(PathOf(name));
+            if (update(Read(name)) is not { } text)
+                return;
+            SharedFile.Write(draft, 0, Encoding.UTF8.GetBytes(text));
+            File.Move(draft, PathOf(name), overwrite: true);
+            DurableFile.SyncFolderOf(PathOf(name));
+        }
+        finally
+        {
+            File.Delete(draft);
+        }
+    }
+
+    // A full storage must not keep the guests of a dead node from their disks. Without a draft, it takes a lock.
+    private bool TryOverwrite(string name, Func<string?, string?> update)
+    {
+        using var file = SharedFile.Open(PathOf(name), LibC.OReadWrite | LibC.OSync);
+        if (!FileLock.TryTake(file))
+            return false;
+        var found = new byte[RandomAccess.GetLength(file)];
+        var length = RandomAccess.Read(file, found, 0);
+        if (update(Encoding.UTF8.GetString(found, 0, length)) is { } text)
+            RandomAccess.Write(file, Encoding.UTF8.GetBytes(text.PadRight(length, '\n')), 0);
         return true;
     }
 

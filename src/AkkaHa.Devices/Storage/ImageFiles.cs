@@ -24,7 +24,7 @@ internal sealed partial record ImageFiles(string? Backing, IReadOnlyList<string>
         try
         {
             using var owner = ShareOwner.ForReading(path);
-            using var image = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            using var image = SharedFile.Open(path);
             var head = new byte[HeadLength];
             return Parse(head.AsSpan(0, RandomAccess.Read(image, head, 0)));
         }

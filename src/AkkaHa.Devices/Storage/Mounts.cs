@@ -11,6 +11,10 @@ internal static partial class Mounts
             ? $"{point} is not mounted"
             : null;
 
+    /// <summary>Whether a path is a directory or lies below it, by their names alone.</summary>
+    public static bool Contains(string directory, string path) =>
+        (path + "/").StartsWith(directory.TrimEnd('/') + "/", StringComparison.Ordinal);
+
     /// <summary>The mount points: the fifth field.</summary>
     internal static IReadOnlySet<string> Parse(IEnumerable<string> mountInfo) =>
         mountInfo.Select(line => line.Split(' ')).Where(fields => fields.Length > 4)

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Security.Cryptography;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Processes;
@@ -12,7 +13,7 @@ namespace AkkaHa.Devices.Storage;
 /// </summary>
 public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, TimeProvider time)
 {
-    private static readonly TimeSpan LockPause = TimeSpan.FromMilliseconds(20);
+    private const int ShortestPauseMs = 20;
 
     // The limit also counts calls that do not hang, and every concurrent start makes one.
     private readonly DeviceThread _thread = new($"storage {storage.Name}", abandonedLimit: 128);
@@ -108,10 +109,13 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
             {
                 var left = _updateTimeout - time.GetElapsedTime(started);
                 if (left <= TimeSpan.Zero)
-                    throw new TimeoutException("the record is held by another node's lock");
+                    throw new TimeoutException("another node keeps updating the record");
                 if (await RunAsync(() => TrySwap(id, wanted, name(), refuse), left, cancellationToken).ConfigureAwait(false) is { } outcome)
                     return outcome;
-                await Task.Delay(LockPause, time, cancellationToken).ConfigureAwait(false);
+                // Random and growing, or two updates could undo each other forever.
+                var longestMs = ShortestPauseMs + (int)(time.GetElapsedTime(started).TotalMilliseconds / 2);
+                var pause = TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32(ShortestPauseMs, longestMs + 1));
+                await Task.Delay(pause, time, cancellationToken).ConfigureAwait(false);
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or TimeoutException or Win32Exception)

@@ -56,6 +56,12 @@ public sealed record StorageDefinition(string Name, StorageType Type, string Pat
     /// <summary>How QEMU reaches its iSCSI target; null if the host logs in itself, or it is no target.</summary>
     public IscsiAccess? Iscsi { get; init; }
 
+    /// <summary>Whether it fences the guests of a lost node. Only a Ceph pool can.</summary>
+    public bool Fences { get; init; }
+
+    /// <summary>Whether QEMU locks its images even where a dead node's locks delay a failover.</summary>
+    public bool ForcesImageLocks { get; init; }
+
     /// <summary>Whether it can keep owner records, its own and those of other storages.</summary>
     public bool KeepsRecords => IsShared && (HasFiles || (Ceph is not null && RecordsIn is null));
 

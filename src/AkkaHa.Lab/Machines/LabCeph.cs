@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage.Ceph;
@@ -5,10 +6,10 @@ using AkkaHa.Devices.Storage.Ceph;
 namespace AkkaHa.Lab.Machines;
 
 /// <summary>
-/// A real Ceph cluster with one monitor and one in-memory OSD. Its timeouts are the defaults, and its clients get only
+/// A real Ceph cluster with one monitor and in-memory OSDs. Its timeouts are the defaults, and its clients get only
 /// the key of a <c>profile rbd</c> user.
 /// </summary>
-public sealed class LabCeph(string directory, string address)
+public sealed class LabCeph(string directory, string address, int osds = 1)
 {
     private const string Pool = "vms";
     private const string User = "akkaha";
@@ -39,9 +40,9 @@ public sealed class LabCeph(string directory, string address)
     /// <param name="stop">Cancels it.</param>
     public async Task StartAsync(IReadOnlyList<string> at, IToolRunner tools, CancellationToken stop)
     {
-        var (cluster, osd) = (NewId(), NewId());
+        var cluster = NewId();
+        var ids = Enumerable.Range(0, osds).Select(id => id.ToString(CultureInfo.InvariantCulture)).ToList();
         Directory.CreateDirectory(PathOf("mon.a"));
-        Directory.CreateDirectory(PathOf("osd.0"));
         var client = $"[global]\nmon_host = {Access.Monitors}\n";
         await File.WriteAllTextAsync(Access.ConfigFile!, client, stop).ConfigureAwait(false);
         await File.WriteAllTextAsync(AdminConfig, client + DaemonSettings(cluster), stop).ConfigureAwait(false);
@@ -49,17 +50,29 @@ public sealed class LabCeph(string directory, string address)
             own=ceph.client.{User}.keyring
             ceph-authtool -C $own -g -n client.{User} --cap mon 'profile rbd' --cap osd 'profile rbd pool={Pool}'
             cp $own all.keyring
-            for name in mon. osd.0 client.admin; do
+            for name in mon. osd.{string.Join(" osd.", ids)} client.admin; do
               ceph-authtool all.keyring -g -n $name --cap mon 'allow *' --cap osd 'allow *'
             done
             monmaptool map --create --fsid {cluster} --addv a '[v2:{Access.Monitors}]'
             ceph-mon --mkfs --id a --monmap map
-            ceph-osd --mkfs --id 0 --no-mon-config --osd-uuid {osd}
             """).ConfigureAwait(false);
         StartDaemon(at, "ceph-mon", "a");
-        await RunAsync($"ceph osd new {osd}").ConfigureAwait(false);
-        StartDaemon(at, "ceph-osd", "0");
-        await RunAsync($"ceph osd pool create {Pool} 1; rbd pool init {Pool}").ConfigureAwait(false);
+        await Task.WhenAll(ids.Select(id => AddOsdAsync(id, NewId()))).ConfigureAwait(false);
+        await RunAsync($"""
+            until [ "$(ceph osd dump | grep -c '^osd.* up ')" = {osds} ]; do sleep 0.5; done
+            ceph osd pool create {Pool} {(osds == 1 ? 1 : 8)}
+            rbd pool init {Pool}
+            """).ConfigureAwait(false);
+
+        async Task AddOsdAsync(string id, Guid uuid)
+        {
+            await RunAsync($"""
+                mkdir osd.{id}
+                ceph-osd --mkfs --id {id} --no-mon-config --osd-uuid {uuid}
+                ceph osd new {uuid} {id}
+                """).ConfigureAwait(false);
+            StartDaemon(at, "ceph-osd", id);
+        }
 
         async Task RunAsync(string script)
         {
@@ -79,9 +92,9 @@ public sealed class LabCeph(string directory, string address)
     /// <summary>Kills its daemons, and with them its data.</summary>
     public async Task StopAsync(TimeProvider time)
     {
-        foreach (var program in (string[])["ceph-osd", "ceph-mon"])
+        foreach (var file in Directory.Exists(directory) ? Directory.GetFiles(directory, "ceph-*.pid") : [])
         {
-            if (PidFile.Open(PathOf($"{program}.pid")) is { } daemon)
+            if (PidFile.Open(file) is { } daemon)
                 await daemon.KillAndWaitAsync(Timeout, time).ConfigureAwait(false);
         }
     }
@@ -102,7 +115,7 @@ public sealed class LabCeph(string directory, string address)
         mon_cluster_log_to_file = false
         mon_data_avail_crit = 0
         osd_objectstore = memstore
-        osd_pool_default_size = 1
+        osd_pool_default_size = {Math.Min(osds, 3)}
         osd_crush_chooseleaf_type = 0
         [osd]
         public_addr = {address}
@@ -113,8 +126,8 @@ public sealed class LabCeph(string directory, string address)
     private void StartDaemon(IReadOnlyList<string> at, string program, string id)
     {
         string[] command = [.. at, program, "-d", "--conf", AdminConfig, "--id", id];
-        var log = ChildStream.AppendTo(PathOf($"{program}.log"));
+        var log = ChildStream.AppendTo(PathOf($"{program}.{id}.log"));
         using var child = ChildProcess.Start(new ChildOptions(command[0], command[1..]) { Output = log, Error = log });
-        PidFile.Write(PathOf($"{program}.pid"), child.Process.Id);
+        PidFile.Write(PathOf($"{program}.{id}.pid"), child.Process.Id);
     }
 }

@@ -12,6 +12,10 @@ internal static class FenceGapCheck
     /// <summary>A sentence that names such nodes; null if there is none.</summary>
     public static string? Problem(NodeSettings settings, ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> levels)
     {
+        var shared = settings.Storages.Values.Select(storage => storage.Definition).Where(s => s.IsShared).ToList();
+        var hasKnownClients = settings.Hypervisor.Types.All(type => type is "qemu" or "libvirt");
+        if (hasKnownClients && shared.Count > 0 && shared.TrueForAll(storage => storage.Fences))
+            return null;
         // The others' files are taken to be like this one.
         var isGuarded = settings.Watchdog.Device is not null && settings.Watchdog.Doubt() is null;
         NodeName[] hosts = [.. settings.Nodes.Values.Where(n => !n.IsArbiter).Select(n => n.Name)];

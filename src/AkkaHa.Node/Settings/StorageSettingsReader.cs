@@ -59,6 +59,10 @@ internal static class StorageSettingsReader
         {
             var definition = StorageDefinition.Create(name, type, path, section.Has("shared") ? section.Flag("shared") : null);
             definition = definition with { Ceph = ceph, Iscsi = iscsi };
+            if (ceph is not null)
+                definition = definition with { Fences = !section.Has("fence") || section.Flag("fence") };
+            if (definition.HasFiles && section.Has("image-locks"))
+                definition = definition with { ForcesImageLocks = section.Choice("image-locks", ["auto", "always"]) == "always" };
             if (section.Has("mount-point"))
                 definition = definition with { MountPoint = section.Text("mount-point") };
             if (section.Has("records-in"))

@@ -30,6 +30,13 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     /// <summary>A copy that is moved by hand shares this list with its source.</summary>
     public List<VmDisk> Attached { get; set; } = [];
 
+    /// <summary>The paths of the disks whose storage refuses this process.</summary>
+    public HashSet<string> BlockedDisks { get; } = [];
+
+    /// <summary>Whether it runs, and is not fenced from all of its disks.</summary>
+    public bool CanWrite => State == RunState.Running
+        && (BlockedDisks.Count == 0 || !definition.Disks.Concat(Attached).All(disk => BlockedDisks.Contains(disk.Path)));
+
     /// <summary>Whether somebody has paused it, for no migration.</summary>
     public bool IsSuspended { get; set; }
 

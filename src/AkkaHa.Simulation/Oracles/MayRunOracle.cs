@@ -27,7 +27,7 @@ internal sealed class MayRunOracle(OracleBoard board, SimulatedWorld world)
         {
             foreach (var guest in machine.Guests.Values)
             {
-                if (guest.State == RunState.Running && before.TryGetValue(guest.Id, out var earlier) && earlier.MayRun.Contains(guest.Boot))
+                if (guest.CanWrite && before.TryGetValue(guest.Id, out var earlier) && earlier.MayRun.Contains(guest.Boot))
                     Check(machine, guest, entry.Describe());
             }
         }

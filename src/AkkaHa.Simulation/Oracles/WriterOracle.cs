@@ -25,7 +25,7 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
                 continue;
             if (copy.State == RunState.Arrived)
                 _outdated.Add(copy);
-            if (copy.State == RunState.Running)
+            if (copy.CanWrite)
             {
                 board.Violated("S1", FormattableString.Invariant(
                     $"{guest.Id} runs on {machine.Name} (token {guest.Token}) while its copy on {other.Name} (token {copy.Token}) still runs."));
@@ -74,7 +74,7 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
                 board.Violated("S1", $"{guest.Id} runs on {machine.Name} while a rescue system on {other.Name} writes its disk.");
             foreach (var writer in other.Guests.Values)
             {
-                if (writer.Id != guest.Id && writer.State == RunState.Running && disks.Overlaps(DisksOf(writer)))
+                if (writer.Id != guest.Id && writer.CanWrite && disks.Overlaps(DisksOf(writer)))
                     board.Violated("S1", $"{guest.Id} runs on {machine.Name} with the disk {string.Join(", ", disks)}, which {writer.Id} on {other.Name} still writes.");
             }
         }

@@ -196,6 +196,12 @@ internal sealed class Daemon
         };
         if (world.Settings.HasStorage)
             node = node with { Storages = [new SimulatedStorageProbe(_machine, _devices)] };
+        if (world.Settings.HasStorageFence)
+        {
+            var manager = node.Manager with { FencingStorages = ["shared"] };
+            node = node with { StorageFence = new SimulatedStorageFence(_machine, _devices), Manager = manager };
+        }
+
         if (world.Settings.EntriesPerMessage is { } entries)
             node = node with { Log = node.Log with { MaxEntriesPerMessage = entries } };
         return node;

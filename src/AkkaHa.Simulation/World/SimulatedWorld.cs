@@ -55,6 +55,9 @@ internal sealed class SimulatedWorld
     /// <summary>The content of the heartbeat areas by storage.</summary>
     public Dictionary<string, byte[]> HeartbeatAreas { get; } = [];
 
+    /// <summary>The client that each guest instance has registered on the storage.</summary>
+    public Dictionary<GuestInstance, string> StorageClients { get; } = [];
+
     public ImmutableSortedDictionary<NodeName, Machine> Machines { get; }
 
     public TimeSpan Elapsed => EventLoop.Elapsed;

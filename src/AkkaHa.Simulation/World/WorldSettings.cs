@@ -40,6 +40,9 @@ internal sealed record WorldSettings
     /// <summary>Whether the machines report their load.</summary>
     public bool MeasuresLoad { get; init; }
 
+    /// <summary>Whether the storage can blocklist the clients of <c>rbd:</c> disks.</summary>
+    public bool HasStorageFence { get; init; }
+
     /// <summary>Whether they also share a second storage, which holds only a heartbeat area.</summary>
     public bool HasSecondStorage { get; init; }
 

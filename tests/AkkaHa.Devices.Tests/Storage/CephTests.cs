@@ -119,6 +119,40 @@ public sealed class CephTests(CephServer ceph) : IClassFixture<CephServer>, IDis
     }
 
     [Fact]
+    public async Task The_fence_blocks_a_registered_client_without_a_lock_and_no_other_client_of_its_host()
+    {
+        var (image, fence) = (Image("fenced"), new CephFence([ceph.Storage], Real.Time));
+        await ceph.AdminAsync("rbd", "feature", "disable", $"{image}", "fast-diff", "object-map", "exclusive-lock");
+        var instance = Instance(image);
+        await Assert.ThrowsAsync<IOException>(() => fence.RegisterAsync(instance));
+        var (old, neighbour) = (await WriterAsync(image), await WriterAsync(Image("neighbour")));
+        await Assert.ThrowsAsync<IOException>(() => fence.FindAsync(instance));
+        await fence.RegisterAsync(instance);
+        await Assert.ThrowsAsync<IOException>(() => fence.FindAsync(instance with { Token = Real.Token(6) }));
+        await Real.FreezeAsync(old.Id);
+
+        var client = Assert.Single(await fence.FindAsync(instance));
+        await fence.BlockAsync([client]);
+
+        // Ceph has dropped its watch by now, so a CRM that repeats the fence depends on the record.
+        Assert.Equal(client, Assert.Single(await fence.FindAsync(instance)));
+        var successor = await WriterAsync(image);
+        await Real.RunAsync("kill", "-CONT", old.Id.ToString());
+        Assert.Equal((false, true, true), (await WriteAsync(old), await WriteAsync(successor), await WriteAsync(neighbour)));
+    }
+
+    [Fact]
+    public async Task A_blocklist_entry_that_will_expire_is_no_fence()
+    {
+        const string Address = "127.0.0.1:0/4711";
+        await ceph.AdminAsync("ceph", "osd", "blocklist", "add", Address);
+
+        var error = Assert.Throws<IOException>(() => new CephBlocklist(ceph.Access, Real.Time).Add(Address));
+
+        Assert.Contains($"ceph osd blocklist rm {Address}", error.Message);
+    }
+
+    [Fact]
     public async Task A_heartbeat_area_is_created_once_and_written_in_place()
     {
         var (area, cluster) = (new CephHeartbeatArea("ceph", ceph.Access, Real.Time), Guid.NewGuid());
@@ -153,6 +187,9 @@ public sealed class CephTests(CephServer ceph) : IClassFixture<CephServer>, IDis
     public async Task The_pool_is_found_by_the_configuration_and_a_keyring() => Assert.Equal(
         ceph.Access with { Monitors = null },
         Assert.Single(await StorageDiscovery.CephPoolsAsync(ceph.Directory, Real.Tools)));
+
+    private static GuestInstance Instance(RbdImage image) =>
+        new(ResourceId.Vm(140), new Boot(Real.Pve1, new BootId("boot-1")), Real.Token(5), [new("ceph", $"rbd:{image}")]);
 
     private static VmDefinition Guest(int number, RbdImage image) =>
         new(ResourceId.Vm(number), Guid.Empty, [new VmDisk($"rbd:{image}") { Storage = "ceph" }]);

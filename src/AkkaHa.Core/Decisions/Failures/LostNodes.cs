@@ -19,7 +19,7 @@ public static class LostNodes
                 continue;
             if (node.Condition == NodeCondition.Online && Reason(state, node, seen, settings) is { } reason)
                 yield return NodeGrace.LeftAlone(node, seen, settings) ?? (LogCommand)Loss(node, reason, seen, settings);
-            else if (node is { Condition: NodeCondition.Lost, Fence: null } && settings.Fenceable?.Contains(node.Name) != false && !IsBack(node, seen, settings) && !MayBeOnItsWay(node, seen, settings)
+            else if (node is { Condition: NodeCondition.Lost, Fence: null } && CanFence(state, node, settings) && !IsBack(node, seen, settings) && !MayBeOnItsWay(node, seen, settings)
                 && !MayBeBooting(state, node, seen, settings))
                 yield return FenceStorm.HoldsBack(state, node, seen.Clock, settings.FenceStormLimit) ? FenceStorm.Incident(node, settings.FenceStormLimit) : new StartFence(boot);
         }
@@ -57,6 +57,9 @@ public static class LostNodes
         : EndsByTime(node) ? "waits for its self-fence bound"
         : node.Terms.IsArmed ? $"{node.Name} has no fence device, and its watchdog proves nothing, since guests may live there without a lease: {FencePursuit.WayOut(node.Name)}"
         : $"{node.Name} has neither a fence device nor an armed watchdog: {FencePursuit.WayOut(node.Name)}";
+
+    private static bool CanFence(ClusterState state, NodeRecord node, ManagerSettings settings) =>
+        settings.Fenceable?.Contains(node.Name) != false || StorageFences.CanFenceAny(state, node, settings);
 
     private static LoseNode Loss(NodeRecord node, string reason, Observations seen, ManagerSettings settings) => new(node.Admitted!.Value, reason)
     {

@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
 
 namespace AkkaHa.Devices.Canary;
@@ -52,7 +53,7 @@ public static class CanaryDisk
     /// <exception cref="IOException">The disk cannot be read or is too small.</exception>
     public static CanaryReport Read(string path)
     {
-        using var disk = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        using var disk = SharedFile.Open(path);
         var bytes = new byte[CanaryState.DiskSize];
         for (var done = 0; done < bytes.Length;)
         {
@@ -88,7 +89,7 @@ public static class CanaryDisk
 
     private static bool IsCanary(string path)
     {
-        using var disk = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        using var disk = SharedFile.Open(path);
         var sector = new byte[CanaryState.SectorSize];
         return RandomAccess.Read(disk, sector, 0) == sector.Length && sector.AsSpan().SequenceEqual(BootSector());
     }

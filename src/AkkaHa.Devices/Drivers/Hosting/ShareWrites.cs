@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Runtime.InteropServices;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Network;
@@ -152,13 +151,17 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
     private static bool IsWrittenOut(string path)
     {
         using var owner = ShareOwner.ForReading(path);
-        var file = LibC.Open(path, LibC.OReadOnly | LibC.OCloseOnExec, 0);
-        if (file < 0)
-            return Marshal.GetLastPInvokeError() is not (LibC.EMFile or LibC.ENFile);
-        // The NFS client lets a read through its cache wait for all direct writes to the file.
-        LibC.Read(file, out _, 1);
-        LibC.Fsync(file);
-        LibC.Close(file);
-        return true;
+        try
+        {
+            using var file = SharedFile.Open(path);
+            // The NFS client lets a read through its cache wait for all direct writes to the file.
+            LibC.Read((int)file.DangerousGetHandle(), out _, 1);
+            LibC.Fsync((int)file.DangerousGetHandle());
+            return true;
+        }
+        catch (IOException e)
+        {
+            return e.HResult is not (LibC.EMFile or LibC.ENFile);
+        }
     }
 }

@@ -195,8 +195,9 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
     }
 
     // With auto-read-only, QEMU reopens a file by name around a migration. By then it has dropped its privileges.
-    private static string Locking(string path) =>
-        new VmDisk(path).IsRemote ? "" : ",file.locking=on,auto-read-only=off";
+    private string Locking(string path) => new VmDisk(path).IsRemote
+        ? ""
+        : $",file.locking={(ImageLocks.AreUsed(path, settings.Storages) ? "on" : "off")},auto-read-only=off";
 
     private static string Format(DiskFormat format) => format switch { DiskFormat.Qcow2 => "qcow2", DiskFormat.Vmdk => "vmdk", _ => "raw" };
 

@@ -27,12 +27,7 @@ public sealed class FileHeartbeatArea(StorageDefinition storage, TimeProvider ti
         var draft = $"{PathOf(cluster)}.{Path.GetRandomFileName()}";
         try
         {
-            using (var file = new FileStream(draft, FileMode.CreateNew))
-            {
-                file.Write(header);
-                file.Flush(flushToDisk: true);
-            }
-
+            SharedFile.Write(draft, LibC.OCreate, header);
             File.Move(draft, PathOf(cluster), overwrite: false);
         }
         finally

@@ -1,3 +1,4 @@
+using System.Net.NetworkInformation;
 using System.Net.Sockets;
 
 namespace AkkaHa.Devices.Host;
@@ -21,6 +22,10 @@ public static class LocalAddress
             throw new InvalidOperationException($"There is no way to {host}: {e.Message}", e);
         }
     }
+
+    /// <summary>Whether an address is one of this host.</summary>
+    internal static bool IsOwn(System.Net.IPAddress address) => System.Net.IPAddress.IsLoopback(address)
+        || IPGlobalProperties.GetIPGlobalProperties().GetUnicastAddresses().Any(own => own.Address.Equals(address));
 
     /// <summary>Whether a TCP port of a local address can be listened on now.</summary>
     public static bool IsFree(string address, int port)

@@ -18,17 +18,6 @@ internal static class DurableFile
         SyncFolderOf(path);
     }
 
-    /// <summary>
-    /// Writes over a small file in place, for a disk that has no room for another one. It stays in the one block that it has, and a disk writes that whole or not at all.
-    /// </summary>
-    public static void Overwrite(string path, string text)
-    {
-        using var file = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.Read, 4096, FileOptions.WriteThrough);
-        // What is shorter than before ends in empty lines.
-        file.Write(System.Text.Encoding.UTF8.GetBytes(text.PadRight((int)file.Length, '\n')));
-        file.Flush(flushToDisk: true);
-    }
-
     public static void Remove(string path)
     {
         File.Delete(path);

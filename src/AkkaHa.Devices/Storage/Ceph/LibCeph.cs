@@ -24,6 +24,10 @@ internal static unsafe partial class LibCeph
     [StructLayout(LayoutKind.Sequential)]
     public readonly record struct Watcher(ulong ClientId, ulong Cookie);
 
+    /// <summary><c>rbd_image_watcher_t</c>.</summary>
+    [StructLayout(LayoutKind.Sequential)]
+    public readonly record struct ImageWatcher(nint Address, long ClientId, ulong Cookie);
+
     [LibraryImport(Rados, EntryPoint = "rados_create", StringMarshalling = Utf8)]
     public static partial int Create(out nint cluster, string? user);
 
@@ -41,6 +45,11 @@ internal static unsafe partial class LibCeph
 
     [LibraryImport(Rados, EntryPoint = "rados_blocklist_add", StringMarshalling = Utf8)]
     public static partial int Blocklist(nint cluster, string address, uint seconds);
+
+    [LibraryImport(Rados, EntryPoint = "rados_mon_command", StringMarshalling = Utf8)]
+    public static partial int MonitorCommand(
+        nint cluster, [In] string[] command, nuint count, nint input, nuint inputLength,
+        out nint output, out nuint outputLength, nint status, nint statusLength);
 
     [LibraryImport(Rados, EntryPoint = "rados_ioctx_create", StringMarshalling = Utf8)]
     public static partial int OpenPool(nint cluster, string name, out nint pool);
@@ -116,6 +125,12 @@ internal static unsafe partial class LibCeph
 
     [LibraryImport(Rbd, EntryPoint = "rbd_get_id")]
     public static partial int GetImageId(nint image, Span<byte> id, nuint length);
+
+    [LibraryImport(Rbd, EntryPoint = "rbd_watchers_list")]
+    public static partial int ListWatchers(nint image, Span<ImageWatcher> watchers, ref nuint count);
+
+    [LibraryImport(Rbd, EntryPoint = "rbd_watchers_list_cleanup")]
+    public static partial void FreeWatchers(Span<ImageWatcher> watchers, nuint count);
 
     [LibraryImport(Rbd, EntryPoint = "rbd_read")]
     public static partial nint ReadImage(nint image, ulong offset, nuint length, Span<byte> buffer);

@@ -12,7 +12,7 @@ namespace AkkaHa.Devices.Storage.Ceph;
 internal sealed record RbdLock(RbdImage Image, string Header, string Client, string Cookie, string Address)
 {
     // Linux numbers its watches from here (CEPH_LINGER_ID_START). librbd uses addresses in user space.
-    private const ulong FirstKernelWatch = 0xffff000000000000;
+    public const ulong FirstKernelWatch = 0xffff000000000000;
 
     // The minimum: OSDs count this timeout in whole seconds.
     private const ulong PingTimeoutMs = 1000;
@@ -76,6 +76,12 @@ internal sealed record RbdLock(RbdImage Image, string Header, string Client, str
     public bool Break() => CephPool.Of(Image.Access).Use(ceph =>
     {
         ceph.Check(LibCeph.Blocklist(ceph.Cluster, Address, seconds: 0), $"blocklist {Address}");
+        return Remove();
+    });
+
+    /// <summary>Removes the lock of a holder that is blocklisted; false if it had gone meanwhile.</summary>
+    public bool Remove() => CephPool.Of(Image.Access).Use(ceph =>
+    {
         var result = LibCeph.BreakLock(ceph.Pool, Header, "rbd_lock", Client, Cookie);
         return result != LibCeph.NotFound && ceph.Check(result, $"remove the lock of {Image}") == 0;
     });

@@ -15,6 +15,7 @@ internal static class LeaseMapping
         Codec.Of<BoundQuestion, BoundQuestionPb>("bound.ask", ToWire, BoundQuestionPb.Parser, FromWire),
         Codec.Of<BoundAnswer, BoundAnswerPb>("bound.answer", ToWire, BoundAnswerPb.Parser, FromWire),
         FreezeMapping.Permit,
+        StorageFenceMapping.Registration,
     ];
 
     public static LeaseTermsPb ToWire(this LeaseTerms terms)

@@ -1,0 +1,53 @@
+using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Storage;
+using AkkaHa.Node.Settings;
+
+namespace AkkaHa.Cli.Commands;
+
+/// <summary>What each storage adds to a failover, and the options that avoid a delay.</summary>
+internal static class StorageFailoverCheck
+{
+    public static IEnumerable<Finding> Look(NodeSettings settings) => settings.Storages.Values
+        .Where(storage => storage.IsOn(settings.Node) && storage.Definition.IsShared && !settings.Self.IsArbiter)
+        .Select(storage => storage.Definition)
+        .Select(storage => Of(storage, NfsMount.Of(storage.Path), settings.Hypervisor.Has("libvirt")))
+        .OfType<Finding>();
+
+    public static Finding? Of(StorageDefinition storage, NfsMount? mount, bool usesLibvirt)
+    {
+        if (storage.Fences)
+        {
+            return new Finding(false, $"Storage '{storage.Name}': Ceph fences a lost node's guests whose writable "
+                + "disks are all RBD images. Other guests need a fence device or a watchdog.");
+        }
+
+        if (mount is null)
+            return null;
+        var delay = LockDelay(storage, mount, usesLibvirt) ?? DelegationDelay(storage, mount);
+        var text = delay ?? "AkkaHa leaves no lock or delegation on the server that would delay a failover.";
+        // The guests still come back by themselves after a lease, so only an endless wait fails the check.
+        var isEndless = delay is not null && mount.Version == "3";
+        return new Finding(isEndless, $"Storage '{storage.Name}' (NFS {mount.Version}): {text}")
+        {
+            IsOpen = delay is not null && !isEndless,
+        };
+    }
+
+    private static string? LockDelay(StorageDefinition storage, NfsMount mount, bool usesLibvirt)
+    {
+        if (!mount.HasServerLocks || !(usesLibvirt || storage.ForcesImageLocks))
+            return null;
+        var remedy = usesLibvirt
+            ? $"libvirt always locks images: mount {storage.Path} with vers=3,nolock on every node"
+            : $"Remove akkaha.storage.{storage.Name}.image-locks";
+        return mount.Version == "3"
+            ? $"a dead node's image locks can block its guests until it has rebooted. {remedy}."
+            : $"a dead node's image locks delay a failover by the server's lease, 90 to 105 s on Linux. {remedy}, "
+                + "or lower lease-time under [nfsd] in the server's /etc/nfs.conf.";
+    }
+
+    private static string? DelegationDelay(StorageDefinition storage, NfsMount mount) => mount.Version is "4" or "4.0"
+        ? "a dead node's delegations can delay a failover by the server's lease, 90 to 105 s on Linux. "
+            + $"Mount {storage.Path} with vers=4.1 or later on every node."
+        : null;
+}

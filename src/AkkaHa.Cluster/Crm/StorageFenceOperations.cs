@@ -1,0 +1,66 @@
+using Akka.Actor;
+using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Decisions.Failures;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Devices.Storage;
+using AkkaHa.Protocol.Fencing;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Cluster.Crm;
+
+/// <summary>Has the storages fence the guests of lost nodes, and proposes the results.</summary>
+internal sealed class StorageFenceOperations(CrmContext crm, CrmLog log, IStorageFence fence)
+{
+    private readonly StorageFenceSchedule _schedule = new(() => crm.Node.Manager);
+    private readonly Dictionary<GuestInstance, string> _errors = [];
+
+    /// <summary>For each lost node, why the first of its guests is not fenced.</summary>
+    public IEnumerable<KeyValuePair<NodeName, string>> Progress =>
+        _errors.Select(error => KeyValuePair.Create(error.Key.Boot.Node, error.Value)).DistinctBy(error => error.Key);
+
+    public void CarryOut(Observations seen)
+    {
+        foreach (var ofNode in _schedule.DueRegistrations(log.Committed, seen.Now).GroupBy(each => each.Boot.Node))
+            crm.Tell(ofNode.Key, ActorNames.StorageClients, new RegisterStorageClients([.. ofNode]));
+        foreach (var settled in _errors.Keys.Where(instance => !IsOrdered(instance)).ToList())
+            _errors.Remove(settled);
+        foreach (var instance in _schedule.DueFences(log.Committed, seen))
+        {
+            fence.FindAsync(instance).PipeTo(
+                crm.Self, crm.Self, clients => new Step(() => Block(instance, clients)), e => Failed(instance, e));
+        }
+    }
+
+    private bool IsOrdered(GuestInstance instance) =>
+        log.HasAuthority && StorageFences.IsOrdered(log.Projected, instance, crm.Node.Manager);
+
+    private void Block(GuestInstance instance, IReadOnlyList<StorageClient> clients)
+    {
+        // If another proof came first, the list may include a client of the guest's next instance.
+        if (!IsOrdered(instance))
+        {
+            _schedule.Finish(instance, crm.Now);
+            return;
+        }
+
+        fence.BlockAsync(clients).PipeTo(
+            crm.Self, crm.Self, () => new Step(() => Confirm(instance)), e => Failed(instance, e));
+    }
+
+    private void Confirm(GuestInstance instance)
+    {
+        _schedule.Finish(instance, crm.Now);
+        if (IsOrdered(instance))
+            log.Offer([new ConfirmStorageFence(instance.Id, instance.Boot, instance.Token)]);
+    }
+
+    private Step Failed(GuestInstance instance, Exception cause) => new(() =>
+    {
+        _schedule.Finish(instance, crm.Now);
+        var text = $"Ceph has not fenced {instance.Id}: {cause.GetBaseException().Message.TrimEnd('.')}";
+        if (IsOrdered(instance) && !_errors.ContainsKey(instance))
+            crm.Record(EventKinds.FenceFailed, instance.Boot.Node.Value, text, log.Epoch);
+        _errors[instance] = text;
+    });
+}

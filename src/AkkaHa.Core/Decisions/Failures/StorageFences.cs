@@ -1,0 +1,76 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Core.Decisions.Failures;
+
+/// <summary>Decides which guests their storages can fence, so that they need no proof that their host is off.</summary>
+internal static class StorageFences
+{
+    /// <summary>The guest's current instance; null if fencing its storage clients would prove nothing.</summary>
+    public static GuestInstance? InstanceOf(ClusterState state, ResourceRecord guest, ManagerSettings settings)
+    {
+        if (!IsEnabled(state, settings) || guest is not { Owner.Boot: var boot, Migration: null, IsWanted: true })
+            return null;
+        // The fence covers known clients only, so the host must be unable to create another one.
+        var host = state.Nodes[boot.Node];
+        var mayHaveOtherWriter = ManualStarts.ArePossible(state, host, guest)
+            || host.LeaseFreeSince is not null
+            || guest.IsStartInDoubt
+            || guest.AwaitedHosts.Contains(boot);
+        return !mayHaveOtherWriter && FenceableDisks(guest, settings) is { } disks
+            ? new GuestInstance(guest.Id, boot, guest.Token, disks)
+            : null;
+    }
+
+    /// <summary>Whether a lost node has a guest that its storages can fence.</summary>
+    public static bool CanFenceAny(ClusterState state, NodeRecord node, ManagerSettings settings) =>
+        Instances(state, ActualState.Fence, settings).Any(instance => instance.Boot == node.Admitted);
+
+    /// <summary>Whether a fence attempt on a node is left to the storages, because it has no device.</summary>
+    public static bool AreOnlyFence(NodeName node, ManagerSettings settings) =>
+        !settings.FencingStorages.IsEmpty && settings.Fenceable?.Contains(node) == false;
+
+    /// <summary>Whether no guest depends on a fence device or a watchdog.</summary>
+    public static bool CoverAllGuests(ClusterState state, ManagerSettings settings) =>
+        IsEnabled(state, settings) && state.Resources.Values.Where(guest => guest.IsWanted).All(guest =>
+            guest.Actual == ActualState.Started
+                ? InstanceOf(state, guest, settings) is not null
+                : FenceableDisks(guest, settings) is not null);
+
+    /// <summary>
+    /// Whether an instance is to be fenced. The fence cannot be undone, so it waits for the committed attempt: from
+    /// then on the boot is readmitted only without its guests.
+    /// </summary>
+    public static bool IsOrdered(ClusterState state, GuestInstance instance, ManagerSettings settings) =>
+        state.IsArmed
+        && state.Nodes.GetValueOrDefault(instance.Boot.Node) is { Condition: NodeCondition.Lost, Fence.Open: true }
+        && state.Resources.GetValueOrDefault(instance.Id) is { Actual: ActualState.Fence } guest
+        && InstanceOf(state, guest, settings) == instance;
+
+    /// <summary>The instances of the guests in a state.</summary>
+    public static IEnumerable<GuestInstance> Instances(
+        ClusterState state, ActualState actual, ManagerSettings settings) => IsEnabled(state, settings)
+        ? state.Resources.Values.Where(guest => guest.Actual == actual)
+            .Select(guest => InstanceOf(state, guest, settings)).OfType<GuestInstance>()
+        : [];
+
+    // Exemptions are committed once all nodes understand this release's log commands.
+    private static bool IsEnabled(ClusterState state, ManagerSettings settings) =>
+        state.ExemptsHosts && !settings.FencingStorages.IsEmpty;
+
+    private static ImmutableList<DiskDefinition>? FenceableDisks(ResourceRecord guest, ManagerSettings settings)
+    {
+        ImmutableList<DiskDefinition> written =
+        [
+            .. from disk in DiskUse.Written(guest.Running)
+               where !disk.IsTemporary && DeviceOptions.Value(disk.Options, "readonly") != "on"
+               select new DiskDefinition(disk.Storage, disk.Path),
+        ];
+        return !written.IsEmpty && written.TrueForAll(IsFenceable) ? written : null;
+
+        // A mapped device shares its client with all other devices of the host.
+        bool IsFenceable(DiskDefinition disk) =>
+            settings.FencingStorages.Contains(disk.Storage) && disk.Path.StartsWith("rbd:", StringComparison.Ordinal);
+    }
+}

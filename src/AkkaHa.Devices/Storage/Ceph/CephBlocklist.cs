@@ -1,0 +1,41 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+
+namespace AkkaHa.Devices.Storage.Ceph;
+
+/// <summary>The clients that a Ceph cluster refuses. All calls block.</summary>
+internal sealed class CephBlocklist(CephAccess access, TimeProvider time)
+{
+    // Ceph has no entry without an end, and nobody knows when a frozen host resumes.
+    private static readonly TimeSpan Duration = TimeSpan.FromDays(3650);
+
+    private readonly CephPool _pool = CephPool.Of(access);
+
+    /// <summary>Adds a client, and reads its entry back.</summary>
+    /// <exception cref="IOException">The client has no lasting entry.</exception>
+    public void Add(string address)
+    {
+        _pool.Use(ceph =>
+            ceph.Check(LibCeph.Blocklist(ceph.Cluster, address, (uint)Duration.TotalSeconds), $"blocklist {address}"));
+        // Adding an address again does not extend its entry, and librbd adds one for an hour when it breaks a lock.
+        var until = List().Split('\n').Select(line => line.Split(' ')).FirstOrDefault(entry => entry[0] == address)?[^1];
+        var lasts = DateTimeOffset.TryParse(until, CultureInfo.InvariantCulture, out var end)
+            && end - time.GetUtcNow() > Duration / 2;
+        if (!lasts)
+        {
+            throw new IOException(until is null
+                ? $"Ceph's blocklist lacks the new entry for {address}"
+                : $"{address} is blocklisted only until {until}. To have it renewed: ceph osd blocklist rm {address}");
+        }
+    }
+
+    private string List() => _pool.Use(ceph =>
+    {
+        var result = LibCeph.MonitorCommand(
+            ceph.Cluster, ["""{"prefix": "osd blocklist ls"}"""], 1, 0, 0, out var output, out var length, 0, 0);
+        var text = output == 0 ? "" : Marshal.PtrToStringUTF8(output, (int)length);
+        LibCeph.FreeBuffer(output);
+        ceph.Check(result, "read the blocklist");
+        return text;
+    });
+}

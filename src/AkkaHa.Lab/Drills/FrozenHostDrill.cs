@@ -1,0 +1,69 @@
+using System.Collections.Immutable;
+using AkkaHa.Devices.Processes;
+using AkkaHa.Lab.Machines;
+
+namespace AkkaHa.Lab.Drills;
+
+/// <summary>Freezes a host until Ceph has fenced its guests, thaws it, and checks that they write nothing.</summary>
+internal sealed class FrozenHostDrill(LabCluster lab, TimeSpan limit)
+{
+    private const string Method = "SIGSTOP of the whole machine that hosts the CRM; later SIGCONT, its daemon last";
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(150);
+    private static readonly TimeSpan ThawedTime = TimeSpan.FromSeconds(3);
+
+    public async Task<DrillReport> Run(Action<string> tell, CancellationToken stop)
+    {
+        if (lab.Plan is not { UsesCeph: true, HasFenceDevices: false, HasWatchdogs: false })
+            throw new LabException("This drill needs --storage ceph --power none, and no --watchdog.");
+        var before = await lab.WaitForVms(stop).ConfigureAwait(false);
+        var victim = before.CrmNode!.Value;
+        if (before.Resources.All(vm => vm.Node != victim))
+            throw new LabException($"{victim} runs no VM. Give --vms at least the number of nodes.");
+        await lab.RequireSpare(victim).ConfigureAwait(false);
+        var (machine, survivors) = (lab.Machine(victim), lab.Plan.Nodes.Where(node => node != victim).ToList());
+
+        tell($"freezing {victim}");
+        var frozenAt = lab.Time.GetUtcNow();
+        await machine.FreezeAsync(stop).ConfigureAwait(false);
+        var vms = await FirstWrites.Watch(lab, before, [victim], frozenAt, Timeout, stop).ConfigureAwait(false);
+        var issues = FirstWrites.Missing(vms).ToImmutableList();
+        var failover = issues.IsEmpty ? vms.Max(vm => vm.Recovery) : null;
+        if (failover > limit)
+            issues = issues.Add(FormattableString.Invariant($"the failover took more than {limit.TotalSeconds:0.#} s"));
+
+        tell($"thawing the guests of {victim}");
+        ThawGuests(machine);
+        await Task.Delay(ThawedTime, lab.Time, stop).ConfigureAwait(false);
+        machine.Thaw();
+        var after = await lab.WaitFor(
+            status => lab.AllRun(status) && status.Nodes.Any(node => node.Name == victim && node.Condition == "online"),
+            survivors, Timeout, $"{victim} to rejoin", stop).ConfigureAwait(false);
+        var owners = after.Resources.ToDictionary(vm => vm.Id, vm => vm.Node!.Value);
+        var (conflicts, wrong) = await CanaryWitness.Question(lab, owners, stop).ConfigureAwait(false);
+        var fault = new Moment(TimeSpan.Zero, "host-frozen", victim.Value, Method);
+        var timeline = await Timeline.Collect(lab, survivors, frozenAt, fault).ConfigureAwait(false);
+        return new DrillReport
+        {
+            Drill = "freeze-host",
+            Date = frozenAt,
+            Method = Method,
+            Expected = $"every VM of {victim} writes on a survivor; the thawed {victim} writes nothing, and rejoins",
+            Hypervisor = lab.Plan.Hypervisor,
+            FenceDevice = "none (Ceph's blocklist)",
+            Timeline = FirstWrites.AddTo(timeline, vms),
+            Vms = vms,
+            Failover = failover,
+            Conflicts = conflicts,
+            Issues = issues.AddRange(wrong),
+        };
+    }
+
+    // The daemon would kill them before they try to write.
+    private static void ThawGuests(LabMachine machine)
+    {
+        var daemon = machine.DaemonPid();
+        foreach (var process in machine.Processes().Where(process => process.Id != daemon))
+            LibC.Kill(process.Id, LibC.SigCont);
+    }
+}

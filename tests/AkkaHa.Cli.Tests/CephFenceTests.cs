@@ -1,0 +1,22 @@
+using System.Text.Json.Nodes;
+
+namespace AkkaHa.Cli.Tests;
+
+[Collection(LabCollection.Name)]
+[Trait("Tier", "Long")]
+[Requires("ceph-mon", "ceph-osd", "ceph", "qemu-system-x86_64")]
+public sealed class CephFenceTests
+{
+    [Fact]
+    public async Task Without_bmc_and_watchdog_a_frozen_nodes_guest_is_recovered_and_the_thawed_node_writes_nothing()
+    {
+        using var scratch = new Scratch();
+
+        var result = await Akkaha.Run(
+            scratch.Folder, "lab drill freeze-host --storage ceph --osds 3 --power none --vms 3 --json".Split(' '));
+
+        Assert.True(result.ExitCode == 0, $"{result.Output}\n{result.Error}");
+        Assert.Equal(0, (int)JsonNode.Parse(result.Output)!["conflicts"]!);
+        Assert.Contains("Ceph has blocklisted", result.Output, StringComparison.Ordinal);
+    }
+}
