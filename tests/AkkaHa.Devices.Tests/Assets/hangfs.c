@@ -3,6 +3,7 @@
  * usage: hangfs MOUNTPOINT FOLDER [-oOPTIONS]. While FOLDER.hang exists no call returns, and the first makes FOLDER.held. */
 #define FUSE_USE_VERSION 31
 #define _GNU_SOURCE
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <fuse.h>
@@ -81,6 +82,17 @@ static int do_fsyncdir(const char *path, int datasync, struct fuse_file_info *fi
     return 0;
 }
 
+static int do_readdir(const char *path, void *list, fuse_fill_dir_t add, off_t offset, struct fuse_file_info *fi,
+                      enum fuse_readdir_flags flags)
+{
+    DIR *directory = opendir(REAL(path));
+    if (!directory)
+        return -errno;
+    for (struct dirent *entry; (entry = readdir(directory));)
+        add(list, entry->d_name, NULL, 0, 0);
+    return status(closedir(directory));
+}
+
 static int do_release(const char *path, struct fuse_file_info *fi) { return status(close(fi->fh)); }
 
 /* Files keep their numbers, as on a server. */
@@ -93,7 +105,7 @@ static void *do_init(struct fuse_conn_info *connection, struct fuse_config *conf
 static const struct fuse_operations operations = {
     .init = do_init, .getattr = do_getattr, .mkdir = do_mkdir, .unlink = do_unlink, .chmod = do_chmod, .truncate = do_truncate, .statfs = do_statfs,
     .rename = do_rename, .create = do_create, .open = do_open, .read = do_read, .write = do_write, .fsync = do_fsync,
-    .fsyncdir = do_fsyncdir, .release = do_release,
+    .fsyncdir = do_fsyncdir, .readdir = do_readdir, .release = do_release,
 };
 
 int main(int argc, char **argv)

@@ -39,6 +39,7 @@ public sealed class StorageFenceTests
     public void A_bmc_that_dies_with_its_host_does_not_keep_the_guest_down()
     {
         var cluster = Start(hasBmcs: true);
+        cluster.Home.Bmc.HasOwnPower = false;
 
         cluster.Home.CutMains();
 
