@@ -1,5 +1,7 @@
 using AkkaHa.Benchmarks;
 
+if (args is ["--guest-host"])
+    return await GuestHost.Run(new(Environment.MachineName));
 if (args is not ["--list"])
     return await Measurement.Run(args);
 foreach (var figure in Figures.All)

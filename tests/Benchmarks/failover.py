@@ -10,7 +10,6 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 PROGRAM = Path(os.environ.get("AKKAHA", ROOT / "src/AkkaHa.Cli/bin/Release/net10.0/akkaha")).resolve()
 CANARY = ROOT / "src/AkkaHa.Devices/Drills/Canary/canary.bin"
-CONFLICTS_OFFSET = 540
 
 
 def rounds(usage):
