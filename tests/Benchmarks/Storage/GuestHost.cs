@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net.Sockets;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Hypervisors;
@@ -67,8 +68,23 @@ internal static class GuestHost
         // The canary ends a line after each write.
         while (!(await File.ReadAllTextAsync(console)).Contains('\n', StringComparison.Ordinal))
             await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);
+        await Pause(guest);
         // A daemon reads images too, which must leave no delegation.
         var hasWritten = CanaryDisk.Read(guest.Disks[0].Path).State?.Writer == Environment.MachineName;
         return hasWritten ? "done" : "its write is not on the disk";
+    }
+
+    // A running guest would slow the next start down. A paused one keeps its image open, with any locks.
+    private static async Task Pause(VmDefinition guest)
+    {
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        await socket.ConnectAsync(new UnixDomainSocketEndPoint($"{RunDirectory}/{guest.GuestName}.ops"));
+        await socket.SendAsync("""{"execute": "qmp_capabilities"} {"execute": "stop"} """u8.ToArray());
+        using var answers = new StreamReader(new NetworkStream(socket));
+        while (await answers.ReadLineAsync() is { } line)
+        {
+            if (line.Contains("STOP", StringComparison.Ordinal))
+                return;
+        }
     }
 }
