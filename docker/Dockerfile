@@ -1,15 +1,15 @@
 # A node in a container, from the Debian package:
 #   packaging/deb docker && docker build -t akkaha docker
-# compose.yaml runs it, and says what a container must be allowed.
+# compose.yaml runs the image and lists the permissions that it needs.
 FROM debian:bookworm-slim
 COPY akkaha_*.deb /tmp/
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends /tmp/akkaha_*.deb qemu-system-x86 qemu-utils ipmitool iproute2 \
     && rm -rf /tmp/akkaha_*.deb /var/lib/apt/lists/*
-# The configuration; the node's vote and its copy of the state log; sockets and records of living guests.
+# Configuration; the node's vote and state log; sockets and records of running guests.
 VOLUME ["/etc/akkaha", "/var/lib/akkaha", "/run/akkaha"]
 EXPOSE 4400/tcp 4400/udp 4480/tcp
-# Exit code 3: the daemon does not answer. A new start would mend nothing else, and end the guests.
+# Unhealthy only if the daemon does not respond (exit code 3). A restart fixes nothing else, and kills the guests.
 HEALTHCHECK --interval=30s --timeout=15s --start-period=60s CMD akkaha status --check || [ $? -lt 3 ]
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["/usr/bin/akkaha"]

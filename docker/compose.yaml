@@ -1,26 +1,27 @@
-# One node on this host. First make its configuration: docker compose run --rm --no-deps node setup
+# One node on this host. Create its configuration first: docker compose run --rm --no-deps node setup
 services:
   node:
     image: akkaha
     restart: unless-stopped
     # The address in akkaha.nodes must be this host's, and guests use its bridges.
     network_mode: host
-    # Guests end with the container, so give them the time to: the daemon leaves its cluster first.
+    # Guests stop with the container. Allow time for that, and for the daemon to leave the cluster first.
     stop_grace_period: 1m
     volumes:
       - /etc/akkaha:/etc/akkaha
       - /var/lib/akkaha:/var/lib/akkaha
       - /run/akkaha:/run/akkaha
-      # An image has none of its own, and a node does not start without.
+      # A node requires a machine ID, and the image has none.
       - /etc/machine-id:/etc/machine-id:ro
-      # Shared storage, mounted by the host. rslave: a mount that comes later is seen, too.
+      # Shared storage, mounted by the host. rslave makes later mounts visible too.
       - { type: bind, source: /mnt, target: /mnt, bind: { propagation: rslave } }
-    # What a container lacks unless it is allowed. Without it the node runs, and says at its start what is missing.
+    # Optional host access. Without it the node still runs, and logs what is missing at startup.
     devices:
-      # Guests that run as fast as the host. Leave it out where there is none.
+      # Hardware virtualization. Remove this if the host has no KVM.
       - /dev/kvm
-      # The watchdog. It resets the whole host when the container ends while guests have a lease, so take it only for a host that does nothing else.
+      # The watchdog resets the whole host if the container stops while guests run under a lease.
+      # Use it only on a dedicated host.
       # - /dev/watchdog
-    # Control groups of the host, which bound what each guest takes:
+    # Access to the host's control groups, for per-guest resource limits:
     # privileged: true
     # cgroup: host
