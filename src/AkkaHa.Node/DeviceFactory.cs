@@ -48,7 +48,9 @@ public sealed class DeviceFactory(
             return await feeder.TryStatusAsync(stop).ConfigureAwait(false) is not { } left
                 ? null
                 : throw new InvalidOperationException(
-                    $"{settings.Node}: akkaha.watchdog.device is none, but an earlier daemon of this boot has armed a watchdog ({left.Identity}). Configure it again and stop the daemon while no guest runs, which disarms it, or reboot.");
+                    $"{settings.Node}: akkaha.watchdog.device is none, but a watchdog ({left.Identity}) has been "
+                    + "armed since the host booted. To disarm it, configure it again and stop the daemon while no "
+                    + "guest is running, or reboot.");
         }
 
         if (watchdogFeeder is null)
@@ -138,7 +140,10 @@ public sealed class DeviceFactory(
 
     /// <summary>Whether two nodes have one address for their power, by whatever names; null where they have not.</summary>
     public static async Task<string?> FenceAddressClashAsync(NodeSettings settings, CancellationToken stop = default) =>
-        await PowerPlace.ClashByNameAsync(PowerPlace.Of(settings.FenceLevels, settings.FenceDevices), stop).ConfigureAwait(false) is { } clash ? $"akkaha.fencing.nodes is wrong: {clash}." : null;
+        await PowerPlace.ClashByNameAsync(
+            PowerPlace.Of(settings.FenceLevels, settings.FenceDevices), stop).ConfigureAwait(false) is { } clash
+            ? $"akkaha.fencing.nodes is invalid: {clash}."
+            : null;
 
     /// <summary>Begins to watch the node's mailboxes on the shared disks that it is fenced by.</summary>
     /// <returns>What watches them; null where it has none.</returns>

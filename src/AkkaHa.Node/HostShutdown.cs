@@ -34,7 +34,9 @@ internal sealed class HostShutdown(NodeName node, Func<object, TimeSpan, Task<ob
         if (guests.Count == 0)
             return;
         var how = kind == LeaveKind.Reboot ? "rebooted" : "shut down";
-        tell($"{node}: its host is being {how}. What runs here is stopped or moved first: {string.Join(", ", guests.Select(guest => guest.Name))}");
+        tell(
+            $"{node}: its host is being {how}. Stopping or moving its guests first: "
+            + $"{string.Join(", ", guests.Select(guest => guest.Name))}");
         // However long a guest may take, the moves have their time too, and all ends before systemd cuts it off.
         var patience = stopWithin < Limit / 2 ? stopWithin : Limit / 2;
         var began = time.GetTimestamp();
@@ -61,7 +63,9 @@ internal sealed class HostShutdown(NodeName node, Func<object, TimeSpan, Task<ob
             _ => "no CRM answers",
         };
         if (refusal is not null)
-            tell($"{node}: the cluster does nothing about its guests before it goes, so they are shut down here: {refusal}");
+            tell(
+                $"{node}: the cluster cannot handle its guests before the host goes down, "
+                + $"so they are shut down locally: {refusal}");
         return refusal is null;
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Actor.Setup;
@@ -99,7 +100,9 @@ public sealed class NodeDaemon
         _ = JournalWarmUp.Start();
         var journal = StateStore.JournalIn(_settings.DataDirectory);
         if (StateFile.LogAhead(journal) is { } problem)
-            _log.Warn($"{journal} has no write-ahead log, so a power cut can take back what {_settings.Node} has just written; start the daemon again once this is mended: {problem}");
+            _log.Warn(
+                $"{journal} has no write-ahead log, so a power failure can lose the latest writes of "
+                + $"{_settings.Node}. Fix the cause and restart the daemon: {problem}");
         if (await DeviceFactory.FenceAddressClashAsync(_settings, stop).ConfigureAwait(false) is { } clash)
             throw new InvalidOperationException($"{_settings.Node} cannot start: {clash}");
         // Beside the start: the guests that live here wait for their lease.
@@ -137,12 +140,16 @@ public sealed class NodeDaemon
         var feeder = _settings.Self.IsArbiter ? null : await _devices.WatchdogAsync(_settings, stop).ConfigureAwait(false);
         var doubt = feeder is null ? null : _settings.Watchdog.Doubt((await feeder.TryStatusAsync(stop).ConfigureAwait(false))?.Identity);
         if (doubt is not null)
-            _log.Warn($"{_settings.Node}: its watchdog guards it, but no passing of time proves it dead: {doubt}");
+            _log.Warn($"{_settings.Node}: its watchdog is active, but provides no time proof: {doubt}");
         var armed = feeder?.ArmedTimeout ?? TimeSpan.Zero;
         if (feeder is not null && armed != _settings.Watchdog.Timeout)
         {
-            _log.Warn(FormattableString.Invariant(
-                $"{_settings.Node}: its watchdog has a timeout of {armed.TotalSeconds:0} s, not the {_settings.Watchdog.Timeout.TotalSeconds:0} s of akkaha.watchdog.timeout. Either its driver takes none shorter, or a daemon of this boot has armed it with another: then the setting holds from the next boot on, or once the daemon was stopped while no guest ran here."));
+            _log.Warn(string.Create(
+                CultureInfo.InvariantCulture,
+                $"{_settings.Node}: its watchdog has a timeout of {armed.TotalSeconds:0} s, "
+                + $"not the {_settings.Watchdog.Timeout.TotalSeconds:0} s of akkaha.watchdog.timeout. Either the "
+                + $"driver supports no shorter timeout, or an earlier daemon armed it with another. In that case the "
+                + $"setting applies after a reboot, or after stopping the daemon while no guest is running here."));
         }
 
         var terms = new LeaseTerms(_settings.Lease.NodeTtl, armed, feeder is not null && doubt is null);
@@ -287,7 +294,10 @@ public sealed class NodeDaemon
             if (FenceGapCheck.Problem(_settings, context.FenceLevels) is { } gap)
                 system.Log.Warning("{0}", gap);
             if (_settings.Tls is null)
-                system.Log.Warning("{0}: akkaha.tls is not set: whoever reaches port {1} is believed to be a node or an operator", _settings.Node, _settings.Self.Port);
+                system.Log.Warning(
+                    "{0}: akkaha.tls is not set: anyone who can reach port {1} is trusted as a node or an operator",
+                    _settings.Node,
+                    _settings.Self.Port);
             NodeActors.Start(system, context);
             Gateway.Open(system);
             _settings.Plugins.StartActors(system);
@@ -355,7 +365,9 @@ public sealed class NodeDaemon
         }
         catch (Exception e) when (e is IOException or InvalidOperationException)
         {
-            _log.Warn($"{_settings.Node}: its guests are not shut down before its host: what runs here cannot be told ({e.Message}).");
+            _log.Warn(
+                $"{_settings.Node}: cannot list the running guests, so they are not shut down before the "
+                + $"host ({e.Message}).");
         }
     }
 
@@ -396,7 +408,7 @@ public sealed class NodeDaemon
         }
         catch (Exception e) when (e is IOException or InvalidOperationException)
         {
-            _log.Warn($"{_settings.Node}: its daemon is being stopped; what runs on cannot be told ({e.Message}).");
+            _log.Warn($"{_settings.Node}: its daemon is stopping, and cannot list the running guests ({e.Message}).");
             return false;
         }
     }
@@ -407,8 +419,10 @@ public sealed class NodeDaemon
         _ = CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
         if (await Task.WhenAny(system.WhenTerminated, Task.Delay(StuckTimeout, _time)).ConfigureAwait(false) != system.WhenTerminated)
         {
-            throw new InvalidOperationException(FormattableString.Invariant(
-                $"{reason}. It did not end within {StuckTimeout.TotalSeconds:0} s either, so the daemon ends; start it again, and it adopts its guests."));
+            throw new InvalidOperationException(string.Create(
+                CultureInfo.InvariantCulture,
+                $"{reason}. It also did not stop within {StuckTimeout.TotalSeconds:0} s, so the daemon is exiting. "
+                + $"Start the daemon again to adopt the running guests."));
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Node;
@@ -17,33 +18,44 @@ internal static class StopNotice
         if (guests.Count == 0)
             return null;
         var names = string.Join(", ", guests.Select(guest => guest.Id?.ToString() ?? guest.Name));
-        var empty = $"To stop it for longer, start it again and empty the node first ('akkaha maintenance {node} --enable')";
+        var empty =
+            $"For a longer stop, start it again and drain the node first ('akkaha maintenance {node} --enable')";
         if (isDisarmed)
         {
-            return $"{node}: its daemon is being stopped, and {names} run on. " + (resetAfter is { } limit
+            return $"{node}: its daemon is stopping, and {names} will keep running. " + (resetAfter is { } limit
                 ? FormattableString.Invariant($"If it is not back within {limit.TotalSeconds:0.#} s, its watchdog resets the node, though the cluster is disarmed. {empty}, after 'akkaha arm'.")
-                : "The cluster is disarmed: nothing is done about it before 'akkaha arm'.");
+                : "The cluster is disarmed: HA takes no action until 'akkaha arm'.");
         }
 
         var reset = resetAfter is { } after ? FormattableString.Invariant($", and after {after.TotalSeconds:0.#} s its watchdog resets it") : "";
-        return FormattableString.Invariant(
-            $"{node}: its daemon is being stopped, and {names} run on. If it is not back within {grace.TotalSeconds:0.#} s, the node is fenced{reset}; its guests start elsewhere then. ")
-            + empty + (resetAfter is null ? ", or have HA do nothing meanwhile ('akkaha disarm')." : "; 'akkaha disarm' does not stop the watchdog.");
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"{node}: its daemon is stopping, and {names} will keep running. If it is not back within "
+            + $"{grace.TotalSeconds:0.#} s, the node is fenced{reset}; its guests then start elsewhere. ")
+            + empty
+            + (resetAfter is null
+                ? ", or suspend HA ('akkaha disarm')."
+                : "; 'akkaha disarm' does not stop the watchdog.");
     }
 
     /// <summary>What follows where it cannot be told whether a guest runs here.</summary>
     /// <param name="node">The node.</param>
     /// <param name="why">Why, as a sentence.</param>
     /// <param name="grace">How long a node may be away before it is taken for lost.</param>
-    public static string OfDoubt(NodeName node, string why, TimeSpan grace) => FormattableString.Invariant(
-        $"{node}: its daemon is being stopped, and it cannot be told whether a guest runs here: {why} If it is not back within {grace.TotalSeconds:0.#} s, the node is fenced. ")
-        + "To stop it for longer, start it again and have HA do nothing meanwhile ('akkaha disarm').";
+    public static string OfDoubt(NodeName node, string why, TimeSpan grace) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{node}: its daemon is stopping, and cannot determine whether guests are running here: "
+        + $"{why} If it is not back within {grace.TotalSeconds:0.#} s, the node is fenced. ")
+        + "For a longer stop, start it again and suspend HA first ('akkaha disarm').";
 
     /// <summary>What follows for guests on other nodes; null where nothing does.</summary>
     /// <param name="node">The node whose daemon is being stopped.</param>
     /// <param name="dependents">The nodes that can renew no lease without its vote.</param>
     /// <param name="ttl">How long a lease lasts.</param>
-    public static string? OfOthers(NodeName node, ImmutableSortedSet<NodeName> dependents, TimeSpan ttl) => dependents.IsEmpty ? null : FormattableString.Invariant(
-        $"{node}: without its vote the cluster has no majority, and the guests on {string.Join(", ", dependents)} end when their leases do, within {ttl.TotalSeconds:0.#} s. ")
-        + "Start this daemon, or that of another voter, before.";
+    public static string? OfOthers(NodeName node, ImmutableSortedSet<NodeName> dependents, TimeSpan ttl) =>
+        dependents.IsEmpty ? null : string.Create(
+            CultureInfo.InvariantCulture,
+            $"{node}: without its vote the cluster loses quorum, and the guests on {string.Join(", ", dependents)} "
+            + $"are killed when their leases expire, within {ttl.TotalSeconds:0.#} s. ")
+            + "Start this daemon or another voter before then.";
 }

@@ -23,23 +23,35 @@ public sealed class DoubtTests : IDisposable
     public void A_file_that_says_what_it_means_raises_none() => Assert.Empty(Read(Good));
 
     [Theory]
-    [InlineData("akkaha.host.guest-memory = 2048", "node.conf:9:28: akkaha.host.guest-memory is 2048, which has no unit and counts bytes (write 2048MiB, 2048GiB or 2048B).")]
-    [InlineData("akkaha.timing.stop-timeout = 1800", "akkaha.timing.stop-timeout is 1800, which has no unit and counts milliseconds (write 1800ms or 1800s).")]
-    [InlineData("akkaha.data-directory = data", "akkaha.data-directory is data, which is another folder wherever the daemon is started from")]
-    [InlineData("akkaha.nodes.pve2.address = \"0.0.0.0:4400\"", "akkaha.nodes.pve2.address is 0.0.0.0, by which no other node can reach pve2")]
-    [InlineData("include \"fats.conf\"", "fats.conf, so nothing is included here")]
-    [InlineData("fencing { storm-limit = 2 }", "node.conf:9:9: fencing stands beside akkaha, where it means nothing to a node; did you mean akkaha.fencing?")]
+    [InlineData(
+        "akkaha.host.guest-memory = 2048",
+        "node.conf:9:28: akkaha.host.guest-memory is 2048, which has no unit and is read as bytes (write "
+        + "2048MiB, 2048GiB or 2048B).")]
+    [InlineData(
+        "akkaha.timing.stop-timeout = 1800",
+        "akkaha.timing.stop-timeout is 1800, which has no unit and is read as milliseconds (write 1800ms or 1800s).")]
+    [InlineData(
+        "akkaha.data-directory = data",
+        "akkaha.data-directory is data, which depends on the daemon's working directory")]
+    [InlineData(
+        "akkaha.nodes.pve2.address = \"0.0.0.0:4400\"",
+        "akkaha.nodes.pve2.address is 0.0.0.0, so other nodes cannot reach pve2")]
+    [InlineData("include \"fats.conf\"", "fats.conf does not exist; correct the name")]
+    [InlineData(
+        "fencing { storm-limit = 2 }",
+        "node.conf:9:9: fencing is outside the akkaha section and is ignored; did you mean akkaha.fencing?")]
     public void What_hardly_anybody_means_is_told_and_used_all_the_same(string line, string doubt) => Assert.Contains(Read(Good + line), d => d.Contains(doubt, StringComparison.Ordinal));
 
     [Fact]
     public void Two_nodes_of_one_name_are_told() =>
         Assert.Contains(
-            "node.conf:6:22: akkaha.nodes.pve1.address is '10.0.0.2:4400' here and '10.0.0.1:4400' in line 5: are there two things of the name pve1?",
+            "node.conf:6:22: akkaha.nodes.pve1.address is '10.0.0.2:4400' here and '10.0.0.1:4400' in line 5: "
+            + "is the name pve1 used twice?",
             Assert.Single(Read(Good.Replace("pve2", "pve1", StringComparison.Ordinal))), StringComparison.Ordinal);
 
     [Fact]
     public void They_are_told_where_one_of_them_is_missed() =>
-        Assert.Contains("are there two things of the name pve1?", Assert.Throws<SettingsException>(
+        Assert.Contains("is the name pve1 used twice?", Assert.Throws<SettingsException>(
             () => Read($"{Good.Replace("pve2", "pve1", StringComparison.Ordinal)}akkaha.fencing.nodes.pve2 = []")).Message, StringComparison.Ordinal);
 
     [Fact]

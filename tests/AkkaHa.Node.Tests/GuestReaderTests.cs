@@ -52,7 +52,7 @@ public sealed class GuestReaderTests : IDisposable
     [InlineData("disks { a { storage = x, path = /y, cache = writeback } }", "disks.a.cache is 'writeback'; expected none or directsync")]
     [InlineData("disks { a { storage = x } }", "disks.a.path is missing; expected a text")]
     [InlineData("nics { a { bridge = vmbr0, mac = nomac } }", "nics.a.mac is 'nomac'; expected an address such as 52:54:00:12:34:56")]
-    [InlineData("uuid = 7", "uuid is no UUID")]
+    [InlineData("uuid = 7", "uuid is not a UUID")]
     [InlineData("cpus = 0", "cpus is 0; expected a whole number from 1 to 4096")]
     [InlineData("memory {", "cannot be read")]
     public void What_cannot_be_is_told_with_the_file_and_the_key(string text, string message)

@@ -77,18 +77,28 @@ public sealed class SettingsReaderTests : IDisposable
             {{Good}}
             akkaha.fencing { devices.bmc2 { type = ipmi, {{host}}, user = admin, password-file = /etc/akkaha/bmc2 }, nodes.pve2 = [[bmc2]] }
             """));
-        Assert.Contains("pve1 (device bmc1) and pve2 (device bmc2) have one address for their power, 10.0.1.1", wrong.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "pve1 (device bmc1) and pve2 (device bmc2) have the same fence address, 10.0.1.1",
+            wrong.Message,
+            StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("type = ipmi, host = \"10.0.1.1\", port = 6231, user = admin, password-file = /etc/akkaha/bmc2", null)]
-    [InlineData("type = agent, agent = fence_redfish, parameters { ip = \"10.0.1.1\" }", "have one address")]
+    [InlineData(
+        "type = agent, agent = fence_redfish, parameters { ip = \"10.0.1.1\" }", "have the same fence address")]
     [InlineData("type = agent, agent = fence_apc, parameters { ip = \"10.0.1.9\" }, plugs { pve2 = 4, pve3 = 5 }", null)]
     [InlineData("type = agent, agent = fence_apc, parameters { ip = \"10.0.1.9\" }, plugs { pve2 = 4, pve3 = 04 }", "10.0.1.9 plug 4")]
-    [InlineData("type = agent, agent = fence_ipmilan, parameters { ip = \"10.0.1.9\" }", "have one address")]
-    [InlineData("type = agent, agent = fence_ipmilan, parameters { ip = \"10.0.1.9\" }, plugs { pve2 = 4, pve3 = 5 }", "have one address")]
+    [InlineData(
+        "type = agent, agent = fence_ipmilan, parameters { ip = \"10.0.1.9\" }", "have the same fence address")]
+    [InlineData(
+        "type = agent, agent = fence_ipmilan, parameters { ip = \"10.0.1.9\" }, plugs { pve2 = 4, pve3 = 5 }",
+        "have the same fence address")]
     [InlineData("type = agent, agent = fence_ipmilan, parameters { port_as_ip = 1 }, plugs { pve2 = \"10.0.1.2\", pve3 = \"10.0.1.3\" }", null)]
-    [InlineData("type = agent, agent = fence_ipmilan, parameters { port_as_ip = 1 }, plugs { pve2 = \"10.0.1.1\", pve3 = \"10.0.1.3\" }", "have one address")]
+    [InlineData(
+        "type = agent, agent = fence_ipmilan, parameters { port_as_ip = 1 }, plugs { pve2 = \"10.0.1.1\", "
+        + "pve3 = \"10.0.1.3\" }",
+        "have the same fence address")]
     public void Outlets_and_forwarded_ports_share_an_address_rightly(string device, string? problem)
     {
         var file = $$"""
@@ -111,7 +121,10 @@ public sealed class SettingsReaderTests : IDisposable
               nodes.pve2 = [[bmc2]]
             }
             """);
-        Assert.Contains("have one address for their power, 127.0.0.1", await DeviceFactory.FenceAddressClashAsync(settings), StringComparison.Ordinal);
+        Assert.Contains(
+            "have the same fence address, 127.0.0.1",
+            await DeviceFactory.FenceAddressClashAsync(settings),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -120,7 +133,9 @@ public sealed class SettingsReaderTests : IDisposable
         Assert.Equal("/run/akkaha/api.sock", Read(Good).Api.Socket);
         Assert.Null(Read(Good + "\nakkaha.api.socket = \"\"").Api.Socket);
         Assert.Contains(
-            "akkaha.api.socket is 'api.sock'; expected a path from the root on", Assert.Throws<SettingsException>(() => Read(Good + "\nakkaha.api.socket = api.sock")).Message, StringComparison.Ordinal);
+            "akkaha.api.socket is 'api.sock'; expected an absolute path",
+            Assert.Throws<SettingsException>(
+                () => Read(Good + "\nakkaha.api.socket = api.sock")).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -128,7 +143,10 @@ public sealed class SettingsReaderTests : IDisposable
     {
         Assert.Contains("split-brain", Read(Good).Alerts!.Events);
         var wrong = Assert.Throws<SettingsException>(() => Read($"{Good}\nakkaha.alerts.events = [split-brian]"));
-        Assert.Contains("akkaha.alerts.events names split-brian, which is no kind of event", wrong.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "akkaha.alerts.events contains the unknown event kind split-brian",
+            wrong.Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -198,25 +216,39 @@ public sealed class SettingsReaderTests : IDisposable
     }
 
     [Theory]
-    [InlineData("node = pve1", "node = pve9", "akkaha.node is pve9, which is none of the nodes under akkaha.nodes (pve1, pve2, pve3)")]
+    [InlineData("node = pve1", "node = pve9", "akkaha.node is pve9, which is not in akkaha.nodes (pve1, pve2, pve3)")]
     [InlineData("data-directory = /var/lib/akkaha", "", "akkaha.data-directory is missing; expected a text")]
     [InlineData("10.0.0.1:4400", "10.0.0.1", "akkaha.nodes.pve1.address is '10.0.0.1'; expected HOST:PORT with a port from 1 to 65535")]
     [InlineData("10.0.0.1:4400", "10.0.0.2:4400", "gives pve1 and pve2 the same address 10.0.0.2:4400")]
-    [InlineData("votes = 1", "votes = 0, role = arbiter", "akkaha.nodes.pve2.votes is 0, but the node is an arbiter, which is there to vote")]
+    [InlineData(
+        "votes = 1", "votes = 0, role = arbiter", "akkaha.nodes.pve2.votes is 0, but an arbiter must have a vote")]
     [InlineData("votes = 1", "role = judge", "akkaha.nodes.pve2.role is 'judge'; expected node or arbiter")]
     [InlineData("fencing {", "quorum.resolver = keep-calm\nfencing {", "akkaha.quorum.resolver is 'keep-calm'; expected vote-majority or static-quorum")]
     [InlineData("fencing {", "quorum.resolver = lease-majority\nfencing {", "akkaha.quorum.lease-class must not be empty")]
-    [InlineData("fencing {", "hypervisor.run-directory = run\nfencing {", "akkaha.hypervisor.run-directory is 'run'; expected a path from the root on")]
+    [InlineData(
+        "fencing {",
+        "hypervisor.run-directory = run\nfencing {",
+        "akkaha.hypervisor.run-directory is 'run'; expected an absolute path")]
     [InlineData("votes = 1", "votes = 2", "akkaha.nodes.pve2.votes is 2; expected a whole number from 0 to 1")]
-    [InlineData("[[bmc1], [bmc1, script]]", "[[bmc7]]", "names the device 'bmc7', which is not under akkaha.fencing.devices")]
-    [InlineData("nodes { pve1 = [[", "nodes { pve8 = [[", "akkaha.fencing.nodes.pve8 names a node that is not under akkaha.nodes")]
+    [InlineData(
+        "[[bmc1], [bmc1, script]]", "[[bmc7]]", "names the device 'bmc7', which is not in akkaha.fencing.devices")]
+    [InlineData(
+        "nodes { pve1 = [[",
+        "nodes { pve8 = [[",
+        "akkaha.fencing.nodes.pve8 names a node that is not in akkaha.nodes")]
     [InlineData("type = ipmi", "type = ipmy", "akkaha.fencing.devices.bmc1.type is 'ipmy'; expected ipmi or agent or sbd or ssh or exec or manual")]
     [InlineData("\"10.0.0.1:4400\"", "\"10.0.0.1:4400\", second-address = somewhere", "akkaha.nodes.pve1.second-address is 'somewhere'; expected an address on the second link")]
-    [InlineData("\"10.0.0.1:4400\"", "\"pve1:4400\", second-address = \"10.0.1.1\"", "akkaha.nodes.pve1.address is the name 'pve1'; with a second-address it must be an address")]
+    [InlineData(
+        "\"10.0.0.1:4400\"",
+        "\"pve1:4400\", second-address = \"10.0.1.1\"",
+        "akkaha.nodes.pve1.address is the host name 'pve1'; with a second-address it must be an IP address")]
     [InlineData("\"10.0.0.1:4400\"", "\"10.0.0.1:4400\", second-address = \"10.0.0.1\"", "akkaha.nodes.pve1.second-address is 10.0.0.1; expected another address")]
     [InlineData("fencing {", "network.migration = fast\nfencing {", "akkaha.network.migration is 'fast'; expected cluster, an address of this node, or a network such as 10.0.2.0/24")]
     [InlineData("fencing {", "network.cluster.link-timeout = 3s\nfencing {", "akkaha.network.cluster.link-timeout is not shorter than akkaha.timing.acceptable-pause")]
-    [InlineData("timeout = 7s", "timeout = soon", "akkaha.fencing.devices.bmc1.timeout is wrong; expected a duration such as 500ms or 2s")]
+    [InlineData(
+        "timeout = 7s",
+        "timeout = soon",
+        "akkaha.fencing.devices.bmc1.timeout is invalid; expected a duration such as 500ms or 2s")]
     public void What_is_wrong_is_told_with_the_file_the_key_and_what_was_expected(string right, string wrong, string message)
     {
         var error = Assert.Throws<SettingsException>(() => Read(Good.Replace(right, wrong, StringComparison.Ordinal)));
@@ -290,11 +322,19 @@ public sealed class SettingsReaderTests : IDisposable
     }
 
     [Theory]
-    [InlineData("pdu { type = agent, agent = fence_x, parameters { password = hush } }", "devices.pdu.parameters.password is a secret; write it into a file of mode 0600 and name that under secret-files.password")]
+    [InlineData(
+        "pdu { type = agent, agent = fence_x, parameters { password = hush } }",
+        "devices.pdu.parameters.password is a secret; "
+        + "store it in a file with mode 0600 and set secret-files.password")]
     [InlineData("pdu { type = agent, agent = fence_x, parameters { community = hush } }", "devices.pdu.parameters.community is a secret")]
-    [InlineData("pdu { type = agent, agent = fence_x, plugs { pve9 = 1 } }", "devices.pdu.plugs.pve9 names a node that is not under akkaha.nodes")]
-    [InlineData("poison { type = sbd, disks = [] }", "devices.poison.disks gives 0 disks; expected 1 to 7 different ones")]
-    [InlineData("poison { type = sbd, disks = [/dev/sdx, /dev/sdx] }", "devices.poison.disks gives 2 disks; expected 1 to 7 different ones")]
+    [InlineData(
+        "pdu { type = agent, agent = fence_x, plugs { pve9 = 1 } }",
+        "devices.pdu.plugs.pve9 names a node that is not in akkaha.nodes")]
+    [InlineData(
+        "poison { type = sbd, disks = [] }", "devices.poison.disks lists 0 disks; expected 1 to 7 distinct disks")]
+    [InlineData(
+        "poison { type = sbd, disks = [/dev/sdx, /dev/sdx] }",
+        "devices.poison.disks lists 2 disks; expected 1 to 7 distinct disks")]
     [InlineData("shell { type = ssh }", "devices.shell.key-file is missing; expected a text")]
     [InlineData("own { type = exec, command = [] }", "devices.own.command is empty; expected a program and its arguments")]
     [InlineData("own { type = exec, command = [a], proves-off = on, has-status = off }", "devices.own.proves-off is on, but has-status is off")]
@@ -325,9 +365,14 @@ public sealed class SettingsReaderTests : IDisposable
     [InlineData("timing { stable-after = 300ms, gossip-interval = 50ms }", "akkaha.timing.stable-after is 0.3 s; expected at least 0.4 s")]
     [InlineData("timing.stable-after = 1s", "akkaha.timing.freeze-tolerance is 2 s; heartbeat-interval + acceptable-pause + stable-after = 3.5 s, expected at least freeze-tolerance + 2 s = 4 s")]
     [InlineData("timing.quorum-timeout = 4s", "akkaha.timing.quorum-timeout is 4 s; expected more than heartbeat-interval + acceptable-pause + stable-after = 4.5 s")]
-    [InlineData("lease.node-ttl = 6s", "akkaha.lease.node-ttl does not fit: node-ttl is 6 s; expected at least 3 · renew + round-timeout = 7 s")]
+    [InlineData(
+        "lease.node-ttl = 6s",
+        "akkaha.lease.node-ttl is invalid: node-ttl is 6 s; expected at least 3 · renew + round-timeout = 7 s")]
     [InlineData("lease { renew = 500ms, round-timeout = 500ms, node-ttl = 2500ms }", "akkaha.lease.node-ttl is 2.5 s; expected at least timing.freeze-tolerance + renew + round-timeout = 3 s")]
-    [InlineData("watchdog { device = /dev/watchdog, timeout = 2s }", "akkaha.watchdog.timeout is 2 s and it is fed every 0.4 s; expected at least timing.freeze-tolerance = 2 s after a feeding")]
+    [InlineData(
+        "watchdog { device = /dev/watchdog, timeout = 2s }",
+        "akkaha.watchdog.timeout is 2 s and it is fed every 0.4 s; expected at least timing.freeze-tolerance = 2 s "
+        + "after each keepalive")]
     public void Times_that_do_not_fit_together_are_refused_with_the_keys_and_both_values(string setting, string message) =>
         Assert.Contains(message, Assert.Throws<SettingsException>(() => Read($"{Good}\nakkaha.{setting}")).Message, StringComparison.Ordinal);
 
@@ -401,12 +446,22 @@ public sealed class SettingsReaderTests : IDisposable
     }
 
     [Theory]
-    [InlineData("s { type = nfs, path = /mnt/vm, shared = off }", "storage.s.shared does not fit the type: The storage 's' is of type nfs, which is always shared")]
+    [InlineData(
+        "s { type = nfs, path = /mnt/vm, shared = off }",
+        "storage.s.shared conflicts with the type: The storage 's' is of type nfs, which is always shared")]
     [InlineData("s { type = floppy, path = /a }", "storage.s.type is 'floppy'; expected rbd or nfs")]
-    [InlineData("s { type = rbd, path = /a, records-in = n }", "storage.s.records-in is 'n', which is no storage here")]
-    [InlineData("s { type = rbd, path = /a, records-in = s }", "storage.s.records-in is 's', which has no files that all nodes see")]
-    [InlineData("s { type = rbd, path = /a, records-in = n }, n { type = nfs, path = /mnt/vm, nodes = [pve1] }", "storage.s.records-in is 'n', which not all of its nodes have")]
-    [InlineData("s { type = nfs, path = /a, records-in = n }, n { type = nfs, path = /mnt/vm }", "storage.s.records-in is 'n', and this storage keeps its records itself")]
+    [InlineData(
+        "s { type = rbd, path = /a, records-in = n }",
+        "storage.s.records-in is 'n', which is not a configured storage")]
+    [InlineData(
+        "s { type = rbd, path = /a, records-in = s }",
+        "storage.s.records-in is 's', which is not shared file storage")]
+    [InlineData(
+        "s { type = rbd, path = /a, records-in = n }, n { type = nfs, path = /mnt/vm, nodes = [pve1] }",
+        "storage.s.records-in is 'n', which is not available on all of this storage's nodes")]
+    [InlineData(
+        "s { type = nfs, path = /a, records-in = n }, n { type = nfs, path = /mnt/vm }",
+        "storage.s.records-in is 'n', but this storage keeps its own owner records")]
     [InlineData("s { type = rbd }", "storage.s.pool is missing")]
     [InlineData("s { type = rbd, path = /a, user = vm }", "storage.s.pool is missing")]
     [InlineData("s { type = rbd, pool = a/b }", "storage.s.pool must not contain '/'")]
@@ -415,8 +470,9 @@ public sealed class SettingsReaderTests : IDisposable
     [InlineData("s { type = iscsi, portal = san }", "storage.s.target is missing")]
     [InlineData("s { type = iscsi, portal = san, target = t, user = u }", "storage.s.password-file is missing")]
     [InlineData("s { type = iscsi, portal = san, target = t, path = /a }", "storage.s.path is for a target that")]
-    [InlineData("s { type = dir, path = disks }", "expected a path from the root on")]
-    [InlineData("s { type = dir, path = /a, nodes = [pve9] }", "names pve9, which is none of the nodes under akkaha.nodes (pve1, pve2, pve3)")]
+    [InlineData("s { type = dir, path = disks }", "expected an absolute path")]
+    [InlineData(
+        "s { type = dir, path = /a, nodes = [pve9] }", "names pve9, which is not in akkaha.nodes (pve1, pve2, pve3)")]
     public void A_storage_that_cannot_be_is_refused(string storage, string reason) =>
         Assert.Contains(reason, Assert.Throws<SettingsException>(() => Read($"{Good}\nakkaha.storage {{ {storage} }}")).Message, StringComparison.Ordinal);
 

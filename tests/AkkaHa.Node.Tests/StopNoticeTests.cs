@@ -11,7 +11,11 @@ public sealed class StopNoticeTests
     public void Whoever_stops_a_daemon_while_guests_live_is_told_what_follows_and_how_to_avoid_it()
     {
         var text = Notice(_guests);
-        Assert.Contains("vm:100, web run on. If it is not back within 10 s, the node is fenced, and after 15 s its watchdog resets it", text, StringComparison.Ordinal);
+        Assert.Contains(
+            "vm:100, web will keep running. If it is not back within 10 s, the node is fenced, "
+            + "and after 15 s its watchdog resets it",
+            text,
+            StringComparison.Ordinal);
         Assert.Contains("'akkaha maintenance pve1 --enable'", text, StringComparison.Ordinal);
         Assert.Contains("'akkaha disarm'", text, StringComparison.Ordinal);
     }
@@ -33,14 +37,18 @@ public sealed class StopNoticeTests
 
     [Fact]
     public void Where_it_cannot_be_told_whether_a_guest_runs_the_notice_says_why_and_what_follows() => Assert.StartsWith(
-        "pve1: its daemon is being stopped, and it cannot be told whether a guest runs here: 'guest status vm-100' ended with 1. If it is not back within 10 s, the node is fenced.",
+        "pve1: its daemon is stopping, and cannot determine whether guests are running here: "
+        + "'guest status vm-100' ended with 1. If it is not back within 10 s, the node is fenced.",
         StopNotice.OfDoubt(_pve1, "'guest status vm-100' ended with 1.", TimeSpan.FromSeconds(10)), StringComparison.Ordinal);
 
     [Fact]
     public void Who_stops_the_last_vote_of_a_majority_is_told_whose_guests_end_with_it()
     {
         Assert.Null(StopNotice.OfOthers(_pve1, [], TimeSpan.FromSeconds(10)));
-        Assert.Contains("the guests on pve2, pve3 end when their leases do, within 10 s", StopNotice.OfOthers(_pve1, [new("pve3"), new("pve2")], TimeSpan.FromSeconds(10)), StringComparison.Ordinal);
+        Assert.Contains(
+            "the guests on pve2, pve3 are killed when their leases expire, within 10 s",
+            StopNotice.OfOthers(_pve1, [new("pve3"), new("pve2")], TimeSpan.FromSeconds(10)),
+            StringComparison.Ordinal);
     }
 
     private static string? Notice(RunningGuest[] guests, bool isDisarmed = false) =>

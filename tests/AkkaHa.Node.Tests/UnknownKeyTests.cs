@@ -12,20 +12,31 @@ public sealed class UnknownKeyTests
         """ + "\n";
 
     [Theory]
-    [InlineData("fencng { devices {} }", "node.conf:5:8: akkaha.fencng is no setting; did you mean akkaha.fencing?")]
-    [InlineData("Fencing { devices {} }", "akkaha.Fencing is no setting; did you mean akkaha.fencing?")]
-    [InlineData("host.guest-memroy = 2GiB", "node.conf:5:21: akkaha.host.guest-memroy is no setting; did you mean akkaha.host.guest-memory?")]
+    [InlineData(
+        "fencng { devices {} }", "node.conf:5:8: akkaha.fencng is not a setting; did you mean akkaha.fencing?")]
+    [InlineData("Fencing { devices {} }", "akkaha.Fencing is not a setting; did you mean akkaha.fencing?")]
+    [InlineData(
+        "host.guest-memroy = 2GiB",
+        "node.conf:5:21: akkaha.host.guest-memroy is not a setting; did you mean akkaha.host.guest-memory?")]
     [InlineData("host.guest_memory = 2GiB", "did you mean akkaha.host.guest-memory?")]
     [InlineData("tsl { certificate = a }", "did you mean akkaha.tls?")]
-    [InlineData("quorom-timeout = 30s", "akkaha.quorom-timeout is no setting; did you mean akkaha.timing.quorum-timeout?")]
-    [InlineData("nodes.pve1.colour = red", "akkaha.nodes.pve1.colour is no setting; expected address, after-fence, role, second-address, votes there.")]
+    [InlineData(
+        "quorom-timeout = 30s", "akkaha.quorom-timeout is not a setting; did you mean akkaha.timing.quorum-timeout?")]
+    [InlineData(
+        "nodes.pve1.colour = red",
+        "akkaha.nodes.pve1.colour is not a setting; expected address, after-fence, role, "
+        + "second-address, votes there.")]
     [InlineData("nodes.pve1.vote = 1", "did you mean akkaha.nodes.pve1.votes?")]
     [InlineData("storage.vm { type = dir, path = /a, mountpoint = /a }", "did you mean akkaha.storage.vm.mount-point?")]
     [InlineData("fencing.devices.a { type = exec, command = [a], prove-off = on }", "did you mean akkaha.fencing.devices.a.proves-off?")]
     [InlineData("hypervisor.qemu.acelerator = kvm", "did you mean akkaha.hypervisor.qemu.accelerator?")]
     [InlineData("wachdog = null", "did you mean akkaha.watchdog?")]
-    [InlineData("data-directory = null\ndata-directry = /a", "akkaha.data-directory is missing; expected a text. Is it what node.conf:6:17 calls data-directry?")]
-    [InlineData("quorum { resolver = lease-majority, lease-class = sql, lease { conection-string = a } }", "akkaha.quorum.lease.conection-string is nothing that the lease sql takes")]
+    [InlineData(
+        "data-directory = null\ndata-directry = /a",
+        "akkaha.data-directory is missing; expected a text. Is data-directry at node.conf:6:17 a typo?")]
+    [InlineData(
+        "quorum { resolver = lease-majority, lease-class = sql, lease { conection-string = a } }",
+        "akkaha.quorum.lease.conection-string is not a setting of the lease sql")]
     public void A_key_that_nobody_reads_is_refused_with_its_line_and_what_was_meant(string setting, string message) =>
         Assert.Contains(message, Refusal($"{Good}{setting}\n}}"), StringComparison.Ordinal);
 
@@ -37,7 +48,8 @@ public sealed class UnknownKeyTests
     [InlineData("akkha { fencing.storm-limit = 2 }")]
     [InlineData("AkkaHa { fencing.storm-limit = 2 }")]
     public void So_is_the_name_of_the_whole(string section) =>
-        Assert.Contains("is no setting; did you mean akkaha?", Refusal($"{Good}}}\n{section}"), StringComparison.Ordinal);
+        Assert.Contains(
+            "is not a setting; did you mean akkaha?", Refusal($"{Good}}}\n{section}"), StringComparison.Ordinal);
 
     [Fact]
     public void What_a_file_refers_to_is_its_own()

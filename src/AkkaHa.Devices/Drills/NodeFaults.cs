@@ -34,12 +34,12 @@ public sealed class NodeFaults(IReadOnlyCollection<string> peers, IToolRunner to
         }
         catch (SocketException e)
         {
-            return $"the address of another node is not known here: {e.Message}";
+            return $"cannot resolve the address of another node: {e.Message}";
         }
 
         // In a lab all nodes can share one host: its kernel would cut all of them off from each other.
         if (Array.Find(addresses, a => IPAddress.IsLoopback(a) || Interfaces.With(a) is not null) is { } own)
-            return $"{own} is the address of another node and of this host: it cannot be cut off from itself";
+            return $"{own} is the address of both this host and another node, so they cannot be partitioned";
         return await Run(new ToolCommand("nft", ["-f", "-"], ToolTimeout) { Input = Rules(addresses, lasts) }).ConfigureAwait(false);
     }
 

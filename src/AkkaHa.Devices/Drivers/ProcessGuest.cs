@@ -40,9 +40,22 @@ internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess proc
     /// <param name="definition">What was to be started.</param>
     /// <param name="ask">Asks what the guest does now.</param>
     public async Task<StartOutcome> StartedAgainAsync(VmDefinition definition, Func<Task<RunState>> ask) =>
-        uuid != definition.Uuid ? new StartOutcome(StartVerdict.Failed, $"{definition.Id} was not started: a guest of that name runs here with another identity ({uuid}, expected {definition.Uuid}).", Report(RunState.Unknown))
-        : KillSent ? new StartOutcome(StartVerdict.Failed, $"{definition.Id} was not started: its process {process.Id} was killed and is still there; its storage may hang.", Report(RunState.Unknown))
-        : new StartOutcome(StartVerdict.AlreadyRunning, $"{definition.Id} already lives here (process {process.Id}).", Report(await ask().ConfigureAwait(false)));
+        uuid != definition.Uuid
+            ? new StartOutcome(
+                StartVerdict.Failed,
+                $"{definition.Id} was not started: a guest with the same name but a different UUID is running here "
+                + $"({uuid}, expected {definition.Uuid}).",
+                Report(RunState.Unknown))
+        : KillSent
+            ? new StartOutcome(
+                StartVerdict.Failed,
+                $"{definition.Id} was not started: its process {process.Id} was killed but has not exited; "
+                + "its storage may be hung.",
+                Report(RunState.Unknown))
+        : new StartOutcome(
+            StartVerdict.AlreadyRunning,
+            $"{definition.Id} is already active here (process {process.Id}).",
+            Report(await ask().ConfigureAwait(false)));
 
     /// <summary>Presses the power button until the guest has ended or its time is over.</summary>
     /// <param name="timeout">The guest's time.</param>

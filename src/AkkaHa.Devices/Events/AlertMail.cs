@@ -45,7 +45,7 @@ public sealed class AlertMail(string recipients, IReadOnlySet<string> kinds, Tim
 
         {happened.Text}
 
-        {happened.At.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC, on {node}. How things stand now: akkaha status
+        {happened.At.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC, on {node}. Current status: akkaha status
 
         """);
 }

@@ -116,7 +116,9 @@ public sealed class PowerOwners
         lock (_lock)
         {
             return Agreement.CrossedWith(_told, self, node) is { } crossed
-                ? $"the file of {self} reaches {node} where other nodes reach {crossed}: addresses under akkaha.fencing are exchanged in one of the files. {self} does not switch {node} before they agree: akkaha fence test {node}"
+                ? $"{self} has the fence address for {node} that other nodes have for {crossed}: "
+                    + "addresses in akkaha.fencing are swapped in one configuration file. "
+                    + $"{self} will not power {node} on or off until they match. Run: akkaha fence test {node}"
                 : null;
         }
     }
@@ -161,13 +163,16 @@ public sealed class PowerOwners
 
     private string? Foreign(NodeName node, IFenceDevice device, SystemUuid told) =>
         (device.ExpectedUuid ?? Machines.GetValueOrDefault(node))?.IsSameMachine(told) != true && Machines.Where(n => n.Key != node && n.Value.IsSameMachine(told)).Select(n => n.Key).ToList() is [var other]
-            ? $"{device.Kind} device '{device.Name}' switches {other}, not {node}, by the UUIDs that it and {other} tell: their cables or addresses are crossed. It is not used for {node} before that is mended."
+            ? $"{device.Kind} device '{device.Name}' controls {other}, not {node}, according to the UUIDs reported by "
+                + $"the device and {other}: their cables or addresses are crossed. "
+                + $"It is not used for {node} until this is fixed."
             : null;
 
     // An offline node with the same UUID may be one whose machine this node has got.
     private string? Strange(NodeName node, IFenceDevice device, SystemUuid told) =>
         Expected(node, device, Machines.Keys.Where(other => _logged.GetValueOrDefault(other)?.Condition != NodeCondition.Offline)) is { } expected && !expected.IsSameMachine(told)
-            ? $"{device.Kind} device '{device.Name}' calls its machine {told}, and {node} calls itself {expected}: it may switch another machine. Look which one it is; if it is {node}, "
-                + $"say so with akkaha.fencing.devices.{device.Name}.uuid = {told}."
+            ? $"{device.Kind} device '{device.Name}' reports the UUID {told}, but {node} reports {expected}: "
+                + "the device may control another host. Check which host it controls; "
+                + $"if it is {node}, set akkaha.fencing.devices.{device.Name}.uuid = {told}."
             : null;
 }

@@ -60,10 +60,15 @@ internal sealed class PowerSwitch(
         var detail = (answer.Taken, reading.State) switch
         {
             (false, _) => answer.Detail,
-            (true, PowerState.Unknown) => $"{node}: the {device.Kind} device '{device.Name}' took the order '{word}', but its state could not be read back "
+            (true, PowerState.Unknown) =>
+                $"{node}: the {device.Kind} device '{device.Name}' accepted the command '{word}', "
+                + "but its state could not be read back "
                 + FormattableString.Invariant($"within {elapsed.TotalSeconds:0.0} s: ") + reading.Detail,
-            _ => $"{node}: the {device.Kind} device '{device.Name}' answered OK to '{word}', but the state it reads is still {reading.State.ToString().ToLowerInvariant()} "
-                + FormattableString.Invariant($"after {elapsed.TotalSeconds:0.0} s. Look at the device itself; it cannot be relied on."),
+            _ =>
+                $"{node}: the {device.Kind} device '{device.Name}' accepted the command '{word}', "
+                + $"but still reports {reading.State.ToString().ToLowerInvariant()} "
+                + FormattableString.Invariant(
+                    $"after {elapsed.TotalSeconds:0.0} s. Check the device; it is unreliable."),
         };
         return new FenceOutcome(wanted, FenceVerdict.Failed, false, detail, elapsed) { IsOn = reading.State == PowerState.On };
     }

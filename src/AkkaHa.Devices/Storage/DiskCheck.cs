@@ -35,7 +35,7 @@ public sealed class DiskCheck(IToolRunner tools, TimeSpan timeout) : IDiskCheck
     private async Task<string> LookAsync(DiskDefinition disk)
     {
         if (disk.Format == DiskFormat.Raw)
-            return "is raw: only the file systems on it can tell; have the guest check them";
+            return "is raw and cannot be checked here; run a file system check in the guest";
         try
         {
             var format = disk.Format == DiskFormat.Vmdk ? "vmdk" : "qcow2";
@@ -50,9 +50,9 @@ public sealed class DiskCheck(IToolRunner tools, TimeSpan timeout) : IDiskCheck
                 { Succeeded: true } => "has no errors",
                 // On NFS a running guest may hold no lock.
                 { Exit.Code: Corrupt } when NfsMount.Of(disk.Path) is not null =>
-                    $"is DAMAGED or in use; type 'qemu-img check -f {format} {disk.Path}' once the guest is stopped",
+                    $"is DAMAGED or in use; run 'qemu-img check -f {format} {disk.Path}' once the guest is stopped",
                 { Exit.Code: Corrupt } => "is DAMAGED; restore it from a backup, or try 'qemu-img check -r all' on a copy while the guest is stopped",
-                { Exit.Code: Leaks } => "has lost some space and is sound otherwise",
+                { Exit.Code: Leaks } => "has leaked clusters but no corruption",
                 _ => $"could not be checked: {result.LastWords}",
             };
         }
@@ -63,7 +63,8 @@ public sealed class DiskCheck(IToolRunner tools, TimeSpan timeout) : IDiskCheck
     }
 
     private static string InUse(string path, string format) =>
-        $"is written by a running guest, beside which no check tells the truth; type 'qemu-img check -f {format} {path}' once the guest is stopped";
+        "is in use by a running guest and cannot be checked reliably; "
+        + $"run 'qemu-img check -f {format} {path}' once the guest is stopped";
 
     // Without --force-share, qemu-img does not open what is locked for writing, and asks "Is another process using the image?".
     private async Task<bool> IsWrittenAsync(string path, string format)

@@ -73,9 +73,11 @@ public sealed class DiskOwnership(Boot self, IEnumerable<StorageDefinition> stor
         foreach (var disk in definition.Disks.Where(disk => _records.ContainsKey(disk.Storage)))
         {
             if ((await _records[disk.Storage].ReadDeviceAsync(disk, cancellationToken).ConfigureAwait(false)).Find(record => record.Guest != definition.Id) is { } other)
-                return $"on {self.Node} its disk {disk.Path} is the device that {other.Guest} had as {other.Disk} on {other.Owner.Node}. Name its disks by paths in /dev/disk/by-id.";
+                return $"on {self.Node} its disk {disk.Path} is the device that {other.Guest} used as {other.Disk} on "
+                    + $"{other.Owner.Node}. Use /dev/disk/by-id paths for its disks.";
             if (disk.IsWritten && (await _records[disk.Storage].ReadDiskAsync(disk, cancellationToken).ConfigureAwait(false)).Find(record => record.Guest != definition.Id && isCurrent(record)) is { } owner)
-                return $"on {self.Node} its disk {disk.Path} is {owner.Disk}, the disk of {owner.Guest}. Make that path lead to the disk that {definition.Id} runs with, then migrate it again.";
+                return $"on {self.Node} its disk {disk.Path} is {owner.Disk}, the disk of {owner.Guest}. "
+                    + $"Point that path to the disk that {definition.Id} is using, then migrate it again.";
         }
 
         return null;

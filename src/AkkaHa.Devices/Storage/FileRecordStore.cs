@@ -38,7 +38,7 @@ internal sealed class FileRecordStore(StorageDefinition storage) : IRecordStore
         if (Mounts.Problem(storage) is { } problem)
             throw new IOException(problem);
         if (!Directory.Exists(storage.Path))
-            throw new IOException($"{storage.Path} is not there; is the storage mounted?");
+            throw new IOException($"{storage.Path} does not exist; is the storage mounted?");
         try
         {
             Replace(name, update);

@@ -96,7 +96,10 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
             : found.Guest == id || isVoid(found) ? null
             : new OwnershipOutcome(
                 OwnershipVerdict.Held,
-                $"its disk {disk.Path}{(found.Disk == disk.Path ? "" : $", which is {found.Disk},")} belongs to {found.Guest}, which was started with it on {found.Owner.Node} and may still run, says {path}", found);
+                $"its disk {disk.Path}{(found.Disk == disk.Path ? "" : $", which is {found.Disk},")} belongs to "
+                + $"{found.Guest}, which was started with it on {found.Owner.Node} and may still run, "
+                + $"according to {path}",
+                found);
     }
 
     private async Task<OwnershipOutcome> TakeAsync(
@@ -121,7 +124,8 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or TimeoutException or Win32Exception)
         {
             return new OwnershipOutcome(OwnershipVerdict.Unreachable,
-                $"The ownership record of {id} on storage '{storage.Name}' ({storage.Ceph?.PoolSpec ?? storage.Path}) cannot be taken for {wanted.Owner.Node}: {e.Message}");
+                $"The owner record of {id} on storage '{storage.Name}' ({storage.Ceph?.PoolSpec ?? storage.Path}) "
+                + $"cannot be acquired for {wanted.Owner.Node}: {e.Message}");
         }
     }
 
@@ -158,14 +162,22 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
 
     private static OwnershipOutcome Foreign(ResourceId id, string path, OwnershipRecord found) => new(
         OwnershipVerdict.Newer,
-        $"{id} cannot have its disk {found.Disk}: another AkkaHa cluster ({found.Cluster}) has started {found.Guest} with it on its node {found.Owner.Node}, says {path}. "
-        + "Two guests would write one disk. Stop and remove that one there first. Only then remove the record by hand, and start this one again.", found);
+        $"{id} cannot use its disk {found.Disk}: another AkkaHa cluster ({found.Cluster}) has started {found.Guest} "
+        + $"with it on its node {found.Owner.Node}, according to {path}. Two guests would write to one disk. "
+        + "Stop and remove the guest in that cluster first. "
+        + "Only then delete the owner record and start this guest again.",
+        found);
 
     private OwnershipOutcome Newer(ResourceId id, OwnershipRecord wanted, string path, OwnershipRecord found) => new(
         OwnershipVerdict.Newer,
-        $"{(found.Guest is { } guest && guest != id ? $"its disk {found.Disk} belongs to {guest} on" : $"{id} belongs to")} {found.Owner.Node} by a newer command ({found.Token}) "
-        + $"than this one ({wanted.Token}), says {path} on storage '{storage.Name}'. "
-        + $"It may run there: see that {found.Owner.Node} is off, or that it runs nothing. Only then, and if the record is of another cluster or of a state that is gone, remove the record by hand.", found);
+        (found.Guest is { } guest && guest != id
+            ? $"its disk {found.Disk} belongs to {guest} on"
+            : $"{id} belongs to")
+        + $" {found.Owner.Node} by a newer command ({found.Token}) than this one ({wanted.Token}), "
+        + $"according to {path} on storage '{storage.Name}'. It may be running there: "
+        + $"make sure that {found.Owner.Node} is off or runs no guests. Only then, and only if the owner record "
+        + "comes from another cluster or a discarded cluster state, delete it.",
+        found);
 
     private OwnershipRecord? Read(string name) => Parse(name, _store.Read(name));
 
@@ -177,7 +189,10 @@ public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, T
         }
         catch (FormatException e)
         {
-            throw new IOException($"{_store.Describe(name)} holds {e.Message}; it does not say where the VM may run: remove it by hand only after every node that could run it is off, or is seen not to run it", e);
+            throw new IOException(
+                $"{_store.Describe(name)} holds {e.Message}; the guest's owner is unknown. Delete the record only "
+                + "after checking that every node that could run the guest is off or is not running it",
+                e);
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Devices.Storage.Iscsi;
@@ -26,12 +27,16 @@ public static class StorageLook
         if (storage.Type == StorageType.Rbd)
             return null;
         if (Mounts.Problem(storage) is { } problem)
-            return $"The storage {storage.Name} is not there: {problem}.";
+            return $"The storage {storage.Name} is unavailable: {problem}.";
         // In a process of its own: a mount that hangs holds whoever looks at it.
         var look = await tools.RunAsync(new ToolCommand("sh", ["-c", "[ -e \"$1\" ]", "storage-look", storage.Path], Deadline)).ConfigureAwait(false);
         return look.Succeeded ? null
-            : look.TimedOut ? FormattableString.Invariant($"The storage {storage.Name} does not answer: {storage.Path} hangs for more than {Deadline.TotalSeconds:0} s.")
-            : $"The storage {storage.Name} is not there: {storage.Path} does not exist on this node.";
+            : look.TimedOut
+                ? string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"The storage {storage.Name} is not responding: "
+                    + $"{storage.Path} timed out after {Deadline.TotalSeconds:0} s.")
+            : $"The storage {storage.Name} is unavailable: {storage.Path} does not exist on this node.";
     }
 
     private static async Task<string?> ProblemAsync(IStorageProbe probe)

@@ -103,7 +103,10 @@ public sealed class StorageProbe(StorageDefinition storage, NodeName node, ITool
             return probe;
         return result.Output.StartsWith(record, StringComparison.Ordinal)
             ? WithSpace(probe, result.Output[record.Length..])
-            : new ProbeResult(false, result.Elapsed, $"{storage.Name}: what is read back from {File} is not what was written");
+            : new ProbeResult(
+                false,
+                result.Elapsed,
+                $"{storage.Name}: the data read back from {File} differs from the data written");
     }
 
     private string Advice(ToolResult failed) =>

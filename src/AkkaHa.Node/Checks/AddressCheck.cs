@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Devices.Host;
@@ -17,25 +18,38 @@ internal static class AddressCheck
             var key = $"akkaha.nodes.{node.Name}.address";
             if (await Resolve(node.Host).ConfigureAwait(false) is not { } address)
             {
-                problems.Add($"{key} is {node.Host}, which has no address here. Enter it in /etc/hosts or the DNS, or write the address itself.");
+                problems.Add(
+                    $"{key} is {node.Host}, which does not resolve on this host. Add it to /etc/hosts or DNS, "
+                    + "or use an IP address.");
                 continue;
             }
 
             if (!places.TryAdd(new IPEndPoint(address, node.Port), node))
-                problems.Add($"{key} is {node.Host}, which is {address} like that of {places[new IPEndPoint(address, node.Port)].Name}.");
+                problems.Add(
+                    $"{key} is {node.Host}, which resolves to {address}, "
+                    + $"the address of {places[new IPEndPoint(address, node.Port)].Name}.");
             if (node.Name == settings.Node && !CanListen(address, 0))
-                problems.Add($"{key} is {node.Host}, which is no address of this host, so {node.Name} cannot listen there. Is akkaha.node the name of this node?");
+                problems.Add(
+                    $"{key} is {node.Host}, which is not an address of this host, so {node.Name} cannot listen there. "
+                    + "Is akkaha.node the name of this node?");
             else if (node.Name == settings.Node && !CanListen(address, node.Port) && !DaemonLock.IsHeld(settings.DataDirectory))
-                problems.Add(FormattableString.Invariant($"{key} is {node.Host}:{node.Port}, but another program listens there, or this user may not. End it, or take another port for all nodes."));
+                problems.Add(string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{key} is {node.Host}:{node.Port}, but the port is in use or this user may not bind it. "
+                    + $"Stop the program that uses it, or change the port on all nodes."));
         }
 
         if (settings.Self.SecondAddress is { } second && !CanListen(second, 0))
-            problems.Add($"akkaha.nodes.{settings.Node}.second-address is {second}, which no interface of this host has: there would be one link. Bring it up, or correct the address.");
+            problems.Add(
+                $"akkaha.nodes.{settings.Node}.second-address is {second}, but no interface of this host has that "
+                + "address, which leaves only one link. Bring the interface up, or correct the address.");
 
         // Debian enters a host's own name as 127.0.1.1.
         var own = places.FirstOrDefault(p => p.Value.Name == settings.Node).Key?.Address;
         if (own is not null && IPAddress.IsLoopback(own) && places.Keys.Any(p => !IPAddress.IsLoopback(p.Address)))
-            problems.Add($"akkaha.nodes.{settings.Node}.address is {settings.Self.Host}, which is {own} on this host: no other node reaches that. Write the address by which they do.");
+            problems.Add(
+                $"akkaha.nodes.{settings.Node}.address is {settings.Self.Host}, which resolves to {own} on this host. "
+                + "Use an address that the other nodes can reach.");
         return problems;
     }
 

@@ -14,16 +14,20 @@ internal static class ApiCheck
         if (api.Socket is { } socket)
         {
             if (LocalSocket.Problem(socket, api.Group) is { } problem)
-                yield return $"akkaha.api.socket is {socket}, which cannot be served: {problem}.";
-            else if (FolderCheck.Problem("The folder of akkaha.api.socket", Path.GetDirectoryName(socket)!) is { } folder)
+                yield return $"akkaha.api.socket is {socket}, which cannot be used: {problem}.";
+            else if (FolderCheck.Problem(
+                "The directory of akkaha.api.socket", Path.GetDirectoryName(socket)!) is { } folder)
                 yield return folder;
             else if (!isRunning && LocalSocket.Refusal(socket) is null)
-                yield return $"akkaha.api.socket is {socket}, where another daemon listens. Give each node of this host a socket of its own.";
+                yield return $"akkaha.api.socket is {socket}, which another daemon is using. "
+                    + "Give each node on this host its own socket.";
         }
 
         if (api.Listen is { } listen && !AddressCheck.CanListen(listen.Address, 0))
-            yield return $"akkaha.api.listen is {listen}, which is no address of this host. Take one of its own, or 0.0.0.0 for all of them.";
+            yield return $"akkaha.api.listen is {listen}, which is not an address of this host. "
+                + "Use a local address, or 0.0.0.0 for all addresses.";
         else if (api.Listen is { } taken && !isRunning && !AddressCheck.CanListen(taken.Address, taken.Port))
-            yield return $"akkaha.api.listen is {taken}, but another program listens there, or this user may not. End it, or take another port.";
+            yield return $"akkaha.api.listen is {taken}, but the port is in use or this user may not bind it. "
+                + "Stop the program that uses it, or choose another port.";
     }
 }

@@ -41,12 +41,19 @@ internal sealed class CertificateCheck(NodeSettings settings, TimeProvider time)
             try
             {
                 using var certificate = X509CertificateLoader.LoadCertificateFromFile(file);
-                if (CertificateTerm.Warning($"The certificate for migrations {file}", certificate.NotBefore, certificate.NotAfter, time.GetUtcNow(), "Replace it, or no guest moves while it runs.") is { } warning)
+                if (CertificateTerm.Warning(
+                    $"The migration certificate {file}",
+                    certificate.NotBefore,
+                    certificate.NotAfter,
+                    time.GetUtcNow(),
+                    "Replace it, or live migration will fail.") is { } warning)
                     warnings.Add(warning);
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
             {
-                faults.Add($"akkaha.hypervisor.migration.tls: {file} cannot be used, so no guest can move while it runs: {e.Message}");
+                faults.Add(
+                    $"akkaha.hypervisor.migration.tls: {file} cannot be used, "
+                    + $"so live migration will fail: {e.Message}");
             }
         }
 

@@ -10,7 +10,7 @@ internal static class FolderCheck
         while (!Path.Exists(existing) && Path.GetDirectoryName(existing) is { } above)
             existing = above;
         if (File.Exists(existing))
-            return $"{key} is {folder}, but {existing} is a file; expected a folder.";
+            return $"{key} is {folder}, but {existing} is a file; expected a directory.";
         try
         {
             using var probe = new FileStream(
@@ -19,7 +19,7 @@ internal static class FolderCheck
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return $"{key} is {folder}, but nothing can be written in {existing}: {e.Message}";
+            return $"{key} is {folder}, but {existing} is not writable: {e.Message}";
         }
     }
 }

@@ -86,7 +86,8 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
 
     private string? MissingWatchdog() =>
         settings.Watchdog.Device is { } device && !device.StartsWith(Watchdogs.EmulatedPrefix, StringComparison.Ordinal) && !File.Exists(device)
-            ? $"akkaha.watchdog.device is {device}, which this host does not have. Load the driver of its hardware, or 'modprobe softdog'."
+            ? $"akkaha.watchdog.device is {device}, which does not exist on this host. "
+                + "Load the hardware watchdog driver, or run 'modprobe softdog'."
             : null;
 
     private async Task<string?> WatchdogAsync()
@@ -96,7 +97,8 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
         if (settings.Watchdog.Device is { } own)
         {
             return await devices.HasFeederAsync(settings).ConfigureAwait(false) || WatchdogFacts.HolderOf(own) is not { } holder ? null
-                : $"akkaha.watchdog.device is {own}, which another program has ({holder}). Name another watchdog, or take it from that program (for systemd: RuntimeWatchdogSec=off).";
+                : $"akkaha.watchdog.device is {own}, which another program is using ({holder}). Choose another "
+                    + "watchdog, or make that program release it (for systemd: RuntimeWatchdogSec=off).";
         }
 
         try
@@ -119,14 +121,15 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
         uses.InsertRange(0, hypervisor.Types.Select(type => ("akkaha.hypervisor", ProgramOf(type))));
         uses.AddRange(settings.HealthCommands.Select(c => ($"akkaha.health.commands.{c.Key}", (string?)c.Value[0])));
         if (hypervisor.Has("exec") || hypervisor.Has("ocf"))
-            uses.Add(("akkaha.hypervisor (to end all of a start that fails)", StartKeeper.Interpreter));
+            uses.Add(("akkaha.hypervisor (to clean up after a failed start)", StartKeeper.Interpreter));
         if (settings.Self.SecondAddress is not null)
             uses.Add(("akkaha.nodes (second-address)", "ip"));
         return uses.Where(u => u.Program is not null && ToolPath.Find(u.Program) is null).Select(u => $"{u.Key} needs {u.Program}. {new ToolMissingException(u.Program!, ToolPath.PackageOf(u.Program!)).Message}");
     }
 
     private string? Accelerator() => settings.Hypervisor is { Type: "qemu" or "libvirt", Accelerator: "kvm" } && !HostFacts.HasKvm
-        ? "akkaha.hypervisor.qemu.accelerator is kvm, but this host has no /dev/kvm: no guest starts here. Switch on the processor's virtualization (VT-x, AMD-V) in the host's firmware."
+        ? "akkaha.hypervisor.qemu.accelerator is kvm, but this host has no /dev/kvm, so guests cannot start here. "
+            + "Enable hardware virtualization (VT-x, AMD-V) in the host's firmware."
         : null;
 
     private async Task<string?> LibvirtAsync()
@@ -135,7 +138,10 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
             return null;
         var uri = settings.Hypervisor.LibvirtUri;
         var answer = await tools.RunAsync(new ToolCommand("virsh", ["--quiet", "--connect", uri, "uri"], LibvirtPatience)).ConfigureAwait(false);
-        return answer.Succeeded ? null : $"akkaha.hypervisor.libvirt.uri is {uri}, where no libvirt answers ({answer.LastWords}). Start it, or correct the address: no guest runs here before.";
+        return answer.Succeeded
+            ? null
+            : $"akkaha.hypervisor.libvirt.uri is {uri}, but libvirt is not responding there ({answer.LastWords}), "
+                + "so guests cannot start here. Start libvirt, or correct the URI.";
     }
 
     private static string? Refusal<T>(Func<T> read)

@@ -33,7 +33,7 @@ internal sealed class AgentDeviceType() : FenceDeviceType("agent")
         if (secret is not null)
             throw section.Wrong(
                 $"parameters.{secret}",
-                $"is a secret; write it into a file of mode 0600 and name that under secret-files.{secret}");
+                $"is a secret; store it in a file with mode 0600 and set secret-files.{secret} to its path");
         return agent with
         {
             SecretFiles = section.Has("secret-files") ? section.TextsByKey("secret-files") : Nothing,

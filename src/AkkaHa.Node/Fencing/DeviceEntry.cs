@@ -16,7 +16,7 @@ internal sealed record DeviceEntry(string Name, Section Section, NodeName Self, 
         var stranger = texts.Keys.FirstOrDefault(k => !NodeName.IsValid(k) || !Nodes.Contains(new NodeName(k)));
         return stranger is null
             ? texts.ToImmutableSortedDictionary(t => new NodeName(t.Key), t => t.Value)
-            : throw Section.Wrong($"{key}.{stranger}", "names a node that is not under akkaha.nodes");
+            : throw Section.Wrong($"{key}.{stranger}", "names a node that is not in akkaha.nodes");
     }
 
     public FenceTiming Timing(FenceTiming defaults) => defaults with

@@ -28,7 +28,8 @@ internal sealed class ExecDeviceType() : FenceDeviceType("exec")
         };
         return exec is { ProvesOff: true, HasStatus: false }
             ? throw section.Wrong(
-                "proves-off", "is on, but has-status is off; a command that reads no state proves nothing")
+                "proves-off",
+                "is on, but has-status is off; a command without a status action cannot prove a power-off")
             : exec;
     }
 }

@@ -22,7 +22,9 @@ internal sealed class IpmiDeviceType() : FenceDeviceType("ipmi")
     {
         var (host, port) = PowerPlace.Split(section.Text("host"));
         if (port is not null && section.Has("port") && section.Number("port", 1, MaxPort) != port)
-            throw section.Wrong("host", FormattableString.Invariant($"names the port {port}, and port another one"));
+            throw section.Wrong(
+                "host",
+                FormattableString.Invariant($"includes the port {port}, which conflicts with the port setting"));
         var detectsCipher = !section.Has("cipher") || section.Text("cipher") == "auto";
         return new(entry.Name, host, section.Text("user"), section.Text("password-file"))
         {
@@ -36,7 +38,7 @@ internal sealed class IpmiDeviceType() : FenceDeviceType("ipmi")
             PacketRetries = section.Has("packet-retries") ? section.Number("packet-retries", 2, 20) : 2,
             Uuid = section.Has("uuid")
                 ? SystemUuid.Parse(section.Text("uuid")) ?? throw section.Wrong(
-                    "uuid", "is no UUID of one machine; 'akkaha fence test' says what the BMC tells")
+                    "uuid", "is not a valid system UUID; run 'akkaha fence test' to see the UUID that the BMC reports")
                 : null,
             Timing = entry.Timing(IpmiSettings.DefaultTiming),
         };

@@ -26,7 +26,7 @@ internal sealed class SbdDeviceType() : FenceDeviceType("sbd")
         var disks = section.Texts("disks");
         if (disks.Count is 0 or > MaxSbdDisks || disks.Distinct(StringComparer.Ordinal).Count() != disks.Count)
             throw section.Wrong("disks", FormattableString.Invariant(
-                $"gives {disks.Count} disks; expected 1 to {MaxSbdDisks} different ones"));
+                $"lists {disks.Count} disks; expected 1 to {MaxSbdDisks} distinct disks"));
         var sbd = new SbdSettings(entry.Name, disks, entry.Self);
         return sbd with
         {

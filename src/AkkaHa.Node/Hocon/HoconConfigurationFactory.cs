@@ -21,7 +21,8 @@ public static class HoconConfigurationFactory
         {
             return readFile(filePath) is { } text
                 ? Read(text, new IncludeScope(filePath, Path.GetDirectoryName(Path.GetFullPath(filePath)), null, []) { ReadFile = readFile })
-                : throw new HoconParserException($"There is no configuration file {filePath}. Name the right one with --config FILE.");
+                : throw new HoconParserException(
+                    $"The configuration file {filePath} does not exist. Specify one with --config FILE.");
         }
         catch (IOException e)
         {

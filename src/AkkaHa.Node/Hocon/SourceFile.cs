@@ -23,7 +23,7 @@ internal static class SourceFile
             for (int count; (count = file.Read(buffer)) > 0; bytes.Write(buffer, 0, count))
             {
                 if (bytes.Length > MaxBytes)
-                    throw new IOException("it is longer than 16 MiB, which no configuration is");
+                    throw new IOException("it exceeds the size limit of 16 MiB");
             }
 
             return Decode(bytes.ToArray());
@@ -49,7 +49,10 @@ internal static class SourceFile
         catch (DecoderFallbackException e)
         {
             var line = 1 + LinesOf(bytes).TakeWhile(l => Utf8.IsValid(l.Span)).Count();
-            throw new IOException($"line {line} is no UTF-8 text, but perhaps one in the encoding of an older Windows or Linux: save it as UTF-8, or convert it by 'iconv -f WINDOWS-1252 -t UTF-8'", e);
+            throw new IOException(
+                $"line {line} is not valid UTF-8 and may use a legacy encoding: save the file as UTF-8, "
+                + "or convert it with 'iconv -f WINDOWS-1252 -t UTF-8'",
+                e);
         }
     }
 

@@ -24,7 +24,7 @@ internal sealed class ConnectionKeeper : ReceiveActor
         Receive<DeadLetter>(letter =>
         {
             if (letter.Message.GetType() is { FullName: Dialled } type && type.GetProperty("ProtocolHandle")?.GetValue(letter.Message) is AssociationHandle handle)
-                handle.Disassociate("nobody waits for it any more", log);
+                handle.Disassociate("the connection is no longer needed", log);
         });
         Receive<MemberStalled>(stalled =>
         {

@@ -132,7 +132,10 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         if (connections.Count == 0)
             return;
         // Told once, not after each of them: whether it helped is known when the peer is heard.
-        _connections.Warn($"silent {Place(peer)}", "", $"{Place(peer)} answers on the network, but is not heard through its connections. They are made anew.");
+        _connections.Warn(
+            $"silent {Place(peer)}",
+            "",
+            $"{Place(peer)} responds to probes, but its connections have stalled. Reconnecting.");
         connections.ForEach(c => c.Break(TimeSpan.Zero));
     }
 
@@ -153,7 +156,7 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         catch (SocketException e)
         {
             // Without file descriptors each try fails at once.
-            _log.Warning("No connection could be accepted, which is tried again: {0}", e.Message);
+            _log.Warning("Failed to accept a connection; retrying: {0}", e.Message);
             System.Scheduler.Advanced.ScheduleOnce(PauseAfterFailure, () => _ = AcceptAll(server));
         }
     }
@@ -188,22 +191,28 @@ internal sealed class NodeTransport : Transport, IPeerConnections
     {
         var start = new byte[2];
         var count = await socket.ReceiveAsync(start, SocketFlags.Peek, cancellation).ConfigureAwait(false);
-        return count == 0 ? throw new IOException("It was ended at once.") : start[0] == TlsHandshake && (count == 1 || start[1] == TlsVersion);
+        return count == 0
+            ? throw new IOException("The connection was closed immediately.")
+            : start[0] == TlsHandshake && (count == 1 || start[1] == TlsVersion);
     }
 
     private async Task<AuthenticationException> Misunderstanding(Stream stream, CancellationToken cancellation)
     {
         var reason = _tls is not null
-            ? "This cluster knows its nodes and operators by certificates, and none was shown: akkaha.tls is not set where the connection comes from."
+            ? "This cluster requires a certificate, but none was presented: "
+                + "akkaha.tls is not set on the connecting side."
             : "This node does not use certificates: its akkaha.tls is not set.";
         await RefusalNote.SendAsync(stream, reason, cancellation).ConfigureAwait(false);
-        return new AuthenticationException(_tls is not null ? "No certificate is shown; akkaha.tls is not set there." : "A certificate is shown, but akkaha.tls is not set here.");
+        return new AuthenticationException(
+            _tls is not null
+                ? "The peer presented no certificate; akkaha.tls is not set there."
+                : "The peer presented a certificate, but akkaha.tls is not set here.");
     }
 
     /// <summary>Says what is wrong with a peer that was dialled: to the log once, and to whoever waits for its answer.</summary>
     private void Tell(Address remote, string what, string reason, bool isRefusal)
     {
-        _connections.Warn(Place(remote), what, $"{Place(remote)} {what}: {reason} It is tried again, and told when it succeeds.");
+        _connections.Warn(Place(remote), what, $"{Place(remote)} {what}: {reason} Retrying; success will be logged.");
         System.EventStream.Publish(new ConnectionFailed(remote, reason, isRefusal));
     }
 
@@ -218,12 +227,14 @@ internal sealed class NodeTransport : Transport, IPeerConnections
             Introduced = peer =>
             {
                 if (!_callers.Meet(peer, isDialled))
-                    throw new IOException($"{Callers.Place(peer)} has come back as another actor system.");
-                _connections.Forget(Callers.Place(peer), $"{Callers.Place(peer)} is reached again.");
+                    throw new IOException($"{Callers.Place(peer)} has reconnected with a new actor system.");
+                _connections.Forget(Callers.Place(peer), $"{Callers.Place(peer)} is reachable again.");
             },
             Refused = isDialled
-                ? reason => Tell(remote, "refuses this side", reason, isRefusal: true)
-                : reason => _connections.Warn($"from {remote.Host}", reason, $"{remote.Host} refuses to speak with this side: {reason}"),
+                ? reason => Tell(remote, "refused the connection", reason, isRefusal: true)
+                : reason =>
+                    _connections.Warn(
+                        $"from {remote.Host}", reason, $"{remote.Host} refused the connection: {reason}"),
         };
         var end = association.Run();
         _open[end] = association;

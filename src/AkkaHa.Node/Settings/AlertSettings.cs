@@ -19,16 +19,18 @@ public sealed record AlertSettings(ImmutableList<string> Command, ImmutableSorte
     {
         var events = section.Texts("events");
         if (events.Find(kind => !EventKinds.All.Contains(kind)) is { } unknown)
-            throw section.Wrong("events", $"names {unknown}, which is no kind of event; expected some of {string.Join(", ", EventKinds.All)}");
+            throw section.Wrong(
+                "events",
+                $"contains the unknown event kind {unknown}; expected any of {string.Join(", ", EventKinds.All)}");
         var mail = section.TextOrNone("mail");
         if (mail?.Any(char.IsControl) == true)
-            throw section.Wrong("mail", "has more than one line; expected addresses with commas between them");
+            throw section.Wrong("mail", "has more than one line; expected comma-separated addresses");
         return new AlertSettings(section.Texts("command"), [.. events], section.Duration("timeout", TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1)))
         {
             Mail = mail,
             WebHook = section.TextOrNone("web-hook") is not { } hook ? null
                 : Uri.TryCreate(hook, UriKind.Absolute, out var address) && address.Scheme is "http" or "https" ? address
-                : throw section.Wrong("web-hook", "is no address; expected one that begins with https:// or http://"),
+                : throw section.Wrong("web-hook", "is not a URL; expected one that begins with https:// or http://"),
         };
     }
 }

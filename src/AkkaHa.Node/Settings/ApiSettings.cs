@@ -23,14 +23,18 @@ public sealed record ApiSettings(string? Socket)
     {
         var socket = section.TextOrNone("socket");
         if (socket is not null && !Path.IsPathFullyQualified(socket))
-            throw section.Wrong("socket", $"is '{socket}'; expected a path from the root on, or nothing for no socket");
+            throw section.Wrong(
+                "socket", $"is '{socket}'; expected an absolute path, or an empty string to disable the socket");
         var listen = section.TextOrNone("listen") is { } address ? Endpoint(section, address) : null;
         // Guests need the node, and the node does not need its API.
         if (listen is not null && tls is null)
-            section.Doubt("listen", "is set, but akkaha.tls names no certificate: the API speaks to the network over TLS only, so it does not listen there");
+            section.Doubt(
+                "listen",
+                "is set, but akkaha.tls has no certificate: the API requires TLS on the network, "
+                + "so it does not listen there");
         var users = section.TextOrNone("users");
         if (users is not null && SecretFile.Problem(users) is { } problem)
-            section.Doubt("users", $"cannot be used, so nobody signs in with a password: {problem}");
+            section.Doubt("users", $"cannot be used, so password sign-in is disabled: {problem}");
         return new ApiSettings(socket) { Group = section.TextOrNone("group"), GroupRole = section.Choice("group-role", "viewer", "operator", "admin"), Listen = tls is null ? null : listen, Users = users };
     }
 

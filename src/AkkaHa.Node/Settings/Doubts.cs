@@ -14,28 +14,34 @@ internal static class Doubts
         [.. MissingIncludes(file), .. Outside(file), .. Twins(file), .. Addresses(settings), .. Folders(settings)];
 
     private static IEnumerable<string> MissingIncludes(Config file) =>
-        file.Writing.MissingIncludes.Select(m => $"{m.Position}: there is no {m.File}, so nothing is included here; correct the name, or take the line out.");
+        file.Writing.MissingIncludes.Select(
+            m => $"{m.Position}: the included file {m.File} does not exist; correct the name, or remove the line.");
 
     /// <summary>A section that a brace too many has put beside <c>akkaha</c>.</summary>
     private static IEnumerable<string> Outside(Config file) => file.Value.Fields
         .Where(f => f.Value is HoconObject && SettingsFile.IsSection(f.Key) && !file.Writing.References.Any(r => r.To[0] == f.Key))
-        .Select(f => $"{f.Value.Position}: {f.Key} stands beside akkaha, where it means nothing to a node; did you mean akkaha.{f.Key}?");
+        .Select(f =>
+            $"{f.Value.Position}: {f.Key} is outside the akkaha section and is ignored; did you mean akkaha.{f.Key}?");
 
     /// <summary>Two things that one file gives the same name.</summary>
     public static IEnumerable<string> Twins(Config file) =>
         from repetition in file.Writing.Repetitions
         from section in _named
         where repetition.Path.Count == section.Length + 2 && repetition.Path.Take(section.Length).SequenceEqual(section)
-        select $"{repetition.Later.Position}: {PathExpression.Render(repetition.Path)} is {repetition.Later.Kind} here and {repetition.Earlier.Kind} in line {repetition.Earlier.Position.Line}: "
-            + $"are there two things of the name {repetition.Path[^2]}? The later one counts.";
+        select $"{repetition.Later.Position}: {PathExpression.Render(repetition.Path)} is {repetition.Later.Kind} "
+            + $"here and {repetition.Earlier.Kind} in line {repetition.Earlier.Position.Line}: "
+            + $"is the name {repetition.Path[^2]} used twice? The later value applies.";
 
     private static IEnumerable<string> Addresses(NodeSettings settings) => settings.Nodes.Values
         .Where(n => IPAddress.TryParse(n.Host, out var address) && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)))
-        .Select(n => $"akkaha.nodes.{n.Name}.address is {n.Host}, by which no other node can reach {n.Name}; expected an address of its own.");
+        .Select(n =>
+            $"akkaha.nodes.{n.Name}.address is {n.Host}, so other nodes cannot reach {n.Name}; "
+            + "use its network address.");
 
     private static IEnumerable<string> Folders(NodeSettings settings)
     {
         if (!Path.IsPathFullyQualified(settings.DataDirectory))
-            yield return $"akkaha.data-directory is {settings.DataDirectory}, which is another folder wherever the daemon is started from; expected a path from the root on.";
+            yield return $"akkaha.data-directory is {settings.DataDirectory}, which depends on the daemon's working "
+                + "directory; expected an absolute path.";
     }
 }

@@ -32,11 +32,13 @@ internal static class FenceSettingsReader
         foreach (var (key, value) in fencing.Values("nodes"))
         {
             if (!NodeName.IsValid(key) || !nodes.ContainsKey(new NodeName(key)))
-                throw fencing.Wrong($"nodes.{key}", "names a node that is not under akkaha.nodes");
+                throw fencing.Wrong($"nodes.{key}", "names a node that is not in akkaha.nodes");
             levels[new NodeName(key)] = LevelsOf(fencing, key, value, devices);
         }
 
-        return PowerPlace.Clash(PowerPlace.Of(levels, devices)) is { } clash ? throw fencing.Wrong("nodes", $"is wrong: {clash}") : levels.ToImmutable();
+        return PowerPlace.Clash(PowerPlace.Of(levels, devices)) is { } clash
+            ? throw fencing.Wrong("nodes", $"is invalid: {clash}")
+            : levels.ToImmutable();
     }
 
     /// <summary>The nodes that are to be on again after a fence.</summary>
@@ -54,12 +56,15 @@ internal static class FenceSettingsReader
             ImmutableList<ImmutableList<string>> levels = [.. value.GetArray().Select(level => level.GetArray().Select(d => d.GetString() ?? "").ToImmutableList())];
             var unknown = levels.SelectMany(l => l).FirstOrDefault(d => !devices.ContainsKey(d));
             if (unknown is not null)
-                throw fencing.Wrong($"nodes.{node}", $"names the device '{unknown}', which is not under akkaha.fencing.devices");
+                throw fencing.Wrong(
+                    $"nodes.{node}", $"names the device '{unknown}', which is not in akkaha.fencing.devices");
             return levels.Any(l => l.IsEmpty) ? throw fencing.Wrong($"nodes.{node}", "has a level without a device") : levels;
         }
         catch (Exception e) when (e is not SettingsException)
         {
-            throw fencing.Wrong($"nodes.{node}", $"is wrong; expected levels of device names such as [[bmc1], [pdu-a, pdu-b]]. {e.Message}");
+            throw fencing.Wrong(
+                $"nodes.{node}",
+                $"is invalid; expected levels of device names such as [[bmc1], [pdu-a, pdu-b]]. {e.Message}");
         }
     }
 }

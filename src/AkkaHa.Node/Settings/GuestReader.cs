@@ -47,7 +47,9 @@ public static partial class GuestReader
         guest.Children(key).OrderBy(child => child.Key, StringComparer.Ordinal).Select(child => child.Value);
 
     private static Guid Uuid(Section guest) =>
-        Guid.TryParse(guest.Text("uuid"), out var uuid) ? uuid : throw guest.Wrong("uuid", "is no UUID; expected one such as 6a3ff6a5-6f0a-4e4c-b9c1-0d1c3d6e0101");
+        Guid.TryParse(guest.Text("uuid"), out var uuid)
+            ? uuid
+            : throw guest.Wrong("uuid", "is not a UUID; expected one such as 6a3ff6a5-6f0a-4e4c-b9c1-0d1c3d6e0101");
 
     private static DiskDefinition Disk(Section disk) => new(disk.Text("storage"), disk.Text("path"))
     {

@@ -15,7 +15,7 @@ internal static class LeaseSettingsReader
             renew, section.DurationOrAuto("node-ttl", TimeSpan.FromMilliseconds(500), GrantLedger.LongestLease) ?? TimeBudget.NodeTtl(renew, round, timing), round,
             section.Number("drift-percent", 0, 50) / PercentPerOne, Of("margin", 0));
         if (lease.Refuse() is { } reason)
-            throw section.Wrong("node-ttl", $"does not fit: {reason}");
+            throw section.Wrong("node-ttl", $"is invalid: {reason}");
         var restart = Of("restart-ttl", 500);
         return lease with
         {
@@ -29,7 +29,7 @@ internal static class LeaseSettingsReader
         var device = section.Text("device");
         var timeout = section.DurationOrAuto("timeout", TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5)) ?? TimeBudget.WatchdogTimeout(timing);
         if (timeout.Ticks % TimeSpan.TicksPerSecond != 0)
-            throw section.Wrong("timeout", $"is {timeout}; expected whole seconds, which is all that a watchdog's driver counts");
+            throw section.Wrong("timeout", $"is {timeout}; expected whole seconds, as watchdog drivers require");
         return new WatchdogSettings(device == "none" ? null : device, timeout)
         {
             ProvesOnVirtualHost = section.Flag("proves-on-virtual-host"),

@@ -23,7 +23,10 @@ internal static class NetworkSettingsReader
                 LinkTimeout = timeout,
                 StableFor = cluster.Duration("stable-for", TimeSpan.Zero, TimeSpan.FromHours(1)),
             }
-            : throw cluster.Wrong("link-timeout", "is not shorter than akkaha.timing.acceptable-pause; a node would be taken for unreachable before the second link is used");
+            : throw cluster.Wrong(
+                "link-timeout",
+                "is not shorter than akkaha.timing.acceptable-pause; a node would be marked unreachable before the "
+                + "second link is used");
     }
 
     public static IPAddress? SecondAddress(Section node, string host)
@@ -34,7 +37,10 @@ internal static class NetworkSettingsReader
         if (!IPAddress.TryParse(text, out var second))
             throw node.Wrong("second-address", $"is '{text}'; expected an address on the second link, without a port");
         if (!IPAddress.TryParse(host, out var first))
-            throw node.Wrong("address", $"is the name '{host}'; with a second-address it must be an address, which a route can be made for");
+            throw node.Wrong(
+                "address",
+                $"is the host name '{host}'; with a second-address it must be an IP address, "
+                + "so that a route can be added for it");
         return first.AddressFamily == second.AddressFamily && !first.Equals(second)
             ? second
             : throw node.Wrong("second-address", $"is {second}; expected another address of the same family as {first}");

@@ -47,15 +47,23 @@ public sealed record QuorumSettings(string Resolver, string LeaseClass)
     /// <summary>What is to be known of the resolver before it is relied on; null where it never keeps a side that cannot commit.</summary>
     public string? Warning => Resolver switch
     {
-        "keep-oldest" => "akkaha.quorum.resolver is keep-oldest: the side of the oldest member stays, also where it has no majority of the votes. "
-            + "Such a side commits nothing: it starts, moves and fences nothing, and what it runs ends with its lease.",
-        "keep-majority" => "akkaha.quorum.resolver is keep-majority: it counts the members that are there, not the expected votes, so after several losses "
-            + "it keeps a side without a majority of the votes. Such a side commits nothing: it starts, moves and fences nothing.",
-        "lease-majority" => "akkaha.quorum.resolver is lease-majority: the side that gets the lease stays, also where it has no majority of the votes. "
-            + "Such a side commits nothing: it starts, moves and fences nothing.",
-        "static-quorum" => "akkaha.quorum.resolver is static-quorum: one cut link between two nodes downs both, and the quorum is that of the settings, "
-            + "not of the log's configuration.",
-        "down-all" => "akkaha.quorum.resolver is down-all: any cut link ends the whole cluster, and all nodes form it anew. A guest that is down can stay down until the link is back.",
+        "keep-oldest" =>
+            "akkaha.quorum.resolver is keep-oldest: the partition with the oldest member survives, "
+            + "even without a majority of the votes. Such a partition cannot commit, start, move or fence anything, "
+            + "and its leases expire.",
+        "keep-majority" =>
+            "akkaha.quorum.resolver is keep-majority: it counts current members, not expected votes, "
+            + "so after several failures it can keep a partition without a majority of the votes. "
+            + "Such a partition cannot commit, start, move or fence anything.",
+        "lease-majority" =>
+            "akkaha.quorum.resolver is lease-majority: the partition that acquires the lease survives, "
+            + "even without a majority of the votes. Such a partition cannot commit, start, move or fence anything.",
+        "static-quorum" =>
+            "akkaha.quorum.resolver is static-quorum: one failed link between two nodes downs both, "
+            + "and the quorum size comes from the settings, not from the voters in the state log.",
+        "down-all" =>
+            "akkaha.quorum.resolver is down-all: any failed link downs all nodes, which then form the cluster again. "
+            + "A guest that is down may stay down until the link is restored.",
         _ => null,
     };
 }
@@ -160,8 +168,11 @@ public sealed record WatchdogSettings(string? Device, TimeSpan Timeout)
     public string? Doubt(string? identity = null)
     {
         if (!ProvesOnVirtualHost && HostFacts.MayBeVirtual())
-            return "this host is a virtual machine, or cannot tell that it is none, and one can be paused with its watchdog (akkaha.watchdog.proves-on-virtual-host)";
-        return WatchdogFacts.Read(Device!, identity) is { } facts ? facts.Doubt(ProvesWithSoftdog) : "what its watchdog is cannot be read";
+            return "this host is or may be a virtual machine, which can be paused together with its watchdog "
+                + "(akkaha.watchdog.proves-on-virtual-host)";
+        return WatchdogFacts.Read(Device!, identity) is { } facts
+            ? facts.Doubt(ProvesWithSoftdog)
+            : "its watchdog cannot be identified";
     }
 }
 

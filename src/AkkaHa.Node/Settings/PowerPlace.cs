@@ -110,8 +110,9 @@ internal sealed record PowerPlace(NodeName Node, string Device, string Host, int
     private static string? Of(AgentSettings agent, string[] keys) => keys.Select(key => agent.Parameters.GetValueOrDefault(key)).FirstOrDefault(value => !string.IsNullOrWhiteSpace(value));
 
     private static string Clash(PowerPlace first, PowerPlace second) =>
-        $"{first.Node} (device {first.Device}) and {second.Node} (device {second.Device}) have one address for their power, {second.Host}"
-        + $"{(second.Plug.Length > 0 ? $" plug {second.Plug}" : "")}: one would be switched off as the proof for the other, which runs on. Give each node its own";
+        $"{first.Node} (device {first.Device}) and {second.Node} (device {second.Device}) have the same fence "
+        + $"address, {second.Host}{(second.Plug.Length > 0 ? $" plug {second.Plug}" : "")}: "
+        + "fencing one would power off the other and give a false proof. Give each node its own address";
 
     private static async Task<IReadOnlyList<string>> AddressesAsync(string name, CancellationToken stop)
     {

@@ -46,7 +46,9 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
     public TimeSpan Duration(string key, TimeSpan min, TimeSpan max)
     {
         var value = Read<TimeSpan>(key, "a duration such as 500ms or 2s", Conversions.TryDuration);
-        var unit = IsBare(key, out var number) ? $", which has no unit and counts milliseconds (write {number}ms or {number}s)" : "";
+        var unit = IsBare(key, out var number)
+            ? $", which has no unit and is read as milliseconds (write {number}ms or {number}s)"
+            : "";
         if (value < min || value > max)
             throw Wrong(key, unit.Length > 0 ? $"is {number}{unit}; expected a duration from {min} to {max}" : $"is {value}; expected a duration from {min} to {max}");
         if (unit.Length > 0 && value > TimeSpan.Zero)
@@ -62,9 +64,11 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
     {
         var value = Read<long>(key, "a size such as 512MiB or 4GiB", Conversions.TryByteSize);
         if (value <= 0)
-            throw Wrong(key, "must be more than nothing");
+            throw Wrong(key, "must be greater than zero");
         if (IsBare(key, out var number))
-            Doubt(key, $"is {number}, which has no unit and counts bytes (write {number}MiB, {number}GiB or {number}B)");
+            Doubt(
+                key,
+                $"is {number}, which has no unit and is read as bytes (write {number}MiB, {number}GiB or {number}B)");
         return value;
     }
 
@@ -105,12 +109,18 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
         return [.. child.Fields.Where(f => child.TryGet(f.Key, out _)).Select(f => (f.Key, f.Value))];
     }
 
-    public ImmutableList<string> Texts(string key) => Read(key, "a list of texts", v => v.GetArray().Select(i => i.GetString() ?? "").ToImmutableList());
+    public ImmutableList<string> Texts(string key) =>
+        Read(key, "a list of strings", v => v.GetArray().Select(i => i.GetString() ?? "").ToImmutableList());
 
     /// <summary>An object whose values are texts, under any keys.</summary>
     public ImmutableSortedDictionary<string, string> TextsByKey(string key)
     {
-        var texts = Read(key, "an object of texts", v => v.GetObject().Fields.ToImmutableSortedDictionary(f => f.Key, f => f.Value.GetString() ?? "", StringComparer.Ordinal));
+        var texts = Read(
+            key,
+            "an object of strings",
+            v =>
+                v.GetObject().Fields.ToImmutableSortedDictionary(
+                    f => f.Key, f => f.Value.GetString() ?? "", StringComparer.Ordinal));
         file.Known.Add(Object(key), texts.Keys);
         return texts;
     }
@@ -148,7 +158,7 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
         if (!Has(key))
         {
             throw Wrong(key, Spelling.Nearest(key, fields.Fields.Keys.Except(file.Known.Of(fields)!)) is { } mistyped
-                ? $"is missing; expected {expected}. Is it what {fields.Fields[mistyped].Position} calls {mistyped}?"
+                ? $"is missing; expected {expected}. Is {mistyped} at {fields.Fields[mistyped].Position} a typo?"
                 : $"is missing; expected {expected}");
         }
 
@@ -159,7 +169,7 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
         }
         catch (HoconException e)
         {
-            throw new SettingsException($"{file.Name}: {Full(key)} is wrong; expected {expected}. {e.Message}", e);
+            throw new SettingsException($"{file.Name}: {Full(key)} is invalid; expected {expected}. {e.Message}", e);
         }
     }
 }

@@ -44,7 +44,7 @@ internal sealed class SettingsFile(string name, Config own, HoconObject defaults
     {
         var meant = own.Value.Fields.FirstOrDefault(f => f.Key != "akkaha" && f.Value is HoconObject && Spelling.Nearest(f.Key, ["akkaha"]) is not null && !own.Writing.References.Any(r => r.To[0] == f.Key));
         if (meant.Key is { } mistyped)
-            throw new SettingsException($"{meant.Value.Position}: {mistyped} is no setting; did you mean akkaha?");
+            throw new SettingsException($"{meant.Value.Position}: {mistyped} is not a setting; did you mean akkaha?");
     }
 
     /// <summary>Refuses what nobody has read of a section.</summary>

@@ -57,7 +57,7 @@ public static class SettingsReader
         var nodes = Nodes(root);
         var name = Name(root, "node", root.Text("node"));
         if (!nodes.ContainsKey(name))
-            throw root.Wrong("node", $"is {name}, which is none of the nodes under akkaha.nodes ({string.Join(", ", nodes.Keys)})");
+            throw root.Wrong("node", $"is {name}, which is not in akkaha.nodes ({string.Join(", ", nodes.Keys)})");
         var devices = root.Child("fencing").Children("devices")
             .Select(d => FenceSettingsReader.Device(new(d.Key, d.Value, name, [.. nodes.Keys]), plugins.FenceDevices))
             .ToImmutableSortedDictionary(d => d.Name, d => d);
@@ -141,7 +141,7 @@ public static class SettingsReader
             var votes = section.Has("votes") ? section.Number("votes", 0, 1) : 1;
             var isArbiter = section.Has("role") && section.Choice("role", "node", "arbiter") == "arbiter";
             if (isArbiter && votes == 0)
-                throw section.Wrong("votes", "is 0, but the node is an arbiter, which is there to vote");
+                throw section.Wrong("votes", "is 0, but an arbiter must have a vote");
             nodes[name] = new PeerSettings(name, host, port, votes, isArbiter) { SecondAddress = NetworkSettingsReader.SecondAddress(section, host) };
         }
 
@@ -149,7 +149,8 @@ public static class SettingsReader
         if (voters is 0 or > Configuration.MaxVoters)
             throw root.Wrong("nodes", FormattableString.Invariant($"gives {voters} votes; expected 1 to {Configuration.MaxVoters} nodes with a vote"));
         if (nodes.Values.All(n => n.Votes == 0 || n.IsArbiter))
-            throw root.Wrong("nodes", "gives votes to arbiters alone; expected a node with a vote that can host the CRM");
+            throw root.Wrong(
+                "nodes", "gives votes only to arbiters; expected at least one voter that can host the CRM");
         if (nodes.Count > ConnectedSet.MaxMembers)
             throw root.Wrong("nodes", FormattableString.Invariant($"names {nodes.Count} nodes; expected at most {ConnectedSet.MaxMembers}"));
         var twice = nodes.Values.GroupBy(n => (n.Host, n.Port)).FirstOrDefault(g => g.Count() > 1);
@@ -170,7 +171,8 @@ public static class SettingsReader
     private static NodeName Name(Section section, string key, string text) =>
         NodeName.IsValid(text)
             ? new NodeName(text)
-            : throw section.Wrong(key, $"is '{text}', which is no node name: expected 1 to 63 letters, digits or '-'");
+            : throw section.Wrong(
+                key, $"is '{text}', which is not a valid node name: expected 1 to 63 letters, digits or '-'");
 
     private static HypervisorSettings Hypervisor(Section section, Plugins plugins)
     {
@@ -206,7 +208,7 @@ public static class SettingsReader
     // A later daemon finds the guests of an earlier one there, wherever it is started from.
     private static string RunDirectory(Section section) => section.Text("run-directory") is var folder && Path.IsPathFullyQualified(folder)
         ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder))
-        : throw section.Wrong("run-directory", $"is '{folder}'; expected a path from the root on");
+        : throw section.Wrong("run-directory", $"is '{folder}'; expected an absolute path");
 
     private static MigrationLimits Migration(Section section) => new()
     {
@@ -240,7 +242,9 @@ public static class SettingsReader
         var isLease = resolver == "lease-majority";
         var quorum = new QuorumSettings(resolver, isLease ? section.Text("lease-class") : "") { Lease = section.TextsByKey("lease") };
         return quorum.LeaseClass is "shared-disk" or "sql" && quorum.Lease.Keys.Except(_leaseKeys).FirstOrDefault() is { } unknown
-            ? throw section.Wrong($"lease.{unknown}", $"is nothing that the lease {quorum.LeaseClass} takes; expected some of {string.Join(", ", _leaseKeys)}")
+            ? throw section.Wrong(
+                $"lease.{unknown}",
+                $"is not a setting of the lease {quorum.LeaseClass}; expected any of {string.Join(", ", _leaseKeys)}")
             : quorum;
     }
 

@@ -30,7 +30,8 @@ internal static class StorageLoginReader
         if (HasOnlyPath(section, "portal", "target", "user", "password-file", "initiator-name"))
             return null;
         if (section.Has("path"))
-            throw section.Wrong("path", "is for a target that the host logs in to; give it, or portal and target");
+            throw section.Wrong(
+                "path", "is for a target that the host logs in to; set either path, or portal and target");
         if (section.Has("user") != section.Has("password-file"))
         {
             var missing = section.Has("user") ? "password-file" : "user";

@@ -23,10 +23,10 @@ internal static class StorageSettingsReader
     }
 
     private static string? RecordsProblem(StorageSettings storage, StorageSettings? place, ImmutableSortedSet<NodeName> nodes) =>
-        storage.Definition.HasFiles ? "and this storage keeps its records itself"
-        : place is null ? "which is no storage here"
-        : !place.Definition.KeepsRecords ? "which has no files that all nodes see"
-        : nodes.Any(n => storage.IsOn(n) && !place.IsOn(n)) ? "which not all of its nodes have"
+        storage.Definition.HasFiles ? "but this storage keeps its own owner records"
+        : place is null ? "which is not a configured storage"
+        : !place.Definition.KeepsRecords ? "which is not shared file storage"
+        : nodes.Any(n => storage.IsOn(n) && !place.IsOn(n)) ? "which is not available on all of this storage's nodes"
         : null;
 
     public static ProbeSettings Probing(Section section)
@@ -54,7 +54,7 @@ internal static class StorageSettingsReader
         var path = iscsi?.Url
             ?? (ceph is null || section.Has("path") ? section.Text("path") : $"/dev/rbd/{ceph.PoolSpec}");
         if (iscsi is null && !Path.IsPathFullyQualified(path))
-            throw section.Wrong("path", $"is '{path}'; expected a path from the root on, the same on every node");
+            throw section.Wrong("path", $"is '{path}'; expected an absolute path, the same on every node");
         try
         {
             var definition = StorageDefinition.Create(name, type, path, section.Has("shared") ? section.Flag("shared") : null);
@@ -71,7 +71,9 @@ internal static class StorageSettingsReader
         }
         catch (ArgumentException e)
         {
-            throw section.Wrong("shared", $"does not fit the type: {e.Message.Split(" (Parameter", StringSplitOptions.None)[0].TrimEnd('.')}");
+            throw section.Wrong(
+                "shared",
+                $"conflicts with the type: {e.Message.Split(" (Parameter", StringSplitOptions.None)[0].TrimEnd('.')}");
         }
     }
 
@@ -81,6 +83,7 @@ internal static class StorageSettingsReader
         var stranger = names.FirstOrDefault(n => !NodeName.IsValid(n) || !known.Contains(new NodeName(n)));
         return stranger is null
             ? [.. names.Select(n => new NodeName(n))]
-            : throw section.Wrong("nodes", $"names {stranger}, which is none of the nodes under akkaha.nodes ({string.Join(", ", known)})");
+            : throw section.Wrong(
+                "nodes", $"names {stranger}, which is not in akkaha.nodes ({string.Join(", ", known)})");
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Numerics;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Membership;
@@ -37,20 +38,28 @@ internal static class TimeBudget
 
         if (timing.AuthorityTtl > unreachable)
         {
-            return ("timing.authority-ttl", $"is {Text(timing.AuthorityTtl)}; it is longer than heartbeat-interval + acceptable-pause = {Text(unreachable)}, "
-                + "so a CRM that is cut off could still act while the others already replace it");
+            return (
+                "timing.authority-ttl",
+                $"is {Text(timing.AuthorityTtl)}; it is longer than heartbeat-interval + acceptable-pause = "
+                + $"{Text(unreachable)}, so an isolated CRM could still act while the other nodes replace it");
         }
 
         if (timing.StableAfter < gossip)
         {
-            return ("timing.stable-after", FormattableString.Invariant(
-                $"is {Text(timing.StableAfter)}; expected at least {Text(gossip)}, which {nodes} nodes with a gossip-interval of {Text(timing.GossipInterval)} need until each has heard what the others see"));
+            return ("timing.stable-after", string.Create(
+                CultureInfo.InvariantCulture,
+                $"is {Text(timing.StableAfter)}; expected at least {Text(gossip)}, which {nodes} nodes with a "
+                + $"gossip-interval of {Text(timing.GossipInterval)} need for gossip to converge"));
         }
 
         if (decided < timing.FreezeTolerance + ThawTime)
         {
-            return ("timing.freeze-tolerance", $"is {Text(timing.FreezeTolerance)}; heartbeat-interval + acceptable-pause + stable-after = {Text(decided)}, "
-                + $"expected at least freeze-tolerance + {Text(ThawTime)} = {Text(timing.FreezeTolerance + ThawTime)}, or a node that only stood still so long would be fenced");
+            return (
+                "timing.freeze-tolerance",
+                $"is {Text(timing.FreezeTolerance)}; heartbeat-interval + acceptable-pause + stable-after = "
+                + $"{Text(decided)}, expected at least freeze-tolerance + {Text(ThawTime)} = "
+                + $"{Text(timing.FreezeTolerance + ThawTime)}, or a node that only stalled for that "
+                + "long would be fenced");
         }
 
         if (timing.QuorumTimeout <= decided)
@@ -61,14 +70,20 @@ internal static class TimeBudget
 
         if (lease.NodeTtl < timing.FreezeTolerance + lease.Renew + lease.RoundTimeout)
         {
-            return ("lease.node-ttl", $"is {Text(lease.NodeTtl)}; expected at least timing.freeze-tolerance + renew + round-timeout = "
-                + $"{Text(timing.FreezeTolerance + lease.Renew + lease.RoundTimeout)}, or a node that only stood still so long would lose its lease and its guests");
+            return (
+                "lease.node-ttl",
+                $"is {Text(lease.NodeTtl)}; expected at least timing.freeze-tolerance + renew + round-timeout = "
+                + $"{Text(timing.FreezeTolerance + lease.Renew + lease.RoundTimeout)}, "
+                + "or a node that only stalled for that long would lose its lease and its guests");
         }
 
         if (watchdog.Device is not null && watchdog.Timeout - watchdog.FeedInterval < timing.FreezeTolerance)
         {
-            return ("watchdog.timeout", $"is {Text(watchdog.Timeout)} and it is fed every {Text(watchdog.FeedInterval)}; expected at least timing.freeze-tolerance = "
-                + $"{Text(timing.FreezeTolerance)} after a feeding, or a node that only stood still so long would be reset");
+            return (
+                "watchdog.timeout",
+                $"is {Text(watchdog.Timeout)} and it is fed every {Text(watchdog.FeedInterval)}; "
+                + $"expected at least timing.freeze-tolerance = {Text(timing.FreezeTolerance)} after each keepalive, "
+                + "or a node that only stalled for that long would be reset");
         }
 
         return null;

@@ -25,7 +25,9 @@ public static class TlsSettingsReader
         {
             return password is null && authority is null
                 ? null
-                : throw section.Wrong("certificate", "names none, but a password or an authority is given; expected the path of a PKCS#12 file");
+                : throw section.Wrong(
+                    "certificate",
+                    "is not set, but a password or an authority is; expected the path of a PKCS#12 file");
         }
 
         // Whoever can read it is a node of the cluster.

@@ -32,7 +32,8 @@ internal sealed class UnknownKeys(KnownKeys known, Writing writing, HoconObject 
             var place = path.Add(key);
             var below = usual?.Fields.GetValueOrDefault(key) as HoconObject;
             if (!keys.Contains(key) && !IsAskedFor(place))
-                _found.Add($"{value.Position}: {PathExpression.Render(place)} is no setting; {Instead(place, keys)}");
+                _found.Add(
+                    $"{value.Position}: {PathExpression.Render(place)} is not a setting; {Instead(place, keys)}");
             else if (keys.Contains(key) && value is HoconObject inner && (below is not null || known.Of(inner) is not null))
                 Look(inner, below, place);
         }

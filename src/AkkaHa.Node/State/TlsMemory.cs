@@ -36,8 +36,9 @@ internal sealed class TlsMemory(string dataDirectory)
     public string? Problem(NodeSettings settings) => Missing(settings) is { } last ? Text(settings, last) : null;
 
     private static string Text(NodeSettings settings, TlsSettings last) =>
-        $"akkaha.tls is not set any more, but the other nodes know {settings.Node} by its certificate and would fence it without: it goes on with {last.Certificate}. "
-        + "Write it into the file again; to go without certificates, write akkaha.tls.certificate = none on all nodes.";
+        $"akkaha.tls is no longer set, but the other nodes would fence {settings.Node} without its certificate, "
+        + $"so it keeps using {last.Certificate}. Restore the setting, or disable TLS with akkaha.tls.certificate "
+        + "= none on all nodes.";
 
     private TlsSettings? Missing(NodeSettings settings)
     {

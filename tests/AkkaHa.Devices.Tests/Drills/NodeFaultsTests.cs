@@ -32,7 +32,10 @@ public sealed class NodeFaultsTests
 
     [Fact]
     public async Task No_node_is_cut_off_that_shares_its_host_with_the_others() =>
-        Assert.Contains("it cannot be cut off from itself", await new NodeFaults(["127.0.0.1"], Real.Tools).PartitionAsync(TimeSpan.FromSeconds(1)), StringComparison.Ordinal);
+        Assert.Contains(
+            "they cannot be partitioned",
+            await new NodeFaults(["127.0.0.1"], Real.Tools).PartitionAsync(TimeSpan.FromSeconds(1)),
+            StringComparison.Ordinal);
 
     [Fact]
     public async Task A_process_stands_still_and_goes_on_by_itself()

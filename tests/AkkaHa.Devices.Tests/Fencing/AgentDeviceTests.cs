@@ -63,7 +63,7 @@ public sealed class AgentDeviceTests
         var off = await Ipmilan(lab, new FenceTiming { Deadline = TimeSpan.FromSeconds(3), CallTimeout = TimeSpan.FromSeconds(2), Retries = 0 }).OffAsync(Real.Pve1);
         Assert.Equal(FenceVerdict.Failed, off.Verdict);
         Assert.True(off.Elapsed < TimeSpan.FromSeconds(15));
-        Assert.Contains("did not end within 2 s and was killed", off.Detail);
+        Assert.Contains("timed out after 2 s and was killed", off.Detail);
         lab.Bmc.SetFault(BmcFault.None);
     }
 

@@ -83,7 +83,7 @@ public sealed class ExecDeviceTests : IDisposable
     {
         var off = await Device("sleep 1000").OffAsync(Real.Pve1);
         Assert.Equal(FenceVerdict.Failed, off.Verdict);
-        Assert.Contains("did not end within 1 s and was killed", off.Detail);
+        Assert.Contains("timed out after 1 s and was killed", off.Detail);
     }
 
     [Fact]
@@ -100,7 +100,7 @@ public sealed class ExecDeviceTests : IDisposable
         var device = new ExecDevice(new ExecSettings("own", ["sh", _folder["no-such-script"]]) { ProvesOff = true, Timing = Hasty }, Real.Tools, Real.Time);
         var off = await device.OffAsync(Real.Pve1);
         Assert.True(off is { Verdict: FenceVerdict.Failed, IsProof: false }, off.Detail);
-        Assert.Contains("tells nothing", off.Detail);
+        Assert.Contains("its status is not trusted", off.Detail);
     }
 
     [Fact]

@@ -37,7 +37,7 @@ public sealed class IdentifiedDeviceTests : IAsyncLifetime
         var off = await Tested(_elsewhere, time: new EndlessPatience()).OffAsync(Real.Pve1);
 
         Assert.False(off.IsProof);
-        Assert.Contains("may switch another machine", off.Detail, StringComparison.Ordinal);
+        Assert.Contains("may control another host", off.Detail, StringComparison.Ordinal);
         Assert.Equal(PowerState.On, await _lab.Machine.StatusAsync());
     }
 
@@ -60,7 +60,7 @@ public sealed class IdentifiedDeviceTests : IAsyncLifetime
         var off = await Tested(_elsewhere, _folder["ipmitool"]).OffAsync(Real.Pve1);
 
         Assert.False(off.IsProof);
-        Assert.Contains("may switch another machine", off.Detail, StringComparison.Ordinal);
+        Assert.Contains("may control another host", off.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

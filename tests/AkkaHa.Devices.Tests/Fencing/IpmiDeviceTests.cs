@@ -83,7 +83,7 @@ public sealed class IpmiDeviceTests : IAsyncLifetime
         var off = await Device(settings => settings with { Timing = new FenceTiming { Deadline = TimeSpan.FromSeconds(6), Retries = 0 } }).OffAsync(Real.Pve1);
         Assert.Equal(FenceVerdict.Failed, off.Verdict);
         Assert.False(off.IsProof);
-        Assert.Contains("answered OK to 'off', but the state it reads is still on", off.Detail);
+        Assert.Contains("accepted the command 'off', but still reports on", off.Detail);
         Assert.Contains("pve1", off.Detail);
         Assert.Contains("ipmi1", off.Detail);
     }

@@ -56,7 +56,10 @@ public sealed class PowerOwnersTests
     {
         _owners.Note(new NodeName("pve3"), Bmc("bmc3"), Uuid(2));
 
-        Assert.Contains("switches pve2, not pve3", _owners.Refusal(Real.Pve1, new NodeName("pve3"), Bmc("bmc3")), StringComparison.Ordinal);
+        Assert.Contains(
+            "controls pve2, not pve3",
+            _owners.Refusal(Real.Pve1, new NodeName("pve3"), Bmc("bmc3")),
+            StringComparison.Ordinal);
     }
 
     [Fact]

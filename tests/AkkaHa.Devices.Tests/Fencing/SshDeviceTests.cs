@@ -90,7 +90,7 @@ public sealed class SshDeviceTests : IAsyncLifetime
         Assert.Equal(PowerState.Unknown, (await Device().StatusAsync(Real.Pve1)).State);
         var off = await Device().OffAsync(Real.Pve1);
         Assert.Equal(FenceVerdict.Failed, off.Verdict);
-        Assert.Contains("It may still run", off.Detail);
+        Assert.Contains("The node may still be running", off.Detail);
     }
 
     [Fact]

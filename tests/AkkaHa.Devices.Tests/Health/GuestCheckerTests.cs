@@ -49,7 +49,7 @@ public sealed class GuestCheckerTests : IDisposable
         var refused = await AskAsync(HealthKind.Tcp, target);
 
         Assert.Equal(CheckVerdict.Failed, refused.Verdict);
-        Assert.Contains($"{target} does not answer: ", refused.Detail);
+        Assert.Contains($"{target} is not responding: ", refused.Detail);
     }
 
     [Theory]
@@ -94,7 +94,7 @@ public sealed class GuestCheckerTests : IDisposable
         var outcome = await _checker.CheckAsync(Id, new HealthCheck(kind, target) { Timeout = TimeSpan.FromSeconds(1) });
 
         Assert.True(outcome.Verdict == CheckVerdict.Postponed, outcome.Detail);
-        Assert.Contains("the name web01.invalid cannot be looked up", outcome.Detail, StringComparison.Ordinal);
+        Assert.Contains("cannot resolve web01.invalid", outcome.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -106,7 +106,7 @@ public sealed class GuestCheckerTests : IDisposable
         var outcome = await _checker.CheckAsync(Id, new HealthCheck(HealthKind.Http, $"http://{listener.LocalEndpoint}/") { Timeout = TimeSpan.FromMilliseconds(300) });
 
         Assert.Equal(CheckVerdict.Failed, outcome.Verdict);
-        Assert.Contains("does not answer within 0.3 s", outcome.Detail);
+        Assert.Contains("did not respond within 0.3 s", outcome.Detail);
     }
 
     [Fact]

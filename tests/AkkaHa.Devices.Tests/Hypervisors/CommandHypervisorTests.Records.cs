@@ -18,7 +18,10 @@ public sealed partial class CommandHypervisorTests
         _hypervisor = Make(new ExecCommands([_folder["guest"]]));
 
         Assert.Equal(Real.Token(5), Assert.Single(await _hypervisor.ListAsync()).Token);
-        Assert.Contains("another identity", (await _hypervisor.SpawnPausedAsync(Definition with { Uuid = Guid.Empty }, Real.Token(6))).Detail, StringComparison.Ordinal);
+        Assert.Contains(
+            "a different UUID",
+            (await _hypervisor.SpawnPausedAsync(Definition with { Uuid = Guid.Empty }, Real.Token(6))).Detail,
+            StringComparison.Ordinal);
         Assert.Equal(StopVerdict.Stopped, (await _hypervisor.StopAsync(Id, Real.Patience)).Verdict);
     }
 

@@ -105,7 +105,7 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
 
     [Theory]
     [InlineData("hanging", 2, "did not shut down within 2 s")]
-    [InlineData("stubborn", 10, "was switched off, since its stop failed")]
+    [InlineData("stubborn", 10, "was killed because its stop command failed")]
     public async Task A_guest_that_does_not_stop_is_killed(string trouble, int timeoutSeconds, string told)
     {
         await StartAsync();
@@ -164,7 +164,8 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
 
         var doubts = await Real.EventuallyAsync(() => _hypervisor.Doubts(Real.Pve1).ToList(), told => told.Count > 0, "the doubt");
 
-        Assert.StartsWith("pve1 cannot tell whether vm:101 still runs", Assert.Single(doubts), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "pve1 cannot determine whether vm:101 is running", Assert.Single(doubts), StringComparison.Ordinal);
         File.Delete(_folder["mute"]);
         await Real.EventuallyAsync(() => _hypervisor.Doubts(Real.Pve1).Any(), isTold => !isTold, "its end");
     }

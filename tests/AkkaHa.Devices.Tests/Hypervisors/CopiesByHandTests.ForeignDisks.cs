@@ -23,7 +23,7 @@ public sealed partial class CopiesByHandTests
         await host.CloseGateAsync("the test is over", Real.Patience);
 
         Assert.Equal((expected, started.Runs), (started.Verdict, runs));
-        Assert.Contains(runs ? "runs" : "with a disk of vm:4712", started.Detail, StringComparison.Ordinal);
+        Assert.Contains(runs ? "runs" : "attached a disk of vm:4712", started.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed partial class CopiesByHandTests
         var started = await host.StartAsync(Definition(Id, Uuid) with { ExtraArguments = ["-readconfig", settings] }, Real.Token(1));
         var left = await host.CloseGateAsync("the test is over", Real.Patience);
 
-        Assert.Contains("its extra arguments give it a disk of vm:4712", started.Detail, StringComparison.Ordinal);
+        Assert.Contains("its extra arguments attach a disk of vm:4712", started.Detail, StringComparison.Ordinal);
         Assert.Equal((StartVerdict.Failed, 0), (started.Verdict, left.Killed.Count));
     }
 

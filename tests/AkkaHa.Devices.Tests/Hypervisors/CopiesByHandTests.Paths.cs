@@ -81,7 +81,7 @@ public sealed partial class CopiesByHandTests
         var started = await host.StartAsync(Definition(Id, Uuid), Real.Token(1));
         await host.CloseGateAsync("the test is over", Real.Patience);
 
-        Assert.Contains("with a disk of vm:4712", started.Detail, StringComparison.Ordinal);
+        Assert.Contains("attached a disk of vm:4712", started.Detail, StringComparison.Ordinal);
     }
 
     /// <summary>What a node does every few seconds.</summary>

@@ -125,7 +125,7 @@ public abstract class HypervisorContract : IAsyncLifetime
         Assert.Equal(Real.Token(5), second.Guest.Token);
         var other = await _hypervisor.SpawnPausedAsync(Definition with { Uuid = Guid.Empty }, Real.Token(6));
         Assert.Equal(StartVerdict.Failed, other.Verdict);
-        Assert.Contains("another identity", other.Detail);
+        Assert.Contains("a different UUID", other.Detail);
     }
 
     [Fact]
@@ -223,7 +223,7 @@ public abstract class HypervisorContract : IAsyncLifetime
         Assert.True(_hypervisor is not Devices.Hypervisors.Qemu.QemuHypervisor || guest.SinceReboot < guest.Uptime);
         Assert.Empty(_exits.Seen);
         Assert.Equal(AgentAnswer.NoChannel, await control.PingAgentAsync(Id, Real.Patience));
-        Assert.Contains("does not live on this node", await control.ResetAsync(ResourceId.Vm(999)));
+        Assert.Contains("is not active on this node", await control.ResetAsync(ResourceId.Vm(999)));
     }
 
     [Fact]

@@ -267,15 +267,18 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
         foreach (var part in new[] { "<topology sockets='2' dies='1' cores='2' threads='1'/>", "<serial>DATA01</serial>", "<readonly/>", "discard='unmap'", "model='lsilogic'", "<link state='down'/>", "slot='0x12'", "<boot order='2'/>", "type='vga'", "offset='localtime'", "<genid>" })
             Assert.Contains(part, xml.Output, StringComparison.Ordinal);
         var refused = await hypervisor.SpawnPausedAsync(canary with { Disks = [canary.Disks[0] with { Options = "throttling.iops-total=300" }] }, Real.Token(2));
-        Assert.Contains("throttling.iops-total, which only the hypervisor type qemu takes", refused.Detail, StringComparison.Ordinal);
+        Assert.Contains(
+            "throttling.iops-total, which requires the hypervisor type qemu",
+            refused.Detail,
+            StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("qemu:///system", null)]
     [InlineData("qemu+unix:///session?socket=/run/x", null)]
-    [InlineData("qemu+ssh://pve2/system", "names the host pve2")]
-    [InlineData("test:///default", "names the driver 'test'")]
-    [InlineData("system", "is no URI")]
+    [InlineData("qemu+ssh://pve2/system", "points to the host pve2")]
+    [InlineData("test:///default", "uses the driver 'test'")]
+    [InlineData("system", "is not a URI")]
     public void Only_the_QEMU_driver_of_this_host_can_be_used(string uri, string? problem)
     {
         if (problem is null)

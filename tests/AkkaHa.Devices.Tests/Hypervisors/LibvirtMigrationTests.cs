@@ -107,7 +107,9 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         await giveUp.CancelAsync();
 
         var outcome = await second;
-        Assert.Equal((MigrationStage.Failed, $"{Id} was not migrated: it was cancelled. It runs on here."), (outcome.Stage, outcome.Detail));
+        Assert.Equal(
+            (MigrationStage.Failed, $"{Id} was not migrated: it was cancelled. It keeps running here."),
+            (outcome.Stage, outcome.Detail));
         await ProgressAsync();
         Assert.Equal(RunState.Running, Assert.Single(await _source.ListAsync()).State);
         Assert.Empty(await _target.ListAsync());
@@ -332,7 +334,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         await RunsAsync(LargeMib);
         await LeavePausedAsync();
 
-        Assert.Contains("a migration by hand has paused it", await _source.ResetAsync(Id), StringComparison.Ordinal);
+        Assert.Contains("it is paused by a manual migration", await _source.ResetAsync(Id), StringComparison.Ordinal);
         Assert.True((await _source.KillAsync(Id)).WasLeaving);
     }
 
@@ -378,7 +380,8 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
 
         var givenUp = await _source.CancelMigrationAsync(Id);
 
-        Assert.Contains("ended while it was migrated: it may have run on pve2", givenUp.Detail, StringComparison.Ordinal);
+        Assert.Contains(
+            "exited during the migration: it may have run on pve2", givenUp.Detail, StringComparison.Ordinal);
         Assert.Equal(0u, CanaryDisk.Read(_folder["disk"]).State!.Conflicts);
     }
 

@@ -72,7 +72,10 @@ public sealed class OcfHypervisorTests : IDisposable
         Assert.True(File.Exists(_folder["vm-101.pid"]));
 
         hypervisor.LeaveAlone(_ => false);
-        Assert.Contains("was stopped for that", (await NextExit()).Detail, StringComparison.Ordinal);
+        Assert.Contains(
+            "was stopped because its status command reported a failure",
+            (await NextExit()).Detail,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -154,9 +157,12 @@ public sealed class OcfHypervisorTests : IDisposable
         Assert.Empty(await OcfAgentCheck.ProblemsAsync(Agent, ["binfile", "pidfile"], Real.Tools));
         var problems = await OcfAgentCheck.ProblemsAsync(Agent, ["binfle"], Real.Tools);
         Assert.Equal(2, problems.Count);
-        Assert.Contains("knows no parameter 'binfle'; it knows binfile", problems[0], StringComparison.Ordinal);
+        Assert.Contains("has no parameter 'binfle'; it supports binfile", problems[0], StringComparison.Ordinal);
         Assert.Contains("requires the parameter 'binfile'", problems[1], StringComparison.Ordinal);
-        Assert.Contains("cannot be asked", Assert.Single(await OcfAgentCheck.ProblemsAsync("/nowhere/agent", [], Real.Tools)), StringComparison.Ordinal);
+        Assert.Contains(
+            "Cannot read the metadata",
+            Assert.Single(await OcfAgentCheck.ProblemsAsync("/nowhere/agent", [], Real.Tools)),
+            StringComparison.Ordinal);
     }
 
     [Theory]

@@ -89,7 +89,8 @@ public sealed class QemuHypervisorTests : HypervisorContract
         Assert.True(spawned.Runs, spawned.Detail);
 
         var log = File.Exists(folder["run/vm-101.log"]) ? File.ReadAllText(folder["run/vm-101.log"]) : "";
-        if (hierarchies.All(h => Directory.Exists(Path.Combine(h, group, "vm-101"))) && !log.Contains("runs without bounds", StringComparison.Ordinal))
+        if (hierarchies.All(h => Directory.Exists(Path.Combine(h, group, "vm-101")))
+            && !log.Contains("runs without resource limits", StringComparison.Ordinal))
         {
             Assert.All(hierarchies, h => Assert.Contains(spawned.Guest!.ProcessId.ToString(System.Globalization.CultureInfo.InvariantCulture), File.ReadAllLines(Path.Combine(h, group, "vm-101", "cgroup.procs"))));
             var limit = hierarchies.SelectMany(h => new[] { Path.Combine(h, group, "vm-101", "memory.max"), Path.Combine(h, group, "vm-101", "memory.limit_in_bytes") }).First(File.Exists);
@@ -97,7 +98,7 @@ public sealed class QemuHypervisorTests : HypervisorContract
         }
         else
         {
-            Assert.Contains("runs without bounds", log, StringComparison.Ordinal);
+            Assert.Contains("runs without resource limits", log, StringComparison.Ordinal);
         }
 
         await hypervisor.KillAsync(id);

@@ -174,7 +174,10 @@ public sealed partial class QemuMigrationTests
         var sent = await source.CopyToSwitchOverAsync(Id, await PrepareAsync(target, Definition, "tcp:127.0.0.1:0"), Limits, _ => { });
 
         Assert.Equal(MigrationStage.Failed, sent.Stage);
-        Assert.Contains($"it writes {_folder["over.qcow2"]}, which it was not started with", sent.Detail, StringComparison.Ordinal);
+        Assert.Contains(
+            $"it writes to {_folder["over.qcow2"]}, which it was not started with",
+            sent.Detail,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -190,7 +193,10 @@ public sealed partial class QemuMigrationTests
         await TellAsync(monitor, "blockdev-snapshot-sync", $$"""{"device":"disk0","snapshot-file":"{{_folder["over.qcow2"]}}"}""");
         await TellAsync(monitor, "migrate-set-parameters", """{"max-bandwidth":1073741824}""");
 
-        Assert.Contains($"it has begun to write {_folder["over.qcow2"]} meanwhile", (await sending).Detail, StringComparison.Ordinal);
+        Assert.Contains(
+            $"it started writing to {_folder["over.qcow2"]} during the migration",
+            (await sending).Detail,
+            StringComparison.Ordinal);
         await Real.EventuallyAsync(() => source.ListAsync(), guests => guests is [{ State: RunState.Running }], "the guest that runs on");
     }
 

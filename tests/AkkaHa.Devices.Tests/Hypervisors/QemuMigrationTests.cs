@@ -128,7 +128,7 @@ public sealed partial class QemuMigrationTests : IAsyncLifetime
         await target.KillAsync(Id);
         var failed = await copying.WaitAsync(Real.Patience);
         Assert.True(failed.Stage == MigrationStage.Failed, failed.Detail);
-        Assert.Contains("It runs on here", failed.Detail);
+        Assert.Contains("It keeps running here", failed.Detail);
         await WritesAsync();
         AssertOneWriterAllTheTime(boots: 1);
     }

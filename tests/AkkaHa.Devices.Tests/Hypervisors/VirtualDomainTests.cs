@@ -71,7 +71,10 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
             clock.Step = TimeSpan.FromDays(3650);
             Assert.False((await restarted.SpawnPausedAsync(Definition, Real.Token(6))).Runs);
             Assert.Equal(RunState.Unknown, Assert.Single(await restarted.ListAsync()).State);
-            Assert.StartsWith("libvirt on pve1 has not answered the start of vm:107", Assert.Single(restarted.Doubts(new NodeName("pve1"))), StringComparison.Ordinal);
+            Assert.StartsWith(
+                "libvirt on pve1 has not answered the start request for vm:107",
+                Assert.Single(restarted.Doubts(new NodeName("pve1"))),
+                StringComparison.Ordinal);
 
             File.Delete(_folder["slow"]);
 
@@ -157,7 +160,7 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
             var stopped = await hypervisor.StopAsync(Id, Real.Patience);
 
             Assert.False(stopped.IsGone);
-            Assert.Contains("still calls it failed", stopped.Detail, StringComparison.Ordinal);
+            Assert.Contains("still reports it as failed", stopped.Detail, StringComparison.Ordinal);
             File.Move(_folder["away"], config);
             Assert.True((await hypervisor.KillAsync(Id)).IsGone);
         }

@@ -32,7 +32,7 @@ public sealed class VmHostOwnershipTests : IDisposable
 
         Assert.Equal(StartVerdict.NotOwned, late.Verdict);
         Assert.Contains("vm:101 belongs to pve2", late.Detail);
-        Assert.Contains("remove the record by hand", late.Detail);
+        Assert.Contains("or a discarded cluster state, delete it", late.Detail);
         Assert.Empty(pve1.Hypervisor.Calls);
     }
 

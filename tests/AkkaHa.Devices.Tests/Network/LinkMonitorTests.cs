@@ -32,13 +32,13 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
         await StartAsync();
 
         await _network.ApplyAsync([new LinkFault(LabLink.Cluster, [1, 2], [1, 2])]);
-        await ReadsAsync(1, "What is sent to peer goes over the second link now.");
-        await ReadsAsync(2, "What is sent to peer goes over the second link now.");
+        await ReadsAsync(1, "Traffic to peer now uses the second link.");
+        await ReadsAsync(2, "Traffic to peer now uses the second link.");
         await TicksGoOnAsync();
 
         await _network.ApplyAsync([]);
-        await ReadsAsync(1, "What is sent to peer goes over the first link now.");
-        await ReadsAsync(2, "What is sent to peer goes over the first link now.");
+        await ReadsAsync(1, "Traffic to peer now uses the first link.");
+        await ReadsAsync(2, "Traffic to peer now uses the first link.");
         await TicksGoOnAsync();
         Assert.DoesNotContain("the connection ended", Log(1) + Log(2), StringComparison.Ordinal);
         Assert.Equal("", await RoutesAsync(1));
@@ -50,14 +50,17 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
         await StartAsync();
 
         await _network.SetCarrierAsync(LabLink.Cluster, 1, up: false);
-        await ReadsAsync(2, "The first link to peer does not answer; the second does.");
+        await ReadsAsync(2, "The first link to peer is down; the second is up.");
         await TicksGoOnAsync();
         await _network.SetCarrierAsync(LabLink.Cluster, 1, up: true);
-        await ReadsAsync(2, "Both links to peer work.");
-        await ReadsAsync(1, "What is sent to peer goes over the first link now.");
+        await ReadsAsync(2, "Both links to peer are up.");
+        await ReadsAsync(1, "Traffic to peer now uses the first link.");
 
         await _network.ApplyAsync([new LinkFault(LabLink.Cluster, [1], [2])]);
-        await Real.EventuallyAsync(() => Log(1).Split("over the second link now").Length, times => times == 3, "the second way over the second link");
+        await Real.EventuallyAsync(
+            () => Log(1).Split("now uses the second link").Length,
+            times => times == 3,
+            "the second way over the second link");
         await TicksGoOnAsync();
         Assert.DoesNotContain("the connection ended", Log(1) + Log(2), StringComparison.Ordinal);
     }
@@ -67,7 +70,7 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
     {
         await StartAsync();
         await _network.ApplyAsync([new LinkFault(LabLink.Cluster, [1, 2], [1, 2])]);
-        await ReadsAsync(1, "What is sent to peer goes over the second link now.");
+        await ReadsAsync(1, "Traffic to peer now uses the second link.");
         Assert.NotEqual("", await RoutesAsync(1));
         _nodes[0].KillTree();
         await _nodes[0].Process.Exited;
@@ -81,7 +84,7 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
         await Real.EventuallyAsync(() => RoutesAsync(1), routes => routes.Length == 0, "a table without the dead daemon's route");
 
         await _network.ApplyAsync([new LinkFault(LabLink.Cluster, [1, 2], [1, 2])]);
-        await ReadsAsync(1, "What is sent to peer goes over the second link now.");
+        await ReadsAsync(1, "Traffic to peer now uses the second link.");
         _nodes[2].Process.Signal(15);
         await _nodes[2].Process.Exited;
         Assert.Equal("", await RoutesAsync(1));
@@ -92,7 +95,7 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
     {
         await StartAsync();
         await _network.ApplyAsync([new LinkFault(LabLink.Cluster, [1, 2], [1, 2])]);
-        await ReadsAsync(1, "What is sent to peer goes over the second link now.");
+        await ReadsAsync(1, "Traffic to peer now uses the second link.");
         await TicksGoOnAsync();
         Assert.DoesNotContain("is gone", Log(1), StringComparison.Ordinal);
 

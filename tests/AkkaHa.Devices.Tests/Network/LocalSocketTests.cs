@@ -32,7 +32,9 @@ public sealed class LocalSocketTests : IDisposable
     {
         var path = _folder["api.sock"];
         using (LocalSocket.Make(path, group: null))
-            Assert.Equal("another daemon on this host has it", Assert.Throws<IOException>(() => LocalSocket.Make(path, group: null)).Message);
+            Assert.Equal(
+                "another daemon on this host is using it",
+                Assert.Throws<IOException>(() => LocalSocket.Make(path, group: null)).Message);
         Assert.False(File.Exists(path));
 
         using (var left = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified))
@@ -51,15 +53,22 @@ public sealed class LocalSocketTests : IDisposable
     public void A_file_that_is_no_socket_is_not_touched()
     {
         File.WriteAllText(_folder["notes"], "precious");
-        Assert.Equal("there is a file of that name, which is no socket", Assert.Throws<IOException>(() => LocalSocket.Make(_folder["notes"], group: null)).Message);
+        Assert.Equal(
+            "the path exists and is not a socket",
+            Assert.Throws<IOException>(() => LocalSocket.Make(_folder["notes"], group: null)).Message);
         Assert.Equal("precious", File.ReadAllText(_folder["notes"]));
     }
 
     [Fact]
     public void A_path_that_the_kernel_would_cut_is_refused() =>
-        Assert.EndsWith("a socket's has at most 107", Assert.Throws<IOException>(() => LocalSocket.Make("/" + new string('a', 107), group: null)).Message, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "the limit for a socket is 107",
+            Assert.Throws<IOException>(() => LocalSocket.Make("/" + new string('a', 107), group: null)).Message,
+            StringComparison.Ordinal);
 
     [Fact]
     public void A_group_that_does_not_exist_is_named() =>
-        Assert.Equal("there is no group no-such-group here", Assert.Throws<IOException>(() => LocalSocket.Make(_folder["api.sock"], "no-such-group")).Message);
+        Assert.Equal(
+            "the group no-such-group does not exist",
+            Assert.Throws<IOException>(() => LocalSocket.Make(_folder["api.sock"], "no-such-group")).Message);
 }

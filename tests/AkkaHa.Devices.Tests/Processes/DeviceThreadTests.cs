@@ -12,7 +12,7 @@ public sealed class DeviceThreadTests
         for (var i = 0; i < 2; i++)
             await Assert.ThrowsAsync<TimeoutException>(() => device.RunAsync(() => { release.Wait(); return 1; }, TimeSpan.FromMilliseconds(20), Real.Time));
         var refused = await Assert.ThrowsAsync<TimeoutException>(() => device.RunAsync(() => 1, Real.Patience, Real.Time));
-        Assert.Contains("earlier calls still hang", refused.Message);
+        Assert.Contains("earlier calls are still hung", refused.Message);
         release.Set();
         await Real.EventuallyAsync(() => device.Busy, busy => busy == 0, "the end of the hanging calls");
         Assert.Equal(5, await device.RunAsync(() => 5, Real.Patience, Real.Time));

@@ -14,7 +14,7 @@ public sealed class CertificateTermTests
     [InlineData(0.9, "in less than 1 day")]
     [InlineData(-0.1, "0 days ago")]
     [InlineData(-3.5, "3 days ago")]
-    [InlineData(400, "is valid only from 2026-03-01 12:00 UTC on")]
+    [InlineData(400, "is not valid before 2026-03-01 12:00 UTC.")]
     public void The_end_of_a_certificate_is_told_30_days_7_days_and_1_day_before_and_every_day_afterwards(double daysBefore, string? told)
     {
         var warning = CertificateTerm.Warning("It", _end.AddYears(-1), _end, _end.AddDays(-daysBefore), "Replace it.");

@@ -46,7 +46,7 @@ public sealed class MutualTlsTests : IDisposable
 
         var refused = await Assert.ThrowsAsync<AuthenticationException>(() => Meet(pve1, alice));
 
-        Assert.Contains("is of a person who is viewer", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("is limited to the role viewer", refused.Message, StringComparison.Ordinal);
     }
 
     [Theory]

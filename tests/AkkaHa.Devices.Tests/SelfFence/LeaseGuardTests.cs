@@ -40,7 +40,8 @@ public sealed class LeaseGuardTests : IDisposable
     {
         _feeder.Refuses = true;
         using var guard = Guard();
-        Assert.Contains("feeder takes no deadline", await guard.HoldAsync(At(1010)), StringComparison.Ordinal);
+        Assert.Contains(
+            "feeder did not accept the deadline", await guard.HoldAsync(At(1010)), StringComparison.Ordinal);
         Assert.Null(_host.OpenUntil);
     }
 
@@ -190,8 +191,8 @@ public sealed class LeaseGuardTests : IDisposable
         new LeaseFile(_folder.Path).Write(_boot.Id, At(1500));
         using var guard = Guard();
         _feeder.Refuses = true;
-        Assert.Contains("cannot be cut", await guard.TakeOverAsync(), StringComparison.Ordinal);
-        Assert.Contains("cannot be cut", await guard.TakeOverAsync(), StringComparison.Ordinal);
+        Assert.Contains("cannot be shortened", await guard.TakeOverAsync(), StringComparison.Ordinal);
+        Assert.Contains("cannot be shortened", await guard.TakeOverAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -204,7 +205,10 @@ public sealed class LeaseGuardTests : IDisposable
 
         _feeder.Refuses = true;
         using var other = Guard();
-        Assert.Contains("takes no longer lease", await other.PrepareRestartAsync(TimeSpan.FromSeconds(60)), StringComparison.Ordinal);
+        Assert.Contains(
+            "did not accept a longer lease",
+            await other.PrepareRestartAsync(TimeSpan.FromSeconds(60)),
+            StringComparison.Ordinal);
         Assert.Equal(_terms, other.Terms);
     }
 
@@ -213,7 +217,7 @@ public sealed class LeaseGuardTests : IDisposable
     {
         using var guard = Guard();
         Assert.True(await guard.RetireAsync());
-        Assert.Contains("has let its lease go", await guard.HoldAsync(At(1010)), StringComparison.Ordinal);
+        Assert.Contains("has released its lease", await guard.HoldAsync(At(1010)), StringComparison.Ordinal);
         Assert.Null(_host.OpenUntil);
         await guard.DisarmAsync();
         Assert.True(_feeder.IsDisarmed);
@@ -290,7 +294,7 @@ public sealed class LeaseGuardTests : IDisposable
         Assert.Null(await guard.ArmAsync(9));
         Assert.Equal((null, 9), (guard.LeaseFreeSince, guard.ArmedAt));
         Assert.Null(new LeaseFile(_folder.Path).Read(_boot.Id).LeaseFreeSince);
-        Assert.Contains("was armed after that", await guard.GoLeaseFreeAsync(8), StringComparison.Ordinal);
+        Assert.Contains("has been armed since", await guard.GoLeaseFreeAsync(8), StringComparison.Ordinal);
         var before = _host.Closings;
         LetTimePassUntil(1011);
         await Real.EventuallyAsync(() => _host.Closings, n => n == before + 1, "the end of the lease");
@@ -301,7 +305,7 @@ public sealed class LeaseGuardTests : IDisposable
     {
         using var guard = Guard();
         await guard.GoLeaseFreeAsync(12);
-        Assert.Contains("was disarmed after that", await guard.ArmAsync(9), StringComparison.Ordinal);
+        Assert.Contains("has been disarmed since", await guard.ArmAsync(9), StringComparison.Ordinal);
         Assert.Equal((12, -1), (guard.LeaseFreeSince, guard.ArmedAt));
     }
 

@@ -56,7 +56,7 @@ public sealed class DiskCheckTests : IDisposable
         var beside = await new DiskCheck(Real.Tools, Real.Patience).CheckAsync(guest);
         await hypervisor.KillAsync(ResourceId.Vm(100));
 
-        Assert.Contains("is written by a running guest", beside, StringComparison.Ordinal);
+        Assert.Contains("is in use by a running guest", beside, StringComparison.Ordinal);
         Assert.Contains("has no errors", await new DiskCheck(Real.Tools, Real.Patience).CheckAsync(guest), StringComparison.Ordinal);
     }
 

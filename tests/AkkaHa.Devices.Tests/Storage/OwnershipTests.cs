@@ -74,7 +74,10 @@ public sealed class OwnershipTests : IDisposable
         Assert.Null(await In(theirs).TakeAsync(Guest(100), Real.Token(5), arrives: false));
 
         Assert.Contains($"another AkkaHa cluster ({theirs}) has started vm:100", (await In(ours).TakeAsync(Guest(100), Real.Token(9), arrives: false))!.Detail, StringComparison.Ordinal);
-        Assert.Contains("Stop and remove that one there first", (await In(ours).TakeAsync(Guest(700), Real.Token(9), arrives: false))!.Detail, StringComparison.Ordinal);
+        Assert.Contains(
+            "Stop and remove the guest in that cluster first",
+            (await In(ours).TakeAsync(Guest(700), Real.Token(9), arrives: false))!.Detail,
+            StringComparison.Ordinal);
         Assert.Null(await In(theirs).TakeAsync(Guest(100), Real.Token(6), arrives: false));
 
         // Two clusters may share a storage, and both begin with the same numbers.

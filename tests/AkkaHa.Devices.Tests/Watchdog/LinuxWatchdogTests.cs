@@ -46,7 +46,7 @@ public sealed class LinuxWatchdogTests
     {
         await using var fuse = await FuseWatchdog.StartAsync();
         var error = Assert.Throws<IOException>(() => LinuxWatchdog.Open(fuse.Device, TimeSpan.FromSeconds(90)));
-        Assert.Contains("timeout of 30 s and does not take the configured 90 s", error.Message);
+        Assert.Contains("timeout of 30 s and does not accept the configured 90 s", error.Message);
         using var again = await fuse.ReopenAsync(TimeSpan.FromSeconds(5));
         again.Disarm();
     }

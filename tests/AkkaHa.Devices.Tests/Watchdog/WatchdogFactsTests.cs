@@ -11,7 +11,7 @@ public sealed class WatchdogFactsTests : IDisposable
 
     [Theory]
     [InlineData("iTCO_wdt", "0", "0x8180", null)]
-    [InlineData("Software Watchdog", "1", "0x8180", "a kernel that hangs does not fire it")]
+    [InlineData("Software Watchdog", "1", "0x8180", "does not fire if the kernel hangs")]
     [InlineData("old card", "0", "0x8080", "stops when its feeder dies")]
     [InlineData("old card", "1", "0x8080", null)]
     [InlineData("iTCO_wdt", "0", null, null)]

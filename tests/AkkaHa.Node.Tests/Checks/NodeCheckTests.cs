@@ -27,26 +27,45 @@ public sealed class NodeCheckTests : IDisposable
     }
 
     [Theory]
-    [InlineData("data-directory = /proc/akkaha", "akkaha.data-directory is /proc/akkaha, but nothing can be written in /proc")]
+    [InlineData("data-directory = /proc/akkaha", "akkaha.data-directory is /proc/akkaha, but /proc is not writable")]
     [InlineData("data-directory = /etc/hostname/data", "/etc/hostname is a file")]
     [InlineData("hypervisor.run-directory = /proc/akkaha", "akkaha.hypervisor.run-directory is /proc/akkaha")]
-    [InlineData("storage.vm { type = dir, path = /nowhere/vm }", "The storage vm is not there: /nowhere/vm does not exist")]
-    [InlineData("storage.vm { type = nfs, path = /nowhere/vm }", "The storage vm is not there: /nowhere/vm is not mounted")]
-    [InlineData("watchdog.device = /dev/no-watchdog", "akkaha.watchdog.device is /dev/no-watchdog, which this host does not have")]
+    [InlineData(
+        "storage.vm { type = dir, path = /nowhere/vm }", "The storage vm is unavailable: /nowhere/vm does not exist")]
+    [InlineData(
+        "storage.vm { type = nfs, path = /nowhere/vm }", "The storage vm is unavailable: /nowhere/vm is not mounted")]
+    [InlineData(
+        "watchdog.device = /dev/no-watchdog",
+        "akkaha.watchdog.device is /dev/no-watchdog, which does not exist on this host")]
     [InlineData("host.guest-memory = 4000GiB", "akkaha.host.guest-memory is 4096000 MiB, but this host has")]
     [InlineData("host.boot-id-file = /nowhere", "The boot id cannot be read from /nowhere")]
     [InlineData("host.machine-id-file = /nowhere", "The machine id cannot be read from /nowhere")]
     [InlineData("hypervisor { type = qemu, qemu.program = qemu-sistem }", "akkaha.hypervisor needs qemu-sistem")]
-    [InlineData("hypervisor { type = libvirt, libvirt.uri = \"qemu+unix:///system?socket=/nowhere\" }", "akkaha.hypervisor.libvirt.uri is qemu+unix:///system?socket=/nowhere, where no libvirt answers")]
+    [InlineData(
+        "hypervisor { type = libvirt, libvirt.uri = \"qemu+unix:///system?socket=/nowhere\" }",
+        "akkaha.hypervisor.libvirt.uri is qemu+unix:///system?socket=/nowhere, but libvirt is not responding there")]
     [InlineData("alerts.command = [page-me-not]", "akkaha.alerts.command needs page-me-not")]
-    [InlineData("api.socket = /run/akkaha-of-a-node-with-a-name-so-long-that-no-socket-can-have-the-path/which-has-a-hundred-and-seven-bytes/api.sock", "and a socket's has at most 107")]
-    [InlineData("api.socket = /proc/api.sock", "The folder of akkaha.api.socket is /proc, but nothing can be written in /proc")]
-    [InlineData("api.group = no-such-group", "there is no group no-such-group here")]
+    [InlineData(
+        "api.socket = /run/akkaha-of-a-node-with-a-name-so-long-that-no-socket-can-have-the-path/"
+        + "which-has-a-hundred-and-seven-bytes/api.sock",
+        "and the limit for a socket is 107")]
+    [InlineData(
+        "api.socket = /proc/api.sock", "The directory of akkaha.api.socket is /proc, but /proc is not writable")]
+    [InlineData("api.group = no-such-group", "the group no-such-group does not exist")]
     [InlineData("network.migration = \"203.0.113.0/24\"", "no interface of this host has an address there")]
-    [InlineData("nodes.pve1.address = \"203.0.113.7:4400\"", "which is no address of this host, so pve1 cannot listen there")]
-    [InlineData("nodes.pve1.second-address = \"203.0.113.7\"", "akkaha.nodes.pve1.second-address is 203.0.113.7, which no interface of this host has")]
-    [InlineData("nodes.pve2.address = \"no-such-host.invalid:4400\"", "akkaha.nodes.pve2.address is no-such-host.invalid, which has no address here")]
-    [InlineData("nodes.pve2.address = \"203.0.113.7:4400\"", "akkaha.nodes.pve1.address is 127.0.0.1, which is 127.0.0.1 on this host: no other node reaches that")]
+    [InlineData(
+        "nodes.pve1.address = \"203.0.113.7:4400\"",
+        "which is not an address of this host, so pve1 cannot listen there")]
+    [InlineData(
+        "nodes.pve1.second-address = \"203.0.113.7\"",
+        "akkaha.nodes.pve1.second-address is 203.0.113.7, but no interface of this host has that address")]
+    [InlineData(
+        "nodes.pve2.address = \"no-such-host.invalid:4400\"",
+        "akkaha.nodes.pve2.address is no-such-host.invalid, which does not resolve on this host")]
+    [InlineData(
+        "nodes.pve2.address = \"203.0.113.7:4400\"",
+        "akkaha.nodes.pve1.address is 127.0.0.1, which resolves to 127.0.0.1 on this host. "
+        + "Use an address that the other nodes can reach")]
     [InlineData("fencing.nodes.pve2 = null", "Nothing proves pve2 off after a failure")]
     [InlineData("fencing.devices.staff { type = ssh, key-file = /dev/null }", "Nothing proves pve1, pve2 off after a failure")]
     public async Task What_a_start_would_refuse_or_take_otherwise_than_meant_is_told(string setting, string problem) =>
@@ -69,7 +88,9 @@ public sealed class NodeCheckTests : IDisposable
         using var other = new TcpListener(IPAddress.Loopback, 0);
         other.Start();
 
-        Assert.Contains(await Problems($"nodes.pve1.address = \"{other.LocalEndpoint}\""), p => p.Contains("but another program listens there", StringComparison.Ordinal));
+        Assert.Contains(
+            await Problems($"nodes.pve1.address = \"{other.LocalEndpoint}\""),
+            p => p.Contains("but the port is in use", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -78,7 +99,11 @@ public sealed class NodeCheckTests : IDisposable
         var device = Path.Combine(_folder, "watchdog");
         await using var holder = File.Create(device);
 
-        Assert.Contains(await Problems($"watchdog.device = {Quote(device)}"), p => p.Contains("which another program has (", StringComparison.Ordinal) && p.Contains($"process {Environment.ProcessId})", StringComparison.Ordinal));
+        Assert.Contains(
+            await Problems($"watchdog.device = {Quote(device)}"),
+            p =>
+                p.Contains("which another program is using (", StringComparison.Ordinal) && p.Contains(
+                    $"process {Environment.ProcessId})", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -91,9 +116,18 @@ public sealed class NodeCheckTests : IDisposable
         socket.Listen();
         var tls = Tls(await _openssl.Issue("pve1", _now - _year, _now + _year));
 
-        Assert.Contains("where another daemon listens", await Problem($"api.socket = {_folder}/api.sock"), StringComparison.Ordinal);
-        Assert.Contains("but another program listens there", await Problem($"{tls}, api.listen = \"{port.LocalEndpoint}\""), StringComparison.Ordinal);
-        Assert.Contains("which is no address of this host", await Problem($"{tls}, api.listen = \"203.0.113.7:4480\""), StringComparison.Ordinal);
+        Assert.Contains(
+            "which another daemon is using",
+            await Problem($"api.socket = {_folder}/api.sock"),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "but the port is in use",
+            await Problem($"{tls}, api.listen = \"{port.LocalEndpoint}\""),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "which is not an address of this host",
+            await Problem($"{tls}, api.listen = \"203.0.113.7:4480\""),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -105,12 +139,27 @@ public sealed class NodeCheckTests : IDisposable
         var good = await _openssl.Issue("pve1", _now - _year, _now + _year);
         await _openssl.Issue("pve1", _now - _year, _now + _year, "theirs");
 
-        Assert.Contains("ended on", await Problem(Tls(await _openssl.Issue("pve1", _now - _year, _now - TimeSpan.FromDays(3)))), StringComparison.Ordinal);
-        Assert.Contains("is valid only from", await Problem(Tls(await _openssl.Issue("pve1", _now + _year, _now + _year + _year))), StringComparison.Ordinal);
-        Assert.Contains("another authority than that of this cluster has issued it", await Problem(Tls(good, "theirs")), StringComparison.Ordinal);
-        Assert.Contains("If it has a password, name a file with it", await Problem(Tls(await _openssl.Issue("pve1", _now - _year, _now + _year, password: "secret"))), StringComparison.Ordinal);
+        Assert.Contains(
+            "expired on",
+            await Problem(Tls(await _openssl.Issue("pve1", _now - _year, _now - TimeSpan.FromDays(3)))),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "is not valid before",
+            await Problem(Tls(await _openssl.Issue("pve1", _now + _year, _now + _year + _year))),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "it was not issued by this cluster's certificate authority",
+            await Problem(Tls(good, "theirs")),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "If it is password-protected, set akkaha.tls.password-file",
+            await Problem(Tls(await _openssl.Issue("pve1", _now - _year, _now + _year, password: "secret"))),
+            StringComparison.Ordinal);
         Assert.Contains("ca.pem cannot be used", await Problem(Tls(good, "nobody")), StringComparison.Ordinal);
-        Assert.Contains("is that of pve2, not of pve1", await Problem(Tls(await _openssl.Issue("pve2", _now - _year, _now + _year))), StringComparison.Ordinal);
+        Assert.Contains(
+            "was issued to pve2, not to pve1",
+            await Problem(Tls(await _openssl.Issue("pve2", _now - _year, _now + _year))),
+            StringComparison.Ordinal);
     }
 
     [Fact]

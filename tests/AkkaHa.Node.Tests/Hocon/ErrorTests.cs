@@ -40,8 +40,8 @@ public sealed class ErrorTests
     [InlineData(".a = 1", "1:1", "may not start or end with a dot")]
     [InlineData("a = {b = 1} {c = 2", "1:13", "never closed")]
     [InlineData("${a} = 1", "1:1", "expected a key, found ${a}")]
-    [InlineData("a = x*y", "1:6", "'*' may not stand in a text without quotes")]
-    [InlineData("a = \"x\\q\"", "1:7", "'\\q' is no escape")]
+    [InlineData("a = x*y", "1:6", "'*' is not allowed in an unquoted string")]
+    [InlineData("a = \"x\\q\"", "1:7", "'\\q' is not a valid escape sequence")]
     [InlineData("a = \"\\u12\"", "1:6", "four hexadecimal digits")]
     [InlineData("a = \"x\u0001\"", "1:7", "\\u0001")]
     public void What_does_not_belong_is_reported_with_what_is_expected(string text, string place, string message) => AssertError(text, place, message);
@@ -50,13 +50,13 @@ public sealed class ErrorTests
     [InlineData("include", "1:8", "after include")]
     [InlineData("include = 1", "1:9", "a key named include needs quotes")]
     [InlineData("include other", "1:14", "after include")]
-    [InlineData("include package(\"x\")", "1:9", "'package(' is no kind of include")]
+    [InlineData("include package(\"x\")", "1:9", "'package(' is not a supported include type")]
     [InlineData("include file(\"x\"", "1:14", "expected file(\"x\")")]
     [InlineData("include file(\"x\"))", "1:14", "expected file(\"x\")")]
     [InlineData("include \"\"", "1:9", "may not be empty")]
     [InlineData("include \"/x\" b = 1", "1:14", "expected a comma, a new line")]
-    [InlineData("include url(\"http://x/y\")", "1:9", "'url(' is no kind of include")]
-    [InlineData("include \"relative.conf\"", "1:1", "relative to nothing")]
+    [InlineData("include url(\"http://x/y\")", "1:9", "'url(' is not a supported include type")]
+    [InlineData("include \"relative.conf\"", "1:1", "this configuration is not a file")]
     [InlineData("include required(\"/there/is/no/such.conf\")", "1:1", "was not found")]
     public void A_wrong_include_is_an_error(string text, string place, string message) => AssertError(text, place, message);
 
@@ -83,7 +83,10 @@ public sealed class ErrorTests
 
     [Fact]
     public void A_device_or_a_disk_is_no_configuration() =>
-        Assert.Contains("/dev/zero cannot be read: it is longer than 16 MiB", Assert.Throws<HoconParserException>(() => HoconConfigurationFactory.FromFile("/dev/zero")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "/dev/zero cannot be read: it exceeds the size limit of 16 MiB",
+            Assert.Throws<HoconParserException>(
+                () => HoconConfigurationFactory.FromFile("/dev/zero")).Message, StringComparison.Ordinal);
 
     private static void AssertError(string text, string place, string message)
     {

@@ -114,18 +114,25 @@ public sealed class IncludeTests : IDisposable
     {
         File.WriteAllBytes(Path.Combine(_directory, "bytes.conf"), [(byte)'a', (byte)'=', 0xFF, 0xFE, 0xFA]);
         Directory.CreateDirectory(Path.Combine(_directory, "dir.conf"));
-        Assert.Contains("no UTF-8", Assert.Throws<HoconParserException>(() => Main("include \"bytes.conf\"")).Message);
+        Assert.Contains(
+            "not valid UTF-8", Assert.Throws<HoconParserException>(() => Main("include \"bytes.conf\"")).Message);
         Assert.Contains("is a directory", Assert.Throws<HoconParserException>(() => Main("include \"dir.conf\"")).Message);
         var path = Path.Combine(_directory, "missing.conf");
         Assert.Contains(path, Assert.Throws<HoconParserException>(() => HoconConfigurationFactory.FromFile(path)).Message);
-        Assert.Contains("no UTF-8", Assert.Throws<HoconParserException>(() => HoconConfigurationFactory.FromFile(Path.Combine(_directory, "bytes.conf"))).Message);
+        Assert.Contains(
+            "not valid UTF-8",
+            Assert.Throws<HoconParserException>(
+                () => HoconConfigurationFactory.FromFile(Path.Combine(_directory, "bytes.conf"))).Message);
     }
 
     [Fact]
     public void An_old_encoding_is_told_with_the_line_that_it_shows_in()
     {
         File.WriteAllBytes(Path.Combine(_directory, "old.conf"), Encoding.Latin1.GetBytes("# one\nx = 1\n# Büro\n"));
-        Assert.Contains("line 3 is no UTF-8 text", Assert.Throws<HoconParserException>(() => HoconConfigurationFactory.FromFile(Path.Combine(_directory, "old.conf"))).Message);
+        Assert.Contains(
+            "line 3 is not valid UTF-8",
+            Assert.Throws<HoconParserException>(
+                () => HoconConfigurationFactory.FromFile(Path.Combine(_directory, "old.conf"))).Message);
     }
 
     [Theory]

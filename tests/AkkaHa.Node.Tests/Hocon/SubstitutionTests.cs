@@ -119,13 +119,13 @@ public sealed class SubstitutionTests
 
     [Theory]
     [InlineData("a = 1\nb = x ${missing.key} y", "2:7", "missing.key")]
-    [InlineData("a = ${a}", "1:5", "leads back")]
-    [InlineData("a = ${b}\nb = ${c}\nc = ${a}", "3:5", "leads back")]
+    [InlineData("a = ${a}", "1:5", "refers to its own field")]
+    [InlineData("a = ${b}\nb = ${c}\nc = ${a}", "3:5", "refers to its own field")]
     [InlineData("a = ${b\n}", "1:5", "not closed")]
     [InlineData("a = ${}", "1:5", "found nothing")]
     [InlineData("a = ${b..c}", "1:5", "two dots")]
-    [InlineData("a = ${b=c}", "1:5", "holds a path")]
-    [InlineData("a = 1\nb { c = ${b} }", "2:3", "endless")]
+    [InlineData("a = ${b=c}", "1:5", "must be a path")]
+    [InlineData("a = 1\nb { c = ${b} }", "2:3", "a cycle")]
     public void A_substitution_that_cannot_be_resolved_says_where_it_stands(string text, string place, string message)
     {
         var error = ErrorOf(text);

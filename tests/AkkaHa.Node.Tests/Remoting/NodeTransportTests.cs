@@ -89,8 +89,8 @@ public sealed class NodeTransportTests : IAsyncLifetime
 
     [Theory]
     [InlineData("alice", true, true, "The certificate 'CN=alice' is valid from")]
-    [InlineData("alice", false, true, "akkaha.tls is not set where the connection comes from")]
-    [InlineData("alice", true, false, "It does not introduce itself with a certificate. Is akkaha.tls set there?")]
+    [InlineData("alice", false, true, "akkaha.tls is not set on the connecting side")]
+    [InlineData("alice", true, false, "The peer did not present a certificate. Is akkaha.tls set there?")]
     public async Task Who_is_refused_learns_the_reason_from_the_other_side(string name, bool hasCertificate, bool isAsked, string reason)
     {
         var node = Start("pve1", isEncrypted: isAsked);
@@ -123,7 +123,8 @@ public sealed class NodeTransportTests : IAsyncLifetime
             }
         }
 
-        Assert.Contains("cannot be reached: Connection refused. It is tried again", Assert.Single(told), StringComparison.Ordinal);
+        Assert.Contains(
+            "cannot be reached: Connection refused. Retrying", Assert.Single(told), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -19,7 +19,7 @@ public sealed class TlsMemoryTests : IDisposable
         Assert.Empty(_told);
 
         Assert.Equal(certificate, Start(""));
-        Assert.Contains("akkaha.tls is not set any more", Assert.Single(_told), StringComparison.Ordinal);
+        Assert.Contains("akkaha.tls is no longer set", Assert.Single(_told), StringComparison.Ordinal);
         Assert.Equal(_told[0], new TlsMemory(_folder).Problem(Read("")));
     }
 

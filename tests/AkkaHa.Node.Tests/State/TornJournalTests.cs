@@ -99,7 +99,10 @@ public sealed class TornJournalTests : IDisposable
     public async Task What_is_no_journal_or_is_damaged_is_told()
     {
         var nothing = Path.Combine(_folder, "nothing.db");
-        Assert.Contains("is not there", (await Assert.ThrowsAsync<StateException>(() => StateStore.Verify(nothing, _self))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "does not exist",
+            (await Assert.ThrowsAsync<StateException>(() => StateStore.Verify(nothing, _self))).Message,
+            StringComparison.Ordinal);
         await File.WriteAllTextAsync(nothing, new string('x', 10_000));
         Assert.Contains("cannot be read as a journal", (await Assert.ThrowsAsync<StateException>(() => StateStore.Verify(nothing, _self))).Message, StringComparison.Ordinal);
         var (file, _) = await Write(entries: 5);

@@ -46,7 +46,7 @@ public static class CanaryDisk
         if (!Path.Exists(path))
             Create(path);
         else if (!IsCanary(path))
-            throw new IOException($"{path} is there already, and is no canary's disk; nothing was written.");
+            throw new IOException($"{path} already exists and is not a canary disk; nothing was written.");
     }
 
     /// <summary>Reads a disk; it may be in use.</summary>

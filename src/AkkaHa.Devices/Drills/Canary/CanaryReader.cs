@@ -79,7 +79,7 @@ public sealed class CanaryReader(TimeSpan timeout, TimeProvider time) : ICanaryR
         if (RbdPath.Resolve(disk.Path, disk.Storage, Storages) is { } image)
             return CanaryDisk.Read(image);
         if (!Path.IsPathRooted(disk.Path))
-            throw new IOException($"{disk.Path} is no file or device of this host.");
+            throw new IOException($"{disk.Path} is not a file or device on this host.");
         using var owner = ShareOwner.ForReading(disk.Path);
         return CanaryDisk.Read(disk.Path);
     }

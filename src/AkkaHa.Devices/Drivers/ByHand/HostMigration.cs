@@ -66,9 +66,13 @@ internal sealed class HostMigration(ILiveMigration driver, StrayGuests strays, D
 
     private bool IsOwn(ResourceId id) => departures.BeingSent.Contains(id);
 
-    private static MigrationOutcome LeftAlone(ResourceId id) => new(MigrationStage.Failed, $"somebody is migrating {id} by hand, and HA leaves that migration alone.");
+    private static MigrationOutcome LeftAlone(ResourceId id) =>
+        new(MigrationStage.Failed, $"{id} is being migrated manually, and HA does not interfere.");
 
     private MigrationOutcome Told(ResourceId id, MigrationOutcome outcome, MigrationStage ofStray) => departures.Note(id, outcome.Stage == MigrationStage.Unknown && strays.Of(id) is not null
-        ? new MigrationOutcome(ofStray, $"{id} was started by hand, so HA has no monitor of it and cannot migrate it. It runs on here. To stop it and start it on another node: akkaha relocate {id} NODE")
+        ? new MigrationOutcome(
+            ofStray,
+            $"{id} was started manually, so HA has no monitor connection and cannot migrate it. "
+            + $"It keeps running here. To restart it on another node: akkaha relocate {id} NODE")
         : outcome);
 }

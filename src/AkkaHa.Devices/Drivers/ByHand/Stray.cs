@@ -87,12 +87,18 @@ internal sealed class Stray : IDisposable
     public async Task<GuestExit> ExitAsync(TimeProvider time)
     {
         var how = await Process.Exited.ConfigureAwait(false);
-        var (reason, why) = _log?.TellsOfMigration() == true ? (GuestExitReason.MigratedAway, ": somebody has migrated it")
-            : _isLeaving ? (GuestExitReason.MigratedAway, ": it stood still as the source of a migration")
-            : _isEnded ? (GuestExitReason.Killed, ": this node ended it")
+        var (reason, why) = _log?.TellsOfMigration() == true
+            ? (GuestExitReason.MigratedAway, ": it was migrated manually")
+            : _isLeaving ? (GuestExitReason.MigratedAway, ": it was paused as the source of a migration")
+            : _isEnded ? (GuestExitReason.Killed, ": this node stopped it")
             : await IsUntoldAsync(time).ConfigureAwait(false) ? (GuestExitReason.MigratedAway, $": {DomainLog.Silence}")
             : (GuestExitReason.Crashed, "");
-        return new GuestExit(VmDefinition.NameOf(Id), Copied.Uuid, Process.Id, reason, $"The process {Process.Id}, a copy of {Id} that was started by hand, {how}{why}.");
+        return new GuestExit(
+            VmDefinition.NameOf(Id),
+            Copied.Uuid,
+            Process.Id,
+            reason,
+            $"The process {Process.Id}, an unmanaged instance of {Id}, {how}{why}.");
     }
 
     /// <inheritdoc />

@@ -227,13 +227,21 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
             if (timeout > TimeSpan.Zero && stray.Process.Signal(LibC.SigTerm)
                 && await stray.Process.Exited.IsCompletedWithinAsync(timeout, time, cancellationToken).ConfigureAwait(false))
             {
-                outcome ??= new StopOutcome(StopVerdict.Killed, $"{id} was started by hand and could not be asked to shut down; its process {stray.Process.Id} was told to end, and did.");
+                outcome ??= new StopOutcome(
+                    StopVerdict.Killed,
+                    $"{id} was started manually and could not be shut down cleanly; "
+                    + $"its process {stray.Process.Id} was terminated.");
                 continue;
             }
 
             outcome = await stray.Process.KillAndWaitAsync(Death, time).ConfigureAwait(false)
-                ? outcome ?? new StopOutcome(StopVerdict.Killed, $"The process {stray.Process.Id}, a copy of {id} that was started by hand, is gone.")
-                : new StopOutcome(StopVerdict.Failed, $"The process {stray.Process.Id}, a copy of {id} that was started by hand, was sent SIGKILL and is still there. It must be taken for running.");
+                ? outcome
+                    ?? new StopOutcome(
+                        StopVerdict.Killed, $"The process {stray.Process.Id}, an unmanaged instance of {id}, is gone.")
+                : new StopOutcome(
+                    StopVerdict.Failed,
+                    $"The process {stray.Process.Id}, an unmanaged instance of {id}, has not exited after SIGKILL. "
+                    + "It is treated as running.");
         }
 
         return outcome;

@@ -5,7 +5,8 @@ namespace AkkaHa.Devices.Hypervisors.Commands;
 /// <content>Starts that a command has left to libvirt, which may carry them out at any time.</content>
 public sealed partial class CommandHypervisor
 {
-    private const string RestartLibvirt = "Restart libvirt there (libvirtd, or virtqemud): its running guests stay.";
+    private const string RestartLibvirt =
+        "Restart libvirt there (libvirtd or virtqemud); running guests are not affected.";
 
     /// <summary>Whether libvirt may still be at work on the start of a guest.</summary>
     private bool AwaitsLibvirt(GuestRecord record) =>
@@ -28,5 +29,8 @@ public sealed partial class CommandHypervisor
     private LibvirtCallLog? CallLogOf(GuestRecord record) => LibvirtCallLog.Of(StartOf(record), record, _settings.RunDirectory);
 
     private static StopOutcome LibvirtGoesOn(GuestRecord record) =>
-        new(StopVerdict.Failed, $"{record.Definition.Id} must be taken for running: libvirt has not answered its start, and may still carry it out. Killing virsh does not end that. {RestartLibvirt}");
+        new(
+            StopVerdict.Failed,
+            $"{record.Definition.Id} is treated as running: libvirt has not answered the start request and may still "
+            + $"execute it, even if virsh is killed. {RestartLibvirt}");
 }

@@ -54,21 +54,40 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
         var known = _records.Find(definition.Id);
         var record = known ?? new GuestRecord(definition, token);
         if (known is not null && !await EndInheritedStartAsync(known, turn).ConfigureAwait(false))
-            return new StartOutcome(StartVerdict.Failed, $"{definition.Id} is not started: an earlier start of it cannot be ended.", Guest(record, RunState.Unknown));
+            return new StartOutcome(
+                StartVerdict.Failed,
+                $"{definition.Id} was not started: an earlier start cannot be aborted.",
+                Guest(record, RunState.Unknown));
         var (status, problem) = await (known is null ? StatusAsync(record, cancellationToken) : SureStatusAsync(record, cancellationToken)).ConfigureAwait(false);
         if (status == GuestStatus.NotRunning && known is not null && (!await EndRestOfStartAsync(known).ConfigureAwait(false) || AwaitsLibvirt(known)))
-            return new StartOutcome(StartVerdict.Failed, $"{definition.Id} is not started: an earlier start of it cannot be ended.", Guest(record, RunState.Unknown));
+            return new StartOutcome(
+                StartVerdict.Failed,
+                $"{definition.Id} was not started: an earlier start cannot be aborted.",
+                Guest(record, RunState.Unknown));
         if (status == GuestStatus.Failed && await EndAsync(record, GuestAction.Kill, _settings.KillTimeout).ConfigureAwait(false) is { IsGone: false } left)
-            return new StartOutcome(StartVerdict.Failed, $"{definition.Id} is not started: what is left of it here cannot be ended. {left.Detail}", Guest(record, RunState.Unknown));
+            return new StartOutcome(
+                StartVerdict.Failed,
+                $"{definition.Id} was not started: its previous instance on this node cannot be stopped. "
+                + $"{left.Detail}",
+                Guest(record, RunState.Unknown));
         switch (status)
         {
             case GuestStatus.Unknown:
                 // What this node has never started is nothing that it must end.
-                return new StartOutcome(StartVerdict.Unreachable, $"{definition.Id} is not started: whether it runs already cannot be told. {problem}", known is null ? null : Guest(record, RunState.Unknown));
+                return new StartOutcome(
+                    StartVerdict.Unreachable,
+                    $"{definition.Id} was not started: cannot determine whether it is already running. {problem}",
+                    known is null ? null : Guest(record, RunState.Unknown));
             case GuestStatus.Running when known is null:
-                return new StartOutcome(StartVerdict.Failed, $"{definition.Id} already runs here, and not by AkkaHa's hand; stop it first.", Guest(record, RunState.Running));
+                return new StartOutcome(
+                    StartVerdict.Failed,
+                    $"{definition.Id} is already running here as an unmanaged instance; stop it first.",
+                    Guest(record, RunState.Running));
             case GuestStatus.Running when known.Definition.Uuid != definition.Uuid:
-                return new StartOutcome(StartVerdict.Failed, $"{definition.Id} already runs here under another identity ({known.Definition.Uuid}).", Guest(record, RunState.Running));
+                return new StartOutcome(
+                    StartVerdict.Failed,
+                    $"{definition.Id} is already running here with a different UUID ({known.Definition.Uuid}).",
+                    Guest(record, RunState.Running));
             case GuestStatus.Running:
                 return new StartOutcome(StartVerdict.AlreadyRunning, $"{definition.Id} already runs here.", Guest(record, RunState.Running));
         }
@@ -84,7 +103,9 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or TimeoutException)
         {
-            return new StartOutcome(e is TimeoutException ? StartVerdict.Unreachable : StartVerdict.Failed, $"{definition.Id} is not started: its record cannot be written ({e.Message}).");
+            return new StartOutcome(
+                e is TimeoutException ? StartVerdict.Unreachable : StartVerdict.Failed,
+                $"{definition.Id} was not started: its record cannot be written ({e.Message}).");
         }
 
         (turn.IsPrepared, turn.IsUnstarted) = (true, true);
@@ -96,7 +117,7 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
     {
         using var turn = await TurnAsync(id, cancellationToken).ConfigureAwait(false);
         if (_records.Find(id) is not { } record)
-            return new StartOutcome(StartVerdict.Failed, $"{id} is not started: nothing is known of it here.");
+            return new StartOutcome(StartVerdict.Failed, $"{id} was not started: this node has no record of it.");
         (turn.IsPrepared, turn.IsUnstarted) = (false, false);
         var start = turn.BeginStart(cancellationToken);
         string failure;
@@ -113,11 +134,13 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
                 return new StartOutcome(StartVerdict.Started, $"{id} runs.", Guest(record, RunState.Running));
             }
 
-            failure = result is { Succeeded: true } ? $"The start was reported as done, but the guest does not run. {doubt}".TrimEnd() : problem;
+            failure = result is { Succeeded: true }
+                ? $"The start command succeeded, but the guest is not running. {doubt}".TrimEnd()
+                : problem;
         }
         catch (OperationCanceledException)
         {
-            failure = "The start was broken off.";
+            failure = "The start was aborted.";
         }
 
         // Half a start may have left it running. Libvirt is not waited for here: the node reports nothing to a new session, and gets no lease for a restart, while a start is under way.
@@ -126,7 +149,10 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
         cancellationToken.ThrowIfCancellationRequested();
         return gone.IsGone
             ? new StartOutcome(StartVerdict.Failed, $"{id} did not start. {failure}")
-            : new StartOutcome(StartVerdict.Failed, $"{id} did not start, and it is not certain that nothing of it runs. {failure} {gone.Detail}", Guest(record, RunState.Unknown));
+            : new StartOutcome(
+                StartVerdict.Failed,
+                $"{id} failed to start, but may be partly running. {failure} {gone.Detail}",
+                Guest(record, RunState.Unknown));
     }
 
     /// <inheritdoc />
@@ -145,7 +171,9 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
         var stopped = await (turn.IsOwn && !record.HasStarted ? EndAsync(record, GuestAction.Kill, _settings.KillTimeout) : EndAsync(record, GuestAction.Stop, timeout)).ConfigureAwait(false);
         var isLate = _time.GetElapsedTime(began) >= timeout;
         if (!stopped.IsGone && await KillAsync(record).ConfigureAwait(false) is { IsGone: true } killed)
-            stopped = isLate ? killed.After(id, timeout) : killed with { Detail = $"{id} was switched off, since its stop failed: {stopped.Detail}" };
+            stopped = isLate
+                ? killed.After(id, timeout)
+                : killed with { Detail = $"{id} was killed because its stop command failed: {stopped.Detail}" };
         return Ended(record, turn, wasRunning, stopped);
     }
 
@@ -189,8 +217,10 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
         let awaitsLibvirt = turn.Value.AwaitsLibvirt && _records.Known().Any(record => record.Definition.Id == turn.Key && !record.HasStarted)
         where awaitsLibvirt || (turn.Value.Runs && doubt?.Times >= DoubtsToTell)
         select awaitsLibvirt
-            ? $"libvirt on {node} has not answered the start of {turn.Key}, which counts as running there until it does. {RestartLibvirt}"
-            : $"{node} cannot tell whether {turn.Key} still runs, so it is not started again if it has ended. Mend its command there: {doubt!.Problem}";
+            ? $"libvirt on {node} has not answered the start request for {turn.Key}, "
+                + $"which is treated as running there until it does. {RestartLibvirt}"
+            : $"{node} cannot determine whether {turn.Key} is running, so it will not be restarted if it stops. "
+                + $"Fix its status command there: {doubt!.Problem}";
 
     /// <inheritdoc />
     public bool HidesStrangers => true;
@@ -230,14 +260,20 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
         var isMissing = first is null ? ToolPath.Find(_commands.Call(GuestAction.Status, record, _settings.StatusTimeout).Program) is null : _commands.IsNotInstalled(first);
         // Nobody has started the guest with what this node never had. What it had may be gone only since then, as during an upgrade.
         if (isMissing)
-            return turn.WasInstalled ? throw new IOException($"whether {record.Definition.Id} was started by hand cannot be told. {problem} If that is meant to be so, restart the daemon.") : null;
+            return turn.WasInstalled
+                ? throw new IOException(
+                    $"cannot determine whether {record.Definition.Id} was started manually. "
+                    + $"{problem} If this is intended, restart the daemon.")
+                : null;
         var status = StatusOf(record, first);
         if (status is GuestStatus.NotRunning or GuestStatus.Failed)
             (status, problem) = await AskAgainAsync(record, cancellationToken).ConfigureAwait(false);
         return status switch
         {
             GuestStatus.Running => await AdoptAsync(record, turn, status).ConfigureAwait(false),
-            GuestStatus.Unknown => throw new IOException($"whether {record.Definition.Id} was started by hand cannot be told. {problem}"),
+            GuestStatus.Unknown =>
+                throw new IOException(
+                    $"cannot determine whether {record.Definition.Id} was started manually. {problem}"),
             // A failed guest may still write, so it is stopped. It is not reported as running: a stale pidfile would then pass for a split brain.
             GuestStatus.Failed when await EndFailedAsync(record).ConfigureAwait(false) is { } doubt => throw new IOException(doubt),
             _ => null,
@@ -246,7 +282,9 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
 
     /// <summary>Stops a guest that its agent calls failed; tells why it may live on, if it may.</summary>
     private async Task<string?> EndFailedAsync(GuestRecord record) =>
-        _isLeftAlone(record.Definition.Id) ? $"{record.Definition.Id} has failed here, says its command, and HA is not to stop it."
+        _isLeftAlone(record.Definition.Id)
+            ? $"{record.Definition.Id} has failed here according to its status command, "
+                + "and HA is not allowed to stop it."
         : await EndAsync(record with { HasStarted = true }, GuestAction.Kill, _settings.KillTimeout).ConfigureAwait(false) is { IsGone: false } left ? left.Detail
         : null;
 
@@ -311,7 +349,12 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
             turn.IsStuck = !gone.IsGone;
             turn.Runs = !gone.IsGone;
             if (gone.IsGone)
-                Tell(record, GuestExitReason.Crashed, status == GuestStatus.Failed ? $"{id} has failed, says its command, and was stopped for that." : $"{id} does not run any more, says its command.");
+                Tell(
+                    record,
+                    GuestExitReason.Crashed,
+                    status == GuestStatus.Failed
+                        ? $"{id} was stopped because its status command reported a failure."
+                        : $"{id} is no longer running according to its status command.");
         }
         catch (OperationCanceledException)
         {
@@ -364,7 +407,7 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
     private GuestCommands CommandsOf(GuestRecord record) => record.Command is { } origin ? _commands.With(origin) : _commands;
 
     private static StopOutcome StartGoesOn(ResourceId id) =>
-        new(StopVerdict.Failed, $"{id} must be taken for running: what its start has left cannot be ended.");
+        new(StopVerdict.Failed, $"{id} is treated as running: processes left by its start cannot be killed.");
 
     private async Task<StopOutcome> EndAsync(GuestRecord record, GuestAction action, TimeSpan timeout)
     {
@@ -389,12 +432,16 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
         // What a call that failed has done is not known; an own command may call it a failure that nothing runs.
         var (status, doubt) = await (hasEnded ? StatusAsync(asked, CancellationToken.None) : SureStatusAsync(asked, CancellationToken.None)).ConfigureAwait(false);
         if (hasEnded && status == GuestStatus.Failed)
-            problem = "Its agent has reported the stop as done, and still calls it failed. Look whether the agent has its configuration and its programs on this node.";
+            problem = "Its agent reported a successful stop, but still reports it as failed. "
+                + "Check that the agent's configuration and programs exist on this node.";
         if (status != GuestStatus.NotRunning || (!hasEnded && _commands.StopsWhatDoesNotRun))
-            return new StopOutcome(StopVerdict.Failed, $"{record.Definition.Id} must be taken for running. {problem} {doubt}".TrimEnd());
+            return new StopOutcome(
+                StopVerdict.Failed, $"{record.Definition.Id} is treated as running. {problem} {doubt}".TrimEnd());
         CallLogOf(record)?.End();
         await _records.RemoveAsync(record.Definition.Id).ConfigureAwait(false);
-        return new StopOutcome(action == GuestAction.Stop ? StopVerdict.Stopped : StopVerdict.Killed, $"{record.Definition.Id} does not run any more.");
+        return new StopOutcome(
+            action == GuestAction.Stop ? StopVerdict.Stopped : StopVerdict.Killed,
+            $"{record.Definition.Id} is no longer running.");
     }
 
     /// <summary>By the command, and where that fails or takes long by force: at the end of a lease there is no time for one that hangs.</summary>
@@ -464,7 +511,7 @@ public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGues
             };
             var result = await _tools.RunAsync(marked, cancellationToken).ConfigureAwait(false);
             var ended = result.TimedOut
-                ? FormattableString.Invariant($"did not end within {timeout.TotalSeconds:0.#} s and was killed")
+                ? FormattableString.Invariant($"timed out after {timeout.TotalSeconds:0.#} s and was killed")
                 : result.Exit.ToString();
             return (result, result.Succeeded ? "" : $"'{command.Program} {string.Join(' ', command.Arguments)}' {ended}{(result.LastWords.Length > 0 ? $" ({result.LastWords})" : "")}.");
         }

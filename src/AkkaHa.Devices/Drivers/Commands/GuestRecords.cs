@@ -226,7 +226,9 @@ internal sealed class GuestRecords
             catch (Exception e) when (e is JsonException or FormatException)
             {
                 problem = new InvalidOperationException(
-                    $"{path} cannot be read as the record of a guest ({e.Message}). Find out whether that guest runs, stop it if it does, and delete the file.", e);
+                    $"{path} is not a readable guest record ({e.Message}). Check whether that guest is running, "
+                    + "stop it if so, and delete the file.",
+                    e);
             }
         }
 

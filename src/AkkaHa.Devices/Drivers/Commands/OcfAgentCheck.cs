@@ -22,18 +22,23 @@ public static class OcfAgentCheck
             var environment = new Dictionary<string, string?> { ["OCF_ROOT"] = OcfCommands.DefaultRoot };
             var result = await tools.RunAsync(new ToolCommand(agent, ["meta-data"], Timeout) { Environment = environment }, cancellationToken).ConfigureAwait(false);
             if (!result.Succeeded)
-                return [$"The agent {agent} does not tell what it is ('meta-data' {(result.TimedOut ? "did not end in time" : result.Exit.ToString())}): {result.LastWords}"];
+                return [
+                    $"The agent {agent} returned no metadata ('meta-data' "
+                    + $"{(result.TimedOut ? "timed out" : result.Exit.ToString())}): {result.LastWords}"];
             var metadata = AgentMetadata.Parse(result.Output);
             return
             [
-                .. parameters.Where(name => !metadata.Parameters.ContainsKey(name)).Select(name => $"The agent {agent} knows no parameter '{name}'; it knows {string.Join(", ", metadata.Parameters.Keys)}."),
+                .. parameters.Where(name => !metadata.Parameters.ContainsKey(name)).Select(name =>
+                    $"The agent {agent} has no parameter '{name}'; "
+                    + $"it supports {string.Join(", ", metadata.Parameters.Keys)}."),
                 .. metadata.Parameters.Values.Where(p => p.IsRequired && !parameters.Contains(p.Name)).Select(p => $"The agent {agent} requires the parameter '{p.Name}'."),
-                .. NeededActions.Where(action => !metadata.Actions.Contains(action)).Select(action => $"The agent {agent} does not know the action '{action}'."),
+                .. NeededActions.Where(action => !metadata.Actions.Contains(action)).Select(action =>
+                    $"The agent {agent} does not support the action '{action}'."),
             ];
         }
         catch (Exception e) when (e is ToolMissingException or Win32Exception or FormatException)
         {
-            return [$"The agent {agent} cannot be asked what it is: {e.Message}"];
+            return [$"Cannot read the metadata of the agent {agent}: {e.Message}"];
         }
     }
 }

@@ -15,8 +15,8 @@ internal sealed class EmbeddedProgram(EmbeddedSettings settings) : IGuestProgram
     public string? Refusal(VmDefinition definition) => definition.Disks switch
     {
         [{ Format: DiskFormat.Raw }] => null,
-        [_] => "the embedded hypervisor knows raw disks alone.",
-        _ => "the embedded hypervisor runs guests with one disk.",
+        [_] => "the embedded hypervisor supports only raw disks.",
+        _ => "the embedded hypervisor supports only one disk per guest.",
     };
 
     public ChildOptions Command(VmDefinition definition, GuestFiles files) => new(

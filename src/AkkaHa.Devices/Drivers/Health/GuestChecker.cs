@@ -65,7 +65,9 @@ public sealed class GuestChecker(
         HealthKind.Tcp => AnswersAsync(id, check, check.Target[..check.Target.LastIndexOf(':')].Trim('[', ']'), stop => ConnectAsync(check.Target, stop), cancellationToken),
         HealthKind.Http => AnswersAsync(id, check, new Uri(check.Target).DnsSafeHost, stop => FetchAsync(check.Target, stop), cancellationToken),
         HealthKind.Command => RunAsync(id, check, cancellationToken),
-        _ => Task.FromResult(new CheckOutcome(CheckVerdict.Impossible, $"the kind {check.Kind} of a check is not known here")),
+        _ => Task.FromResult(
+            new CheckOutcome(
+                CheckVerdict.Impossible, $"this node does not support health checks of type {check.Kind}")),
     };
 
     /// <summary>Lets go of connections.</summary>
@@ -74,13 +76,19 @@ public sealed class GuestChecker(
     private async Task<CheckOutcome> AgentAsync(ResourceId id, HealthCheck check, CancellationToken cancellationToken)
     {
         if (control is null)
-            return new CheckOutcome(CheckVerdict.Impossible, "the hypervisor reaches no guest agents");
+            return new CheckOutcome(CheckVerdict.Impossible, "the hypervisor does not support guest agents");
         return await control.PingAgentAsync(id, check.Timeout, cancellationToken).ConfigureAwait(false) switch
         {
-            AgentAnswer.Answers => new CheckOutcome(CheckVerdict.Passed, "its guest agent answers"),
-            AgentAnswer.Silent => new CheckOutcome(CheckVerdict.Failed, FormattableString.Invariant($"its guest agent does not answer within {check.Timeout.TotalSeconds:0.#} s")),
-            AgentAnswer.NotAsked => new CheckOutcome(CheckVerdict.Postponed, "its guest agent cannot be asked, since the hypervisor does not answer"),
-            _ => new CheckOutcome(CheckVerdict.Impossible, "it was started without a channel to a guest agent; the check begins with its next start"),
+            AgentAnswer.Answers => new CheckOutcome(CheckVerdict.Passed, "its guest agent responds"),
+            AgentAnswer.Silent => new CheckOutcome(
+                CheckVerdict.Failed,
+                FormattableString.Invariant(
+                    $"its guest agent did not respond within {check.Timeout.TotalSeconds:0.#} s")),
+            AgentAnswer.NotAsked => new CheckOutcome(
+                CheckVerdict.Postponed, "its guest agent cannot be queried because the hypervisor is not responding"),
+            _ => new CheckOutcome(
+                CheckVerdict.Impossible,
+                "it was started without a guest agent channel; the check takes effect at its next start"),
         };
     }
 
@@ -91,12 +99,14 @@ public sealed class GuestChecker(
         {
             var found = await WithinAsync(check, stop => LookUpAsync(host, stop), cancellationToken).ConfigureAwait(false);
             if (found.Verdict != CheckVerdict.Passed)
-                return new CheckOutcome(CheckVerdict.Postponed, $"the name {host} cannot be looked up: {found.Detail}");
+                return new CheckOutcome(CheckVerdict.Postponed, $"cannot resolve {host}: {found.Detail}");
         }
 
         var outcome = await WithinAsync(check, ask, cancellationToken).ConfigureAwait(false);
         return outcome.Verdict != CheckVerdict.Postponed && _network.IsAway(id, check, !outcome.IsSilent)
-            ? new CheckOutcome(CheckVerdict.Postponed, $"no guest of this node answers over the network, so that is looked for first: {outcome.Detail}")
+            ? new CheckOutcome(
+                CheckVerdict.Postponed,
+                $"no guest on this node is reachable, so the node's network is suspected first: {outcome.Detail}")
             : outcome;
     }
 
@@ -114,7 +124,10 @@ public sealed class GuestChecker(
         {
             await ended.CancelAsync().ConfigureAwait(false);
             await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return new CheckOutcome(CheckVerdict.Failed, FormattableString.Invariant($"{check.Target} does not answer within {check.Timeout.TotalSeconds:0.#} s")) { IsSilent = true };
+            return new CheckOutcome(
+                CheckVerdict.Failed,
+                FormattableString.Invariant(
+                    $"{check.Target} did not respond within {check.Timeout.TotalSeconds:0.#} s")) { IsSilent = true };
         }
 
         try
@@ -123,17 +136,22 @@ public sealed class GuestChecker(
         }
         catch (Exception e) when ((e as SocketException ?? e.InnerException as SocketException)?.SocketErrorCode is SocketError.NetworkDown or SocketError.NetworkUnreachable)
         {
-            return new CheckOutcome(CheckVerdict.Postponed, $"this node reaches no network on the way to {check.Target}: {e.Message}");
+            return new CheckOutcome(
+                CheckVerdict.Postponed, $"this node has no network path to {check.Target}: {e.Message}");
         }
         catch (HttpRequestException e) when (e.InnerException is AuthenticationException refusal)
         {
             // A guest that has answered the handshake does not hang, and no reset mends a certificate.
-            return new CheckOutcome(CheckVerdict.Impossible, $"{check.Target} answers, but this node refuses its TLS: {refusal.Message.TrimEnd('.')}. Let the nodes trust its certificate, or use a tcp: or command: check");
+            return new CheckOutcome(
+                CheckVerdict.Impossible,
+                $"{check.Target} responds, but the TLS handshake failed: {refusal.Message.TrimEnd('.')}. "
+                + "Make the nodes trust its certificate, or use a tcp: or command: check");
         }
         catch (Exception e) when (e is SocketException or HttpRequestException or IOException && !FileShortage.IsBehind(e))
         {
             var isSilent = (e as SocketException ?? e.InnerException as SocketException)?.SocketErrorCode is SocketError.HostUnreachable or SocketError.TimedOut;
-            return new CheckOutcome(CheckVerdict.Failed, $"{check.Target} does not answer: {e.Message}") { IsSilent = isSilent };
+            return new CheckOutcome(
+                CheckVerdict.Failed, $"{check.Target} is not responding: {e.Message}") { IsSilent = isSilent };
         }
     }
 
@@ -142,27 +160,30 @@ public sealed class GuestChecker(
         var colon = target.LastIndexOf(':');
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         await socket.ConnectAsync(target[..colon].Trim('[', ']'), int.Parse(target.AsSpan(colon + 1), CultureInfo.InvariantCulture), cancellationToken).ConfigureAwait(false);
-        return new CheckOutcome(CheckVerdict.Passed, $"{target} takes connections");
+        return new CheckOutcome(CheckVerdict.Passed, $"{target} accepts connections");
     }
 
     private async Task<CheckOutcome> FetchAsync(string url, CancellationToken cancellationToken)
     {
         using var answer = await _http.GetAsync(new Uri(url), HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
         var status = (int)answer.StatusCode;
-        return new CheckOutcome(status < FirstBadStatus ? CheckVerdict.Passed : CheckVerdict.Failed, FormattableString.Invariant($"{url} answers with {status}"));
+        return new CheckOutcome(
+            status < FirstBadStatus ? CheckVerdict.Passed : CheckVerdict.Failed,
+            FormattableString.Invariant($"{url} returned HTTP {status}"));
     }
 
     private async Task<CheckOutcome> RunAsync(ResourceId id, HealthCheck check, CancellationToken cancellationToken)
     {
         if (!commands.TryGetValue(check.Target, out var command))
-            return new CheckOutcome(CheckVerdict.Impossible, $"akkaha.health.commands of this node names no {check.Target}");
+            return new CheckOutcome(
+                CheckVerdict.Impossible, $"{check.Target} is not defined in akkaha.health.commands on this node");
         try
         {
             var result = await tools.RunAsync(new ToolCommand(command[0], [.. command.Skip(1), id.ToString()], check.Timeout), cancellationToken).ConfigureAwait(false);
             return result.Succeeded
-                ? new CheckOutcome(CheckVerdict.Passed, $"{check.Target} is content")
+                ? new CheckOutcome(CheckVerdict.Passed, $"{check.Target} succeeded")
                 : new CheckOutcome(CheckVerdict.Failed, result.TimedOut
-                    ? FormattableString.Invariant($"{check.Target} did not end within {check.Timeout.TotalSeconds:0.#} s")
+                    ? FormattableString.Invariant($"{check.Target} timed out after {check.Timeout.TotalSeconds:0.#} s")
                     : $"{check.Target} {result.Exit}: {result.LastWords}");
         }
         catch (ToolMissingException e)

@@ -24,7 +24,10 @@ internal sealed class ForeignDiskCheck(
         {
             await catalog.LearnAliasesAsync().ConfigureAwait(false);
             if (OwnerOfForeignDisk(definition, [waiting]) is { } named)
-                return await FailAsync(spawned, $"its extra arguments give it a disk of {named}. Take that disk out of them.").ConfigureAwait(false);
+                return await FailAsync(
+                    spawned,
+                    $"its extra arguments attach a disk of {named}. "
+                    + "Remove that disk from the arguments.").ConfigureAwait(false);
         }
 
         var began = time.GetTimestamp();
@@ -32,7 +35,10 @@ internal sealed class ForeignDiskCheck(
         // A look in between may have met its QEMU before that had opened the disks.
         catalog.NoteWriter(definition);
         return started is { Verdict: StartVerdict.Started, Guest.ProcessId: 0 } && OwnerOfForeignDisk(definition, await ProcessesOfCommandAsync(definition.Id, began).ConfigureAwait(false)) is { } owner
-            ? await FailAsync(started, $"its command has started it with a disk of {owner}. Take that disk out of what the command starts.").ConfigureAwait(false)
+            ? await FailAsync(
+                started,
+                $"its start command attached a disk of {owner}. "
+                + "Remove that disk from the command.").ConfigureAwait(false)
             : started;
 
         async Task<StartOutcome> FailAsync(StartOutcome outcome, string why)

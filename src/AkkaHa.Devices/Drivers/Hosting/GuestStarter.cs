@@ -31,7 +31,8 @@ internal sealed class GuestStarter(
         Recognize(definition);
         using var admission = gate.Admit(cancellationToken);
         if (admission is null)
-            return new StartOutcome(StartVerdict.GateClosed, $"{definition.Id} was not started: the gate of this node's VM host is closed.");
+            return new StartOutcome(
+                StartVerdict.GateClosed, $"{definition.Id} was not started: this node's start gate is closed.");
         departures.Forget(definition.Id);
         try
         {
@@ -66,15 +67,20 @@ internal sealed class GuestStarter(
             return new IncomingOutcome(DriverSet.Missing(definition));
         Recognize(definition);
         if (inventory.Migration is not { } migration)
-            return new IncomingOutcome(new StartOutcome(StartVerdict.Failed, $"{definition.Id} cannot be received: the hypervisor '{hypervisor.Kind}' does not migrate."));
+            return new IncomingOutcome(new StartOutcome(
+                StartVerdict.Failed,
+                $"{definition.Id} cannot be received: "
+                + $"the hypervisor '{hypervisor.Kind}' does not support migration."));
         using var admission = gate.Admit(cancellationToken);
-        var closed = new IncomingOutcome(new StartOutcome(StartVerdict.GateClosed, $"{definition.Id} is not received: the gate of this node's VM host is closed."));
+        var closed = new IncomingOutcome(new StartOutcome(
+            StartVerdict.GateClosed, $"{definition.Id} cannot be received: this node's start gate is closed."));
         if (admission is null)
             return closed;
         try
         {
             if (ownership is not null && await ownership.WrongDiskAsync(definition, catalog.IsCurrent, admission.Abort).ConfigureAwait(false) is { } wrong)
-                return new IncomingOutcome(new StartOutcome(StartVerdict.NotOwned, $"{definition.Id} is not received: {wrong}"));
+                return new IncomingOutcome(
+                    new StartOutcome(StartVerdict.NotOwned, $"{definition.Id} cannot be received: {wrong}"));
             var incoming = await WithVolumesAsync(
                 definition,
                 () => gate.Begin(admission, abort => migration.PrepareIncomingAsync(definition, token, listen, abort)) ?? Task.FromResult(closed),
@@ -97,7 +103,8 @@ internal sealed class GuestStarter(
         var id = definition.Id;
         using var admission = gate.Admit(cancellationToken);
         if (admission is null)
-            return new StartOutcome(StartVerdict.GateClosed, $"{id} is not continued: the gate of this node's VM host is closed.");
+            return new StartOutcome(
+                StartVerdict.GateClosed, $"{id} was not resumed: this node's start gate is closed.");
         try
         {
             if (await NotOwnedAsync(definition, token, arrives: true, admission.Abort).ConfigureAwait(false) is { } refused)
@@ -171,5 +178,5 @@ internal sealed class GuestStarter(
 
     private static StartOutcome ClosedMeanwhile(ResourceId id) => new(
         StartVerdict.GateClosed,
-        $"{id} never ran here: the gate of this node's VM host closed meanwhile, and what was spawned of it was killed.");
+        $"{id} never ran here: this node's start gate closed during the start, and its process was killed.");
 }

@@ -42,13 +42,22 @@ internal sealed class GuestStopper(
             var starting = gate.Starting();
             var haveEnded = guests.Count == 0 && starting.Length == 0;
             if (haveEnded && LivingGuests.AreWritesOver(catalog.Traits()))
-                return new GateClosed(true, [.. killed], $"The gate is closed ({reason}); {Count(killed.Count)} killed, nothing runs here any more.");
+                return new GateClosed(
+                    true,
+                    [.. killed],
+                    $"The start gate is closed ({reason}); {Count(killed.Count)} killed, "
+                    + "and nothing is running here.");
             if (time.GetElapsedTime(started) >= timeout)
             {
                 var left = outcomes.Where(outcome => !outcome.IsGone).Select(outcome => outcome.Detail).ToList();
-                return new GateClosed(false, [.. killed], $"The gate is closed ({reason}), but not everything is dead after "
+                return new GateClosed(
+                    false,
+                    [.. killed],
+                    $"The start gate is closed ({reason}), but not everything has stopped after "
                     + FormattableString.Invariant($"{timeout.TotalSeconds:0.#} s: ")
-                    + (left.Count > 0 ? string.Join(" ", left) : starting.Length > 0 ? "a start is still under way." : HeldWrites()))
+                    + (left.Count > 0
+                        ? string.Join(" ", left)
+                        : starting.Length > 0 ? "a start is still in progress." : HeldWrites()))
                 {
                     HaveGuestsEnded = haveEnded,
                 };
@@ -83,12 +92,14 @@ internal sealed class GuestStopper(
         if (timeout > TimeSpan.Zero && hypervisor is IGuestSearch { HidesStrangers: true } search && catalog.Strays.Of(id) is { } copied
             && await search.SearchAsync(GuestCatalog.DefinitionOf(copied), isPlaced: false, cancellationToken).ConfigureAwait(false) is not null)
             return await hypervisor.StopAsync(id, timeout, cancellationToken).ConfigureAwait(false);
-        return await catalog.Strays.EndAsync(id, timeout, cancellationToken).ConfigureAwait(false) ?? new StopOutcome(StopVerdict.NotRunning, $"{id} does not live on this node.");
+        return await catalog.Strays.EndAsync(id, timeout, cancellationToken).ConfigureAwait(false)
+            ?? new StopOutcome(StopVerdict.NotRunning, $"{id} is not active on this node.");
     }
 
-    private string HeldWrites() => "the kernel still holds writes of a guest for its storage."
+    private string HeldWrites() => "the kernel has not flushed a guest's writes to its storage."
         + (catalog.Traits().SelectMany(guest => guest.WrittenOnShares).Distinct().ToList() is { Count: > 0 } files
-            ? $" These files count as written until their share is mounted from the same server and answers, or the host has started anew: {string.Join(", ", files)}."
+            ? " Writes to these files count as pending until their share is mounted from the same server and "
+                + $"responds, or the host reboots: {string.Join(", ", files)}."
             : "");
 
     private static string Count(int guests) => guests == 1 ? "1 guest was" : FormattableString.Invariant($"{guests} guests were");

@@ -179,7 +179,7 @@ public sealed class VmHost
 
     // A command does not know why its guest is gone.
     private GuestExit WithDeparture(GuestExit exit) => exit is { ProcessId: 0, Reason: GuestExitReason.Crashed, Id: { } id } && _departures.ByHand.Contains(id)
-        ? exit with { Reason = GuestExitReason.MigratedAway, Detail = $"{exit.Detail} Somebody has migrated it." }
+        ? exit with { Reason = GuestExitReason.MigratedAway, Detail = $"{exit.Detail} It was migrated manually." }
         : exit;
 
     private sealed class Watching(params IDisposable[] watches) : IDisposable

@@ -12,11 +12,11 @@ internal static class DomainXml
     /// <summary>Null if the definition can be described, else a sentence that says why not.</summary>
     public static string? Refusal(VmDefinition definition) =>
         definition.Disks.Count == 0 ? "it has no disk."
-        : definition.ExtraArguments.Count > 0 ? "it has extra arguments for QEMU, which only the hypervisor type qemu takes."
+        : definition.ExtraArguments.Count > 0 ? "it has extra QEMU arguments, which require the hypervisor type qemu."
         : definition.Disks.FirstOrDefault(d => d.IsRemote && Network(d.Path) is null) is { } strange
             ? $"libvirt can reach its disk {strange.Path} only as rbd:POOL/IMAGE or nbd://HOST:PORT/EXPORT."
         : definition.Disks.Select(d => d.Options).Concat(definition.Nics.Select(n => n.Options)).Select(DeviceDetails.Unknown).FirstOrDefault(o => o is not null) is { } option
-            ? $"it has a device with the option {option}, which only the hypervisor type qemu takes."
+            ? $"it has a device with the option {option}, which requires the hypervisor type qemu."
         : null;
 
     /// <summary>The domain. It is transient: nothing of it is left when it ends, and libvirt never starts it by itself.</summary>

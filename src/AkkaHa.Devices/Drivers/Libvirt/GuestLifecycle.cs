@@ -1,3 +1,4 @@
+using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 
@@ -54,15 +55,16 @@ internal sealed class GuestLifecycle(
             return Failed(problem + ".") with { Verdict = verdict };
         return autostarted.Output.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries)
             .Any(word => word == definition.GuestName || word == definition.Uuid.ToString())
-            ? Failed("libvirt starts it by itself when this host boots; turn that off with "
-                + $"'virsh -c {settings.Uri} autostart --disable {definition.GuestName}'.")
+            ? Failed(
+                "libvirt autostarts it when this host boots. "
+                + $"Run 'virsh -c {settings.Uri} autostart --disable {definition.GuestName}'.")
             : null;
     }
 
     public async Task<StartOutcome> ContinueAsync(ResourceId id, CancellationToken cancellationToken = default)
     {
         if (table.Find(id) is not { } guest)
-            return new StartOutcome(StartVerdict.Failed, $"{id} cannot be continued: it does not live on this node.");
+            return new StartOutcome(StartVerdict.Failed, $"{id} cannot be resumed: it is not active on this node.");
         starts.Claim(guest);
         try
         {
@@ -76,7 +78,7 @@ internal sealed class GuestLifecycle(
             // with it.
             var killed = await KillAsync(guest, CancellationToken.None).ConfigureAwait(false);
             return new StartOutcome(
-                StartVerdict.Failed, $"{id} could not be continued: {resumed.Problem}. {killed.Detail}",
+                StartVerdict.Failed, $"{id} could not be resumed: {resumed.Problem}. {killed.Detail}",
                 killed.IsGone ? null : guest.Report(RunState.Unknown));
         }
         catch (OperationCanceledException)
@@ -90,7 +92,7 @@ internal sealed class GuestLifecycle(
         ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default)
     {
         if (table.Find(id) is not { } guest)
-            return new StopOutcome(StopVerdict.NotRunning, $"{id} does not live on this node.");
+            return new StopOutcome(StopVerdict.NotRunning, $"{id} is not active on this node.");
         // A guest that does not listen is killed when its time is over.
         Task Press(TimeSpan within) =>
             virsh.RunAsync(within, cancellationToken, "shutdown", guest.Domain, "--mode", "acpi");
@@ -99,7 +101,7 @@ internal sealed class GuestLifecycle(
             await table.ForgottenAsync(guest, cancellationToken).ConfigureAwait(false);
             await store.FlushAsync(guest.Uuid).ConfigureAwait(false);
             var wasMoved = await WasMovedAsync(guest).ConfigureAwait(false);
-            return new StopOutcome(StopVerdict.Stopped, $"{id} shut down by itself.") { WasLeaving = wasMoved };
+            return new StopOutcome(StopVerdict.Stopped, $"{id} shut down cleanly.") { WasLeaving = wasMoved };
         }
 
         var killed = await KillAsync(guest, cancellationToken).ConfigureAwait(false);
@@ -113,14 +115,14 @@ internal sealed class GuestLifecycle(
         marks.RefuseArrival(id);
         return table.Find(id) is { } guest
             ? await KillAsync(guest, cancellationToken).ConfigureAwait(false)
-            : new StopOutcome(StopVerdict.NotRunning, $"{id} does not live on this node.");
+            : new StopOutcome(StopVerdict.NotRunning, $"{id} is not active on this node.");
     }
 
     public async Task<string?> ResetAsync(ResourceId id, CancellationToken cancellationToken = default) =>
-        table.Find(id) is not { } guest ? $"{id} does not live on this node"
+        table.Find(id) is not { } guest ? $"{id} is not active on this node"
         // A reset would hide that from the next daemon.
         : await monitor.IsLeavingAsync(guest, settings.Timeouts.Command).ConfigureAwait(false)
-            ? $"{id} is not reset: a migration by hand has paused it"
+            ? $"{id} was not reset: it is paused by a manual migration"
         : (await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "reset", guest.Domain)
             .ConfigureAwait(false)).Problem is { } problem ? $"{id} cannot be reset: {problem}"
         : null;
@@ -148,7 +150,7 @@ internal sealed class GuestLifecycle(
                 return new StartOutcome(
                     StartVerdict.Started, $"{definition.Id} is spawned and paused (process {guest.Process.Id}).",
                     guest.Report(RunState.Prelaunch));
-            var failed = await NotSpawnedAsync(definition, created.Problem ?? "its process ended at once")
+            var failed = await NotSpawnedAsync(definition, created.Problem ?? "its process exited immediately")
                 .ConfigureAwait(false);
             return failed is { Verdict: StartVerdict.Failed, Guest: null } && !created.IsHeard
                 ? failed with { Verdict = StartVerdict.Unreachable }
@@ -196,9 +198,11 @@ internal sealed class GuestLifecycle(
         if (!await guest.Process.KillAndWaitAsync(settings.Timeouts.Death, time).ConfigureAwait(false))
         {
             return new StopOutcome(StopVerdict.Failed,
-                $"The process {guest.Process.Id} of {guest.Name} was sent SIGKILL and is still there after "
-                + FormattableString.Invariant(
-                    $"{settings.Timeouts.Death.TotalSeconds:0.#} s: its storage may hang. It must be taken for running."));
+                $"The process {guest.Process.Id} of {guest.Name} was sent SIGKILL and has not exited after "
+                + string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{settings.Timeouts.Death.TotalSeconds:0.#} s: its storage may be hung. "
+                    + $"It is treated as running."));
         }
 
         await table.ForgottenAsync(guest, cancellationToken).ConfigureAwait(false);

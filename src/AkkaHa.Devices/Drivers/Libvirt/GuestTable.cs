@@ -121,15 +121,15 @@ internal sealed class GuestTable(
             && await ForgottenAsync(guest, CancellationToken.None).ConfigureAwait(false) && log.IsSilent;
         var (reason, why) = guest switch
         {
-            _ when hasLeft => (GuestExitReason.MigratedAway, "the guest lives on another node now"),
+            _ when hasLeft => (GuestExitReason.MigratedAway, "the guest migrated to another node"),
             // A kill that nobody has ordered would be taken for the end of the node's lease.
             { IsLeftOver: true } =>
-                (GuestExitReason.Crashed, "a start had left it paused while libvirt was silent, and it never ran"),
+                (GuestExitReason.Crashed, "it was left paused by a start that libvirt did not answer, and never ran"),
             // What became of a migration of HA's own whose answer was lost, the nodes are asked.
             _ when !marks.IsSending(guest.Name) && log.TellsOfMigration() =>
-                (GuestExitReason.MigratedAway, "somebody has migrated it"),
+                (GuestExitReason.MigratedAway, "it was migrated manually"),
             { Standstill: Standstill.Leaving } =>
-                (GuestExitReason.MigratedAway, "it stood still for a migration that somebody had begun"),
+                (GuestExitReason.MigratedAway, "it was paused by a manual migration"),
             { KillSent: true } => (GuestExitReason.Killed, "this node killed it"),
             { StopAsked: true } => (GuestExitReason.Stopped, "it was asked to shut down"),
             _ when log.TellsOfShutdown() => (GuestExitReason.GuestShutdown, "the guest shut down"),

@@ -37,7 +37,9 @@ internal sealed class GuestTransfer(
         }
 
         var here = LibvirtDestination.Here(settings, uri, listen, token) with { KeepsDomain = keepsDomain };
-        return new IncomingOutcome(new StartOutcome(StartVerdict.Started, $"{definition.Id} is awaited."), $"{here}");
+        return new IncomingOutcome(
+            new StartOutcome(StartVerdict.Started, $"Waiting for the incoming migration of {definition.Id}."),
+            $"{here}");
     }
 
     public async Task<MigrationOutcome> CopyToSwitchOverAsync(
@@ -45,11 +47,11 @@ internal sealed class GuestTransfer(
         CancellationToken cancellationToken = default)
     {
         if (table.Find(id) is not { } guest)
-            return new MigrationOutcome(MigrationStage.Unknown, $"{id} does not live on this node.");
+            return new MigrationOutcome(MigrationStage.Unknown, $"{id} is not active on this node.");
         if (LibvirtDestination.Parse(address) is not { } target)
             return new MigrationOutcome(
                 MigrationStage.Failed,
-                $"{id} was not migrated: the other node runs its guests by another hypervisor than libvirt. It runs on here.");
+                $"{id} was not migrated: the target node does not use libvirt. It keeps running here.");
         var described = await migration.PrepareAsync(guest, limits).ConfigureAwait(false);
         if (described.Problem is { } refusal)
             return new MigrationOutcome(MigrationStage.Failed, $"{id} was not migrated: {refusal}. It stays here.");
@@ -74,7 +76,8 @@ internal sealed class GuestTransfer(
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return new MigrationOutcome(MigrationStage.Failed, $"{id} was not migrated: {e.Message} It runs on here.");
+            return new MigrationOutcome(
+                MigrationStage.Failed, $"{id} was not migrated: {e.Message} It keeps running here.");
         }
         finally
         {
@@ -105,7 +108,8 @@ internal sealed class GuestTransfer(
         var name = VmDefinition.NameOf(id);
         return Task.FromResult(
             marks.Departed.ContainsKey(name) ? new MigrationOutcome(MigrationStage.Completed, $"{id} was handed over.")
-            : table.Find(id) is null ? new MigrationOutcome(MigrationStage.Unknown, $"{id} does not live on this node.")
+            : table.Find(id) is null
+                ? new MigrationOutcome(MigrationStage.Unknown, $"{id} is not active on this node.")
             : marks.IsSending(name) ? new MigrationOutcome(MigrationStage.Copying, $"{id} is being copied.")
             : new MigrationOutcome(MigrationStage.None, $"{id} is not being migrated."));
     }

@@ -33,8 +33,13 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
         return described with
         {
             Problem = described.Problem
-                ?? (await JobAsync(guest).ConfigureAwait(false) != DomainJob.None ? $"libvirt does not say that it is idle; 'virsh domjobinfo {guest.Domain}' tells what it does" : null)
-                ?? (guest.Standstill == Standstill.Leaving || await StateAsync(guest).ConfigureAwait(false) is null or RunState.Incoming ? "a migration that HA has not ordered may have left it paused, and it may run on another host" : null)
+                ?? (await JobAsync(guest).ConfigureAwait(false) != DomainJob.None
+                    ? $"libvirt does not report it as idle; check 'virsh domjobinfo {guest.Domain}'"
+                    : null)
+                ?? (guest.Standstill == Standstill.Leaving
+                    || await StateAsync(guest).ConfigureAwait(false) is null or RunState.Incoming
+                    ? "a manual migration may have left it paused, and it may be running on another host"
+                    : null)
                 ?? (await AskAsync("migrate-setmaxdowntime", guest.Domain, downtime).ConfigureAwait(false)).Problem,
         };
     }
@@ -79,7 +84,8 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
             await AskAsync("domjobabort", guest.Domain).ConfigureAwait(false);
         return (await sending.ConfigureAwait(false)).Problem is { } problem
             ? await RunOnAsync(guest, id, target, givenUp ?? problem, LongestEnd).ConfigureAwait(false)
-            : new MigrationOutcome(MigrationStage.AtSwitchOver, $"All of {id} has arrived on {target.Node}, where it stands still.");
+            : new MigrationOutcome(
+                MigrationStage.AtSwitchOver, $"{id} has been fully transferred to {target.Node} and is paused there.");
     }
 
     /// <summary>Ends what is left of a migration of HA's own, and sees to it that the guest runs: it may stand still with nobody left to let it go.</summary>
@@ -101,7 +107,8 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
             else if (job == DomainJob.None && await StateAsync(guest).ConfigureAwait(false) is { } state)
             {
                 if (state != RunState.Incoming)
-                    return new MigrationOutcome(MigrationStage.Failed, $"{id} was not migrated: {reason}. It runs on here.");
+                    return new MigrationOutcome(
+                        MigrationStage.Failed, $"{id} was not migrated: {reason}. It keeps running here.");
                 // All of it was sent. If somebody has let it run there, also only for a while, the memory of this copy is older than its disks.
                 if (target is not null && await StateAsync(guest, virsh.At(target.Uri)).ConfigureAwait(false) is RunState.Paused or RunState.Incoming)
                 {
@@ -118,8 +125,8 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
         }
 
         return new MigrationOutcome(MigrationStage.Unknown, guest.Process.HasExited
-            ? $"The process {guest.Process.Id} of {id} ended while it was migrated: {reason}."
-            : $"Where the migration of {id} stands is not known: {reason}.");
+            ? $"The process {guest.Process.Id} of {id} exited during the migration: {reason}."
+            : $"The migration state of {id} is unknown: {reason}.");
     }
 
     private async Task<RunState?> StateAsync(LibvirtGuest guest, Virsh? libvirt = null)

@@ -38,14 +38,18 @@ public sealed record LibvirtSettings(NodeName Node, string Uri, string RunDirect
     /// other drivers and other hosts are refused.
     /// </summary>
     public static string? Problem(string uri) =>
-        !System.Uri.TryCreate(uri, UriKind.Absolute, out var parsed) ? "is no URI; expected one such as qemu:///system"
-        : parsed.Scheme.Split('+')[0] != "qemu" ? $"names the driver '{parsed.Scheme.Split('+')[0]}'; only guests of the driver qemu are processes that can be killed when libvirt hangs"
-        : parsed.Host.Length > 0 ? $"names the host {parsed.Host}; a node runs guests on itself alone: expected one such as qemu:///system"
+        !System.Uri.TryCreate(uri, UriKind.Absolute, out var parsed)
+            ? "is not a URI; expected one such as qemu:///system"
+        : parsed.Scheme.Split('+')[0] != "qemu"
+            ? $"uses the driver '{parsed.Scheme.Split('+')[0]}'; only qemu is supported, "
+                + "because its guests can be killed when libvirt hangs"
+        : parsed.Host.Length > 0 ? $"points to the host {parsed.Host}; expected a local URI such as qemu:///system"
         : null;
 
     /// <summary>Null if other nodes can reach a libvirt by this.</summary>
     public static string? MigrationProblem(string uri) =>
         System.Uri.TryCreate(uri.Replace("{host}", "host", StringComparison.Ordinal), UriKind.Absolute, out var parsed) && parsed.Scheme.StartsWith("qemu+", StringComparison.Ordinal) && parsed.Host.Length > 0
             ? null
-            : "is no way for another node's libvirt to this one's; expected one such as qemu+ssh://root@{host}/system or qemu+tls://{host}/system";
+            : "is not a remote URI for this node's libvirt; expected one such as qemu+ssh://root@{host}/system or "
+                + "qemu+tls://{host}/system";
 }

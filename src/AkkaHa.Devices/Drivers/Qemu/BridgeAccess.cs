@@ -17,15 +17,16 @@ public sealed class BridgeAccess(string rulesFile = BridgeAccess.RulesFile, stri
     public string? Problem(string bridge)
     {
         if (!Directory.Exists(Path.Combine(interfaces, bridge)))
-            return $"this host has no bridge {bridge}; expected one of that name on every node.";
+            return $"this host has no bridge {bridge}; create it on every node.";
         if (!File.Exists(rulesFile) && TapDevice.IsAvailable)
             return null;
         var rules = Rules(rulesFile, 0).ToList();
         if (rules.Contains(("deny", "all")) || rules.Contains(("deny", bridge)))
-            return $"{rulesFile} on this host denies the bridge {bridge}: take the line out.";
+            return $"{rulesFile} on this host denies the bridge {bridge}: remove that line.";
         return rules.Contains(("allow", "all")) || rules.Contains(("allow", bridge))
             ? null
-            : $"{rulesFile} on this host does not allow the bridge {bridge}: type 'mkdir -p {Path.GetDirectoryName(rulesFile)} && echo allow {bridge} >> {rulesFile}' there.";
+            : $"{rulesFile} on this host does not allow the bridge {bridge}: "
+                + $"run 'mkdir -p {Path.GetDirectoryName(rulesFile)} && echo allow {bridge} >> {rulesFile}' there.";
     }
 
     private static IEnumerable<(string Verb, string Bridge)> Rules(string file, int depth)

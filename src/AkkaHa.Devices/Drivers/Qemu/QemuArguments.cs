@@ -17,7 +17,8 @@ public static class QemuArguments
     /// <summary>Why they are not allowed; null where they are.</summary>
     public static string? Refusal(IEnumerable<string> arguments) =>
         arguments.FirstOrDefault(IsForbidden) is { } forbidden
-            ? $"the extra argument '{forbidden}' is not allowed: image locks stay on, host caches off, and the process must be found again."
+            ? $"the extra argument '{forbidden}' is not allowed: image locks must stay on, host caches off, "
+                + "and the process identifiable."
             : null;
 
     private static bool IsForbidden(string argument)

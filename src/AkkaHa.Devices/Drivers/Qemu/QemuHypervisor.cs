@@ -16,7 +16,10 @@ public sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, Tim
     {
         // What it wrote is in a file of the source's; here it would go on over a disk that has none of it.
         if (definition.Disks.FirstOrDefault(disk => DeviceOptions.Value(disk.Options, "snapshot") == "on") is { } temporary)
-            return new IncomingOutcome(new StartOutcome(StartVerdict.Failed, $"{definition.Id} cannot migrate while it runs: what it writes to {temporary.Path} is kept on its node alone. Relocate it."));
+            return new IncomingOutcome(new StartOutcome(
+                StartVerdict.Failed,
+                $"{definition.Id} cannot be live-migrated: its writes to {temporary.Path} are stored only on "
+                + "its node. Relocate it."));
         var spawned = await SpawnAsync(definition, token, isIncoming: true, cancellationToken).ConfigureAwait(false);
         if (spawned.Verdict != StartVerdict.Started || Find(definition.Id) is not { } guest)
             return new IncomingOutcome(spawned);
@@ -42,8 +45,11 @@ public sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, Tim
     public Task<MigrationOutcome> CopyToSwitchOverAsync(
         ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress, CancellationToken cancellationToken = default) =>
         WithAsync(id, guest => limits.Disks is { } disks && OtherDisks(guest, disks) is { } own
-            ? Task.FromResult(new MigrationOutcome(MigrationStage.Failed, $"{id} was not migrated: it was started with other disks ({own}) than the state log names, as after a restore. It runs on here. "
-                + $"Give it those with 'akkaha set {id} --disk', then stop it and start it on another node: akkaha relocate {id} NODE"))
+            ? Task.FromResult(new MigrationOutcome(
+                MigrationStage.Failed,
+                $"{id} was not migrated: its current disks ({own}) differ from those in the state log, "
+                + $"for example after a restore. It keeps running here. Update them with 'akkaha set {id} --disk', "
+                + $"then restart it on another node: akkaha relocate {id} NODE"))
             : _migration.CopyAsync(guest, id, address, limits, onProgress, cancellationToken));
 
     /// <inheritdoc />
@@ -73,5 +79,5 @@ public sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, Tim
     private Task<MigrationOutcome> WithAsync(ResourceId id, Func<LiveGuest, Task<MigrationOutcome>> work) =>
         Find(id) is { } guest
             ? work(guest)
-            : Task.FromResult(new MigrationOutcome(MigrationStage.Unknown, $"{id} does not live on this node."));
+            : Task.FromResult(new MigrationOutcome(MigrationStage.Unknown, $"{id} is not active on this node."));
 }

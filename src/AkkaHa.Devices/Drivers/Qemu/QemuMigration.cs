@@ -36,7 +36,9 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         {
             guest.IsUnsendable = true;
             return new MigrationOutcome(
-                MigrationStage.Failed, $"{id} cannot be migrated: its monitor {guest.Files.Socket} was removed. To stop it and start it on another node: akkaha relocate {id} NODE");
+                MigrationStage.Failed,
+                $"{id} cannot be migrated: its monitor socket {guest.Files.Socket} was removed. "
+                + $"To restart it on another node: akkaha relocate {id} NODE");
         }
 
         if (IncomingAddress.UriFor(address, ProcessStat.Read(guest.Process.Id)?.Arguments() ?? []) is not { } uri)
@@ -60,8 +62,11 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         {
             if (await WrittenSinceStartAsync(guest, cancellationToken).ConfigureAwait(false) is { } file)
             {
-                return new MigrationOutcome(MigrationStage.Failed, $"{id} was not migrated: it writes {file}, which it was not started with, as after a snapshot. It runs on here. "
-                    + $"Give it that with 'akkaha set {id} --disk', then stop it and start it on another node: akkaha relocate {id} NODE");
+                return new MigrationOutcome(
+                    MigrationStage.Failed,
+                    $"{id} was not migrated: it writes to {file}, which it was not started with, "
+                    + "for example after a snapshot. It keeps running here. Set that disk with "
+                    + $"'akkaha set {id} --disk', then restart it on another node: akkaha relocate {id} NODE");
             }
 
             await SetCapabilitiesAsync(guest, ["events", "pause-before-switchover"], cancellationToken).ConfigureAwait(false);
@@ -84,7 +89,8 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
                 if (progress is not null)
                     onProgress(tuner.Observe(progress, elapsed));
                 if (outcome.Stage is MigrationStage.AtSwitchOver && await WrittenSinceStartAsync(guest, cancellationToken).ConfigureAwait(false) is { } since)
-                    return await GiveUpAsync(guest, id, $"it has begun to write {since} meanwhile").ConfigureAwait(false);
+                    return await GiveUpAsync(
+                        guest, id, $"it started writing to {since} during the migration").ConfigureAwait(false);
                 if (outcome.Stage is not MigrationStage.Copying)
                     return outcome;
                 if (tuner.ReasonToGiveUp(elapsed) is { } reason)
@@ -153,7 +159,9 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
             return await AfterErrorAsync(guest, id, $"{reason}, and could not be cancelled ({e.Message})").ConfigureAwait(false);
         }
         var outcome = await SettledAsync(guest, id).ConfigureAwait(false);
-        return outcome.Stage == MigrationStage.Failed ? outcome with { Detail = $"The migration of {id} was given up: {reason}. It runs on here." } : outcome;
+        return outcome.Stage == MigrationStage.Failed
+            ? outcome with { Detail = $"The migration of {id} was aborted: {reason}. It keeps running here." }
+            : outcome;
     }
 
     public async Task<MigrationOutcome> StageAsync(LiveGuest guest, ResourceId id, CancellationToken cancellationToken)
@@ -166,7 +174,8 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         }
         catch (QmpException e)
         {
-            return new MigrationOutcome(MigrationStage.Unknown, $"Where the migration of {id} stands is not known: {e.Message}");
+            return new MigrationOutcome(
+                MigrationStage.Unknown, $"The migration state of {id} is unknown: {e.Message}");
         }
     }
 
@@ -175,7 +184,8 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
     {
         var outcome = await StageAsync(guest, id, CancellationToken.None).ConfigureAwait(false);
         return outcome.Stage is MigrationStage.None or MigrationStage.Failed
-            ? new MigrationOutcome(MigrationStage.Failed, $"The migration of {id} failed: {error} It runs on here.")
+            ? new MigrationOutcome(
+                MigrationStage.Failed, $"The migration of {id} failed: {error} It keeps running here.")
             : outcome with { Detail = $"{outcome.Detail} ({error})" };
     }
 
@@ -191,7 +201,8 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
             if (outcome.Stage is MigrationStage.Completed or MigrationStage.Failed or MigrationStage.None || guest.Process.HasExited)
                 return outcome;
             if (time.GetElapsedTime(started) > settings.Timeouts.Spawn)
-                return new MigrationOutcome(MigrationStage.Unknown, $"The migration of {id} did not come to an end in time: {outcome.Detail}");
+                return new MigrationOutcome(
+                    MigrationStage.Unknown, $"The migration of {id} did not finish in time: {outcome.Detail}");
             await Task.Delay(SettleInterval, time).ConfigureAwait(false);
         }
     }
@@ -203,12 +214,16 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         var outcome = status switch
         {
             null or "none" => new MigrationOutcome(MigrationStage.None, $"{id} is not being migrated."),
-            "pre-switchover" => new MigrationOutcome(MigrationStage.AtSwitchOver, $"{id} stands still at the switch-over."),
+            "pre-switchover" =>
+                new MigrationOutcome(MigrationStage.AtSwitchOver, $"{id} is paused at the switch-over."),
             "completed" => new MigrationOutcome(MigrationStage.Completed, $"{id} was handed over."),
             "failed" or "cancelled" => await FailedAsync().ConfigureAwait(false),
             // Begun by hand: the guest runs on the other node already, and QEMU before 10.0 lets it go on here as well where that is cancelled.
             { } post when post.StartsWith("postcopy-", StringComparison.Ordinal) =>
-                new MigrationOutcome(MigrationStage.Unknown, $"{id} runs on another node already, which still fetches its memory from here ({post})."),
+                new MigrationOutcome(
+                    MigrationStage.Unknown,
+                    $"{id} is already running on another node, which is still fetching its memory "
+                    + $"from here ({post})."),
             _ => new MigrationOutcome(MigrationStage.Copying, $"{id} is being copied ({status})."),
         };
         return (outcome, info?["ram"] is JsonObject ram
@@ -224,8 +239,11 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
             // QEMU lets a source run on by itself after a failure; a moment later than it says so.
             var state = await guest.StateAsync(settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
             return state == RunState.Running
-                ? new MigrationOutcome(MigrationStage.Failed, $"The migration of {id} {status}{Cause(info)}. It runs on here.")
-                : new MigrationOutcome(MigrationStage.Copying, $"The migration of {id} {status}{Cause(info)}; it does not run on yet.");
+                ? new MigrationOutcome(
+                    MigrationStage.Failed, $"The migration of {id} {status}{Cause(info)}. It keeps running here.")
+                : new MigrationOutcome(
+                    MigrationStage.Copying,
+                    $"The migration of {id} {status}{Cause(info)}; the guest has not resumed yet.");
         }
     }
 
@@ -276,7 +294,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new QmpException($"QEMU cannot be given the certificates in {directory}: {e.Message}");
+            throw new QmpException($"Cannot pass the certificates in {directory} to QEMU: {e.Message}");
         }
     }
 }

@@ -35,10 +35,12 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
         if (definition.Disks.Count == 0)
             return "it has no disk.";
         var problem = definition.Disks.Select(disk => (Device: disk.Path, Problem: DeviceOptions.DiskProblem(disk.Options)))
-            .Concat(definition.Nics.Select(nic => (Device: $"card {nic.Mac}", Problem: DeviceOptions.CardProblem(nic.Options))))
+            .Concat(
+                definition.Nics.Select(
+                    nic => (Device: $"NIC {nic.Mac}", Problem: DeviceOptions.CardProblem(nic.Options))))
             .FirstOrDefault(found => found.Problem is not null);
         if (problem.Problem is not null)
-            return $"of the options of its {problem.Device}, {problem.Problem}.";
+            return $"its {problem.Device} has invalid options: {problem.Problem}.";
         return QemuArguments.Refusal(definition.ExtraArguments) ?? BridgeRefusal(definition) ?? _confinement.Refusal;
     }
 
@@ -116,9 +118,10 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
 
     public string? Advice(string lastWords) =>
         lastWords.Contains("unsupported machine type", StringComparison.Ordinal)
-            ? $"The QEMU of {settings.Node} does not know that type: upgrade it, or give the guest one that '{settings.Program} -M help' lists ('akkaha resource set ID --machine TYPE')."
+            ? $"QEMU on {settings.Node} does not support that machine type. Upgrade QEMU, or choose a type from "
+                + $"'{settings.Program} -M help' and run 'akkaha resource set ID --machine TYPE'."
         : lastWords.Contains("acl file", StringComparison.Ordinal)
-            ? $"The bridge must be allowed in {BridgeAccess.RulesFile} on {settings.Node}: a line 'allow BRIDGE'."
+            ? $"Add the line 'allow BRIDGE' to {BridgeAccess.RulesFile} on {settings.Node}."
         : null;
 
     public StartVerdict Judge(string lastWords) => StartTrouble.Judge(lastWords);

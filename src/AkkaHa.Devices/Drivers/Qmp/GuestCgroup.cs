@@ -31,7 +31,7 @@ public sealed class GuestCgroup(string root, string name, long memoryOverheadByt
         try
         {
             if (!Hierarchies.Any())
-                return $"{definition.Id} runs without bounds: there are no control groups in {root}.";
+                return $"{definition.Id} runs without resource limits: there are no control groups in {root}.";
             foreach (var hierarchy in Hierarchies)
             {
                 var parent = Path.Combine(hierarchy, name);
@@ -53,7 +53,7 @@ public sealed class GuestCgroup(string root, string name, long memoryOverheadByt
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return $"{definition.Id} runs without bounds: its control group cannot be made ({e.Message}).";
+            return $"{definition.Id} runs without resource limits: its control group cannot be created ({e.Message}).";
         }
     }
 

@@ -87,7 +87,7 @@ public sealed class QmpClient : IDisposable
         {
             _ = client.ReadAsync();
             if (!await client._greeted.Task.IsCompletedWithinAsync(timeout, time, cancellationToken).ConfigureAwait(false))
-                throw new QmpException($"No greeting came on {path}; it may have another client.");
+                throw new QmpException($"No QMP greeting on {path}; another client may be connected.");
             await client._greeted.Task.ConfigureAwait(false);
             await client.ExecuteAsync("qmp_capabilities", null, timeout, cancellationToken).ConfigureAwait(false);
             return client;
@@ -136,7 +136,7 @@ public sealed class QmpClient : IDisposable
         _socket.Dispose();
     }
 
-    private static QmpException Ended() => new("The connection to the guest's process ended.", isClosed: true);
+    private static QmpException Ended() => new("The connection to the guest's process was closed.", isClosed: true);
 
     private async Task WriteAsync(string text, CancellationToken cancellationToken)
     {

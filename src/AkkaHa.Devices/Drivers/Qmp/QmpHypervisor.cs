@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
+using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Processes;
@@ -100,7 +101,7 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
     public async Task<StartOutcome> ContinueAsync(ResourceId id, CancellationToken cancellationToken = default)
     {
         if (Find(id) is not { } guest)
-            return new StartOutcome(StartVerdict.Failed, $"{id} cannot be continued: it does not live on this node.");
+            return new StartOutcome(StartVerdict.Failed, $"{id} cannot be resumed: it is not active on this node.");
         try
         {
             await BeforeRunAsync(guest, cancellationToken).ConfigureAwait(false);
@@ -117,7 +118,10 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
         {
             // Whether it runs is not known, and a start that failed must leave nothing: the caller may go elsewhere with it.
             var killed = await KillAsync(guest, CancellationToken.None).ConfigureAwait(false);
-            return new StartOutcome(StartVerdict.Failed, $"{id} could not be continued: {e.Message} {killed.Detail}", LeftBehind(guest, killed));
+            return new StartOutcome(
+                StartVerdict.Failed,
+                $"{id} could not be resumed: {e.Message} {killed.Detail}",
+                LeftBehind(guest, killed));
         }
     }
 
@@ -128,9 +132,9 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
     public async Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default)
     {
         if (Find(id) is not { } guest)
-            return new StopOutcome(StopVerdict.NotRunning, $"{id} does not live on this node.");
+            return new StopOutcome(StopVerdict.NotRunning, $"{id} is not active on this node.");
         if (await guest.ShutDownAsync(timeout, _timeouts, PressAsync, _time, cancellationToken).ConfigureAwait(false))
-            return new StopOutcome(StopVerdict.Stopped, $"{id} shut down by itself.") { WasLeaving = guest.HasLeft };
+            return new StopOutcome(StopVerdict.Stopped, $"{id} shut down cleanly.") { WasLeaving = guest.HasLeft };
         var killed = await KillAsync(guest, cancellationToken).ConfigureAwait(false);
         return killed.After(id, timeout);
 
@@ -151,16 +155,16 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
     public async Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         Find(id) is { } guest
             ? await KillAsync(guest, cancellationToken).ConfigureAwait(false)
-            : new StopOutcome(StopVerdict.NotRunning, $"{id} does not live on this node.");
+            : new StopOutcome(StopVerdict.NotRunning, $"{id} is not active on this node.");
 
     /// <inheritdoc />
     public async Task<string?> ResetAsync(ResourceId id, CancellationToken cancellationToken = default)
     {
         if (Find(id) is not { } guest)
-            return $"{id} does not live on this node";
+            return $"{id} is not active on this node";
         // A reset would hide that from the next daemon.
         if (guest.HasLeft)
-            return $"{id} is not reset: somebody has migrated it away";
+            return $"{id} was not reset: it was migrated away manually";
         try
         {
             await guest.ExecuteAsync("system_reset", null, _timeouts.Command, cancellationToken).ConfigureAwait(false);
@@ -263,11 +267,16 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
             return new StartOutcome(StartVerdict.Failed, killed.Detail, LeftBehind(guest, killed));
         var words = LastWords(guest.Files, logged);
         if (!endedByItself)
-            return new StartOutcome(StartVerdict.DiskMissing, $"{definition.Id} did not get ready within {FormattableString.Invariant($"{_timeouts.Spawn.TotalSeconds:0.#}")} s and was killed. {words}");
+            return new StartOutcome(
+                StartVerdict.DiskMissing,
+                $"{definition.Id} was not ready within "
+                + $"{FormattableString.Invariant($"{_timeouts.Spawn.TotalSeconds:0.#}")} s and was killed. {words}");
         var verdict = guest.KillSent && words.Length == 0 ? StartVerdict.Failed : _program.Judge(words);
         return new StartOutcome(verdict, verdict == StartVerdict.DiskLocked
             ? $"{definition.Id} was not started: a disk is held by another process, here or on another node. {words}"
-            : $"{definition.Id} did not start: {(words.Length > 0 ? words : "its process ended without a word.")}{(_program.Advice(words) is { } advice ? " " + advice : "")}");
+            : $"{definition.Id} did not start: "
+                + (words.Length > 0 ? words : "its process exited without output.")
+                + (_program.Advice(words) is { } advice ? " " + advice : ""));
     }
 
     private async Task<StopOutcome> KillAsync(LiveGuest guest, CancellationToken cancellationToken)
@@ -280,8 +289,14 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
         guest.Process.Kill();
         return await guest.Process.Exited.IsCompletedWithinAsync(_timeouts.Death, _time, cancellationToken).ConfigureAwait(false)
             ? new StopOutcome(StopVerdict.Killed, $"The process {guest.Process.Id} of {id} is gone.") { WasLeaving = guest.HasLeft }
-            : new StopOutcome(StopVerdict.Failed, $"The process {guest.Process.Id} of {id} was sent SIGKILL and is still there after "
-                + FormattableString.Invariant($"{_timeouts.Death.TotalSeconds:0.#} s (kernel state {ProcessStat.Read(guest.Process.Id)?.State}): its storage may hang. It must be taken for running."));
+            : new StopOutcome(
+                StopVerdict.Failed,
+                $"The process {guest.Process.Id} of {id} was sent SIGKILL and has not exited after "
+                + string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{_timeouts.Death.TotalSeconds:0.#} s (kernel state "
+                    + $"{ProcessStat.Read(guest.Process.Id)?.State}): its storage may be hung. "
+                    + $"It is treated as running."));
     }
 
     /// <summary>
@@ -348,9 +363,9 @@ public abstract class QmpHypervisor : IHypervisor, IGuestControl
         {
             GuestExitReason.Killed => ": this node killed it.",
             GuestExitReason.Stopped => ": it was asked to shut down.",
-            GuestExitReason.GuestShutdown => ": the guest switched itself off.",
+            GuestExitReason.GuestShutdown => ": the guest powered itself off.",
             GuestExitReason.Panicked => ": the guest's kernel panicked.",
-            GuestExitReason.MigratedAway => ": the guest runs on another node now.",
+            GuestExitReason.MigratedAway => ": the guest migrated to another node.",
             // A destination exits by itself whenever its source cancels.
             _ when File.Exists(guest.Files.Arrival) =>
                 $": the migration to this node did not finish. {words}".TrimEnd(),

@@ -110,7 +110,7 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
         try
         {
             var result = await tools.RunAsync(new ToolCommand("lvchange", ["--activate", activation, volume], Timeout) { Environment = Environment }, cancellationToken).ConfigureAwait(false);
-            return result.Succeeded ? null : result.TimedOut ? "lvchange did not end in time" : result.LastWords;
+            return result.Succeeded ? null : result.TimedOut ? "lvchange timed out" : result.LastWords;
         }
         catch (Exception e) when (e is ToolMissingException or Win32Exception)
         {

@@ -57,7 +57,9 @@ public sealed class AgentDevice : IFenceDevice
         // SNMP before version 3 knows no password, and agents then try the community "private".
         if (metadata.Parameters.ContainsKey("community") && !given.Contains("community") && given.Contains("password")
             && !_settings.Parameters.Any(parameter => (AgentMetadata.NameOf(parameter.Key), parameter.Value) is ("snmp_version", "3")))
-            problems.Add(Told("it needs its SNMP community: name the file that holds it under secret-files.community (a password is for snmp_version = 3 alone)"));
+            problems.Add(Told(
+                "the SNMP community is missing: set secret-files.community to a file that contains it (a password "
+                + "applies only to snmp_version = 3)"));
         problems.AddRange(_settings.SecretFiles.Values.Select(SecretFile.Problem).OfType<string>().Select(Told));
         return problems;
     }
@@ -70,8 +72,10 @@ public sealed class AgentDevice : IFenceDevice
         return result switch
         {
             null => PowerReading.Unknown(problem),
-            { TimedOut: false, Exit.Code: 0 } => new PowerReading(PowerState.On, $"{node} is on, says {_settings.Agent} (device '{Name}')."),
-            { TimedOut: false, Exit.Code: StatusOff } when SaysOff(result) => new PowerReading(PowerState.Off, $"{node} is off, says {_settings.Agent} (device '{Name}')."),
+            { TimedOut: false, Exit.Code: 0 } =>
+                new PowerReading(PowerState.On, $"{node} is on, according to {_settings.Agent} (device '{Name}')."),
+            { TimedOut: false, Exit.Code: StatusOff } when SaysOff(result) =>
+                new PowerReading(PowerState.Off, $"{node} is off, according to {_settings.Agent} (device '{Name}')."),
             _ => PowerReading.Unknown(Failure(node, "status", result)),
         };
     }
@@ -117,14 +121,14 @@ public sealed class AgentDevice : IFenceDevice
             // So says the library of ClusterLabs' agents, which looks first.
             : result.Succeeded ? new PowerReply(true, "", IsUnchanged: result.Output.Contains("Success: Already", StringComparison.Ordinal))
             : result is { TimedOut: false, Exit.Code: StatusOff } ? new PowerReply(false, Failure(node, action, result)
-                + " It ended as it does for 'off' when asked for a status, so its state is not believed.", IsBroken: true)
+                + " This is also its exit code for the status 'off', so its status is not trusted.", IsBroken: true)
             : new PowerReply(false, Failure(node, action, result));
     }
 
     private async Task<(ToolResult? Result, string Problem)> CallAsync(NodeName node, string action, CancellationToken cancellationToken)
     {
         if (_settings.SecretFiles.Values.Select(SecretFile.Problem).FirstOrDefault(problem => problem is not null) is { } secretProblem)
-            return (null, $"{node}: agent device '{Name}' was not asked: {secretProblem}.");
+            return (null, $"{node}: agent device '{Name}' was not called: {secretProblem}.");
         // Only to learn whether the plug is called plug or port; without metadata the newer name is tried.
         var (metadata, _) = await MetadataAsync(cancellationToken).ConfigureAwait(false);
         try
@@ -134,7 +138,7 @@ public sealed class AgentDevice : IFenceDevice
         }
         catch (Exception e) when (e is ToolMissingException or Win32Exception)
         {
-            return (null, $"{node}: agent device '{Name}' cannot be asked. {e.Message}");
+            return (null, $"{node}: agent device '{Name}' cannot be called. {e.Message}");
         }
     }
 
@@ -152,12 +156,14 @@ public sealed class AgentDevice : IFenceDevice
     }
 
     private string Failure(NodeName node, string action, ToolResult result) =>
-        $"{node}: {_settings.Agent} (device '{Name}') failed at '{action}': {Cause(result)}. Check the device's address, access and plug.";
+        $"{node}: {_settings.Agent} (device '{Name}') failed at '{action}': {Cause(result)}. "
+        + "Check the device's address, credentials and plug.";
 
     private string Cause(ToolResult result)
     {
         if (result.TimedOut)
-            return FormattableString.Invariant($"it did not end within {_settings.Timing.CallTimeout.TotalSeconds:0.#} s and was killed");
+            return FormattableString.Invariant(
+                $"it timed out after {_settings.Timing.CallTimeout.TotalSeconds:0.#} s and was killed");
         // "2026-01-01 10:00:00,123 ERROR: Failed: …"
         var errors = result.Error.Split('\n')
             .Where(line => line.Contains("ERROR:", StringComparison.Ordinal) && !line.Contains("for usage", StringComparison.Ordinal))

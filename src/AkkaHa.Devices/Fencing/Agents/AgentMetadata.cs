@@ -47,7 +47,7 @@ public sealed record AgentMetadata(IReadOnlyDictionary<string, AgentParameter> P
         }
         catch (XmlException e)
         {
-            throw new FormatException($"the metadata is no XML: {e.Message}", e);
+            throw new FormatException($"the metadata is not valid XML: {e.Message}", e);
         }
     }
 
@@ -58,12 +58,12 @@ public sealed record AgentMetadata(IReadOnlyDictionary<string, AgentParameter> P
         var problems = new List<string>();
         given = [.. given.Select(name => Parameters.ContainsKey(NameOf(name)) ? NameOf(name) : name)];
         foreach (var unknown in given.Where(name => !Parameters.ContainsKey(name)).Order(StringComparer.Ordinal))
-            problems.Add($"the agent knows no parameter '{unknown}'");
+            problems.Add($"the agent has no parameter '{unknown}'");
         foreach (var missing in Parameters.Values.Where(parameter => parameter.IsRequired && parameter.Name is not ("action" or "plug" or "port")
             && !given.Contains(parameter.Name) && !(parameter.Obsoletes is { } old && given.Contains(old))))
             problems.Add($"the agent requires the parameter '{missing.Name}'");
         foreach (var action in ((string[])["off", "status"]).Where(action => !Actions.Contains(action)))
-            problems.Add($"the agent does not know the action '{action}'");
+            problems.Add($"the agent does not support the action '{action}'");
         return problems;
     }
 }

@@ -28,7 +28,9 @@ public sealed class ExecDevice : IFenceDevice
         if (settings.Command.Count == 0)
             throw new ArgumentException($"The exec device '{settings.Name}' has no command.", nameof(settings));
         if (settings.ProvesOff && !settings.HasStatus)
-            throw new ArgumentException($"The exec device '{settings.Name}' cannot prove off: its command reads no state.", nameof(settings));
+            throw new ArgumentException(
+                $"The exec device '{settings.Name}' cannot prove a power-off: its command has no status action.",
+                nameof(settings));
         _settings = settings;
         _tools = tools;
         _time = time;
@@ -62,8 +64,10 @@ public sealed class ExecDevice : IFenceDevice
         return result switch
         {
             null => PowerReading.Unknown(problem),
-            { TimedOut: false, Exit.Code: 0 } => new PowerReading(PowerState.On, $"{node} is on, says exec device '{Name}'."),
-            { TimedOut: false, Exit.Code: StatusOff } when !Complains(result) => new PowerReading(PowerState.Off, $"{node} is off, says exec device '{Name}'."),
+            { TimedOut: false, Exit.Code: 0 } =>
+                new PowerReading(PowerState.On, $"{node} is on, according to exec device '{Name}'."),
+            { TimedOut: false, Exit.Code: StatusOff } when !Complains(result) =>
+                new PowerReading(PowerState.Off, $"{node} is off, according to exec device '{Name}'."),
             _ => PowerReading.Unknown(Failure(node, "status", result)),
         };
     }
@@ -87,7 +91,12 @@ public sealed class ExecDevice : IFenceDevice
             await _settings.Timing.WaitAsync(_time, cancellationToken).ConfigureAwait(false);
         var answer = await OrderAsync(node, wanted, cancellationToken).ConfigureAwait(false);
         return answer.Taken
-            ? new FenceOutcome(wanted, FenceVerdict.Claimed, false, $"{node}: exec device '{Name}' says done, and has no status to read back: no proof.", _time.GetElapsedTime(started))
+            ? new FenceOutcome(
+                wanted,
+                FenceVerdict.Claimed,
+                false,
+                $"{node}: exec device '{Name}' reported success, but has no status action to verify it: no proof.",
+                _time.GetElapsedTime(started))
             : new FenceOutcome(wanted, FenceVerdict.Failed, false, answer.Detail, _time.GetElapsedTime(started));
     }
 
@@ -99,7 +108,7 @@ public sealed class ExecDevice : IFenceDevice
             : result.Succeeded ? new PowerReply(true, result.LastWords)
             // A shell that cannot find or read its script exits with 2 whatever it is asked, which as a status means off.
             : result is { TimedOut: false, Exit.Code: StatusOff } ? new PowerReply(false, Failure(node, action, result)
-                + " That is the answer 'off' to a status; a command that gives it to an order as well tells nothing, and its state is not believed.", IsBroken: true)
+                + " This is also its exit code for the status 'off', so its status is not trusted.", IsBroken: true)
             : new PowerReply(false, Failure(node, action, result));
     }
 
@@ -121,6 +130,9 @@ public sealed class ExecDevice : IFenceDevice
 
     private string Failure(NodeName node, string action, ToolResult result) =>
         $"{node}: the command of exec device '{Name}' failed at '{action}': it "
-        + (result.TimedOut ? FormattableString.Invariant($"did not end within {_settings.Timing.CallTimeout.TotalSeconds:0.#} s and was killed") : result.Exit.ToString())
+        + (result.TimedOut
+            ? FormattableString.Invariant(
+                $"timed out after {_settings.Timing.CallTimeout.TotalSeconds:0.#} s and was killed")
+            : result.Exit.ToString())
         + (result.LastWords.Length > 0 ? $" ({result.LastWords})." : ".");
 }

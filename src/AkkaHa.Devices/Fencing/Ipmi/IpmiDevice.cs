@@ -51,7 +51,8 @@ public sealed class IpmiDevice : IFenceDevice
         if (SecretFile.Problem(_settings.PasswordFile) is { } problem)
             problems.Add($"IPMI device '{Name}': {problem}.");
         if (nodes.Count > 1)
-            problems.Add($"IPMI device '{Name}' is one machine's BMC, but is named for {string.Join(", ", nodes)}.");
+            problems.Add(
+                $"IPMI device '{Name}' is the BMC of a single host, but is assigned to {string.Join(", ", nodes)}.");
         return Task.FromResult<IReadOnlyList<string>>(problems);
     }
 
@@ -69,10 +70,13 @@ public sealed class IpmiDevice : IFenceDevice
         // "Chassis Power is off": the last word counts, and nothing but these two.
         var isOn = text.EndsWith(" on", StringComparison.OrdinalIgnoreCase);
         _restart.NoteAnswer(isOn);
-        return isOn ? new PowerReading(PowerState.On, $"{node} is on, says the BMC at {Address}.")
+        return isOn ? new PowerReading(PowerState.On, $"{node} is on, according to the BMC at {Address}.")
             : !text.EndsWith(" off", StringComparison.OrdinalIgnoreCase) ? PowerReading.Unknown($"{node}: the BMC of device '{Name}' ({Address}) answered '{text}' when asked for the power state.")
-            : _restart.IsPossible ? PowerReading.Unknown($"{node}: the BMC of device '{Name}' ({Address}) reads off, but was silent a moment ago and may have started over. It is believed in a few seconds.")
-            : new PowerReading(PowerState.Off, $"{node} is off, says the BMC at {Address}.");
+            : _restart.IsPossible
+                ? PowerReading.Unknown(
+                    $"{node}: the BMC of device '{Name}' ({Address}) reports off, but was just unreachable and may "
+                    + "have restarted. It will be trusted in a few seconds.")
+            : new PowerReading(PowerState.Off, $"{node} is off, according to the BMC at {Address}.");
     }
 
     /// <inheritdoc />
@@ -112,7 +116,7 @@ public sealed class IpmiDevice : IFenceDevice
     private async Task<(ToolResult? Result, string Problem)> RunAsync(NodeName node, string action, string[] order, CancellationToken cancellationToken)
     {
         if (SecretFile.Problem(_settings.PasswordFile) is { } problem)
-            return (null, $"{node}: the BMC of device '{Name}' ({Address}) was not asked: {problem}.");
+            return (null, $"{node}: the BMC of device '{Name}' ({Address}) was not contacted: {problem}.");
         try
         {
             var result = await CallAsync(order, cancellationToken).ConfigureAwait(false);
@@ -123,7 +127,7 @@ public sealed class IpmiDevice : IFenceDevice
         }
         catch (ToolMissingException e)
         {
-            return (null, $"{node}: the BMC of device '{Name}' ({Address}) cannot be asked. {e.Message}");
+            return (null, $"{node}: the BMC of device '{Name}' ({Address}) cannot be contacted. {e.Message}");
         }
     }
 
@@ -157,8 +161,10 @@ public sealed class IpmiDevice : IFenceDevice
     private string Failure(NodeName node, string action, ToolResult result) =>
         $"{node}: the BMC of device '{Name}' ({Address}) did not answer '{action}' "
         + string.Create(CultureInfo.InvariantCulture, $"within {result.Elapsed.TotalSeconds:0.0} s. ")
-        + $"Check that the BMC has power and network and that address, port, user '{_settings.User}', the password in {_settings.PasswordFile}, "
-        + $"cipher {_session.Cipher?.ToString(CultureInfo.InvariantCulture) ?? "(by the tool)"} and privilege {_settings.Privilege} are right"
+        + $"Check that the BMC has power and network and that address, port, user '{_settings.User}', "
+        + $"the password in {_settings.PasswordFile}, "
+        + $"cipher {_session.Cipher?.ToString(CultureInfo.InvariantCulture) ?? "(ipmitool's default)"} and privilege "
+        + $"{_settings.Privilege} are right"
         + (result.TimedOut ? " (ipmitool hung and was killed)." : $" (ipmitool: {result.LastWords}).");
 
     private static string Number(int value) => value.ToString(CultureInfo.InvariantCulture);

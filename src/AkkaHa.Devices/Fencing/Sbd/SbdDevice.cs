@@ -1,3 +1,4 @@
+using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
 
@@ -46,14 +47,22 @@ public sealed class SbdDevice : IFenceDevice
                 continue;
             }
             problems.AddRange(nodes.Where(node => !slots.Any(slot => slot.Node.Equals(node.Value, StringComparison.OrdinalIgnoreCase)))
-                .Select(node => $"SBD device '{Name}': {disk.Path} has no slot for {node}; it is taken when the daemon of {node} starts."));
+                .Select(node =>
+                    $"SBD device '{Name}': {disk.Path} has no slot for {node}; "
+                    + $"the slot is allocated when the daemon of {node} starts."));
             if (header.MessageWait < 2 * header.Watchdog)
                 problems.Add(FormattableString.Invariant($"SBD device '{Name}': {disk.Path} has msgwait {header.MessageWait.TotalSeconds:0} s, less than twice its watchdog timeout of {header.Watchdog.TotalSeconds:0} s."));
             if (_settings.Watchdog is { } watchdog && header.Watchdog < watchdog)
-                problems.Add(FormattableString.Invariant($"SBD device '{Name}': {disk.Path} is made for a watchdog of {header.Watchdog.TotalSeconds:0} s, but that of {_settings.Self} has {watchdog.TotalSeconds:0} s: msgwait would be over too soon."));
+                problems.Add(string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"SBD device '{Name}': {disk.Path} was created for a watchdog timeout of "
+                    + $"{header.Watchdog.TotalSeconds:0} s, but {_settings.Self} uses {watchdog.TotalSeconds:0} s: "
+                    + $"msgwait would expire too early."));
             first ??= header;
             if ((header.Watchdog, header.MessageWait, header.Loop) != (first.Watchdog, first.MessageWait, first.Loop))
-                problems.Add($"SBD device '{Name}': the timeouts of {disk.Path} differ from those of {_disks[0].Path}; create them alike.");
+                problems.Add(
+                    $"SBD device '{Name}': the timeouts of {disk.Path} differ from those of {_disks[0].Path}; "
+                    + "create the disks with the same timeouts.");
         }
         return problems;
 
@@ -67,7 +76,8 @@ public sealed class SbdDevice : IFenceDevice
         var found = await OnEachAsync((disk, cancellation) => disk.FindAsync(node.Value, cancellation), cancellationToken).ConfigureAwait(false);
         var texts = found.Select(answer => answer.Result.Problem
             ?? $"{answer.Disk.Path}: {(answer.Result.Value is { } slot ? $"mailbox {slot.Message.Command.ToString().ToLowerInvariant()}" : "no slot")}");
-        return PowerReading.Unknown($"{node}: SBD device '{Name}' cannot read power. {string.Join("; ", texts)}");
+        return PowerReading.Unknown(
+            $"{node}: SBD device '{Name}' cannot read the power state. {string.Join("; ", texts)}");
     }
 
     /// <inheritdoc />
@@ -80,11 +90,14 @@ public sealed class SbdDevice : IFenceDevice
         if (headers.Count < _settings.Majority)
         {
             return new FenceOutcome(PowerState.Off, FenceVerdict.Failed, false,
-                $"{node}: only {headers.Count} of {_disks.Count} disks of SBD device '{Name}' took the message, {_settings.Majority} must. {problems}".TrimEnd(), _time.GetElapsedTime(started));
+                $"{node}: the message reached only {headers.Count} of {_disks.Count} disks of SBD device '{Name}'; "
+                + $"{_settings.Majority} required. {problems}".TrimEnd(),
+                _time.GetElapsedTime(started));
         }
         await Task.Delay(headers.Max(header => header.MessageWait), _time, cancellationToken).ConfigureAwait(false);
         return new FenceOutcome(PowerState.Off, FenceVerdict.Claimed, false,
-            $"{node} was told to {_settings.FenceCommand.ToString().ToLowerInvariant()} on {headers.Count} of {_disks.Count} disks of SBD device '{Name}', and msgwait has passed: no proof. {problems}".TrimEnd(),
+            $"{node} was sent '{_settings.FenceCommand.ToString().ToLowerInvariant()}' on {headers.Count} of "
+            + $"{_disks.Count} disks of SBD device '{Name}', and msgwait has passed: no proof. {problems}".TrimEnd(),
             _time.GetElapsedTime(started));
     }
 
@@ -103,7 +116,12 @@ public sealed class SbdDevice : IFenceDevice
         var taken = sent.Count(answer => answer.Result.Value is not null);
         var problems = string.Join(" ", sent.Select(answer => answer.Result.Problem).OfType<string>());
         return taken >= _settings.Majority
-            ? new FenceOutcome(PowerState.On, FenceVerdict.Claimed, false, $"{node}: its mailbox is clear; SBD device '{Name}' cannot switch it on. {problems}".TrimEnd(), _time.GetElapsedTime(started))
+            ? new FenceOutcome(
+                PowerState.On,
+                FenceVerdict.Claimed,
+                false,
+                $"{node}: its mailbox is clear; SBD device '{Name}' cannot power it on. {problems}".TrimEnd(),
+                _time.GetElapsedTime(started))
             : new FenceOutcome(PowerState.On, FenceVerdict.Failed, false, $"{node}: its mailbox could not be cleared on {_settings.Majority} disks of SBD device '{Name}'. {problems}".TrimEnd(), _time.GetElapsedTime(started));
     }
 

@@ -116,6 +116,8 @@ public sealed class SbdDisk(string path, TimeSpan ioTimeout, TimeProvider time)
         await _file.WriteAsync(offset, sector, cancellationToken).ConfigureAwait(false);
         var found = await _file.ReadAsync(offset, sector.Length, cancellationToken).ConfigureAwait(false);
         if (!found.AsSpan().SequenceEqual(sector))
-            throw new IOException($"{path}: what was written is not what is read back; another node may have written at the same moment.");
+            throw new IOException(
+                $"{path}: the data read back differs from the data written; "
+                + "another node may have written at the same time.");
     }
 }

@@ -33,11 +33,11 @@ public sealed partial class LeaseGuard
         lock (_state)
         {
             if (_retired)
-                return Task.FromResult<string?>($"{Boot.Node} has let its lease go, since its daemon is being stopped.");
+                return Task.FromResult<string?>($"{Boot.Node} has released its lease because its daemon is stopping.");
             if (_whyOtherClusterWaits is { } why)
                 return Task.FromResult<string?>(why);
             if (disarming < _armedAt)
-                return Task.FromResult<string?>($"{Boot.Node} was armed after that disarming and does not follow it.");
+                return Task.FromResult<string?>($"{Boot.Node} ignores that disarm command: it has been armed since.");
             if (_leaseFree is not { } known || known < disarming)
                 _leaseFree = disarming;
         }
@@ -52,7 +52,7 @@ public sealed partial class LeaseGuard
         lock (_state)
         {
             if (_leaseFree > index)
-                return $"{Boot.Node} was disarmed after that.";
+                return $"{Boot.Node} has been disarmed since.";
             _leaseFree = null;
             until = _until;
         }
@@ -67,7 +67,8 @@ public sealed partial class LeaseGuard
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or TimeoutException)
         {
-            return $"{Boot.Node}: that it goes by its lease again cannot be written down ({e.Message}); it is not said before it can.";
+            return $"{Boot.Node}: cannot record that its lease applies again ({e.Message}); "
+                + "it does not confirm this until the write succeeds.";
         }
 
         lock (_state)

@@ -60,7 +60,9 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         _time = time;
         (_until, _leaseFree, _grantor) = file.Read(boot.Id);
         // Only a grant shows which cluster this daemon is in.
-        _whyOtherClusterWaits = _grantor is not null && _leaseFree is null ? $"{Boot.Node} follows a disarming after its first lease from the voters." : null;
+        _whyOtherClusterWaits = _grantor is not null && _leaseFree is null
+            ? $"{Boot.Node} can be disarmed only after its first lease from the voters."
+            : null;
         _endedBefore = _until <= bootTime() ? _until : null;
         _timer = time.CreateTimer(_ => Look(), null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);
     }
@@ -142,27 +144,29 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         lock (_state)
         {
             if (_retired)
-                return $"{Boot.Node} has let its lease go, since its daemon is being stopped.";
+                return $"{Boot.Node} has released its lease because its daemon is stopping.";
             if (until < _until)
                 until = _until;
         }
 
         // The watchdog first: a gate that is open longer than it is fed would lose the node, one that is not opened loses a moment.
         if (_feeder is not null && !await _feeder.SendDeadlineAsync(until.Ticks * NanosPerTick).ConfigureAwait(false))
-            return $"{Boot.Node}: the watchdog feeder takes no deadline; the lease is not used before it does.";
+            return $"{Boot.Node}: the watchdog feeder did not accept the deadline; "
+                + "the lease is not used until it does.";
         try
         {
             Write(until);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return $"{Boot.Node}: the end of its lease cannot be written down ({e.Message}); the lease is not used before it can.";
+            return $"{Boot.Node}: cannot record the lease expiry ({e.Message}); "
+                + "the lease is not used until the write succeeds.";
         }
 
         lock (_state)
         {
             if (_retired)
-                return $"{Boot.Node} has let its lease go, since its daemon is being stopped.";
+                return $"{Boot.Node} has released its lease because its daemon is stopping.";
             if (until > _until)
                 _until = until;
             // A killing that is under way goes on to its end; the gate opens again after it.
@@ -170,7 +174,10 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
             if (isOpen)
                 _enforced = false;
             _timer.Change(SleepFor(_until - _bootTime()), Timeout.InfiniteTimeSpan);
-            return isOpen ? null : $"{Boot.Node}: the gate of its VM host stays closed; the lease has ended, or what ran here is not dead yet.";
+            return isOpen
+                ? null
+                : $"{Boot.Node}: its start gate stays closed; the lease has expired, "
+                    + "or earlier guests have not stopped yet.";
         }
     }
 
@@ -181,7 +188,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
             return null;
         // What a later daemon and the watchdog go by comes first: should this process end in between, nothing is longer than this one takes it for.
         if (await ShortenAsync(until).ConfigureAwait(false) is { } problem)
-            return $"{Boot.Node}: the longer lease of the daemon before cannot be cut ({problem}).";
+            return $"{Boot.Node}: the previous daemon's longer lease cannot be shortened ({problem}).";
         lock (_state)
         {
             _until = until;
@@ -196,7 +203,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     {
         // Its limit keeps a deadline of this daemon that comes late from the next one, whose leases are short again.
         if (_feeder is not null && !await _feeder.AllowAsync(ttl + _ttl).ConfigureAwait(false))
-            return $"{Boot.Node}: the watchdog feeder takes no longer lease.";
+            return $"{Boot.Node}: the watchdog feeder did not accept a longer lease.";
         lock (_state)
             _terms = _terms with { NodeTtl = ttl, RestartsAt = _bootTime() };
         return null;
@@ -230,7 +237,9 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     public async Task DisarmAsync()
     {
         if (_feeder is not null && await _feeder.DisarmAsync().ConfigureAwait(false) is { } problem)
-            _tell($"{Boot.Node}: the watchdog could not be disarmed: {problem}. It goes on being fed as long as no guest runs here.");
+            _tell(
+                $"{Boot.Node}: the watchdog could not be disarmed: {problem}. "
+                + "It is still fed as long as no guest runs here.");
     }
 
     /// <summary>Ends with the process; guests and watchdog go on by themselves.</summary>
@@ -245,7 +254,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     private async Task<string?> ShortenAsync(TimeSpan until)
     {
         if (_feeder is not null && !await _feeder.SendDeadlineAsync(until.Ticks * NanosPerTick).ConfigureAwait(false))
-            return "the feeder of its watchdog does not take its end";
+            return "the watchdog feeder did not accept the new deadline";
         try
         {
             Task written;
@@ -291,7 +300,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     {
         _enforced = true;
         var end = ++_ends;
-        await EndAllAsync(CloseAsync("the lease of this node has ended")).ConfigureAwait(false);
+        await EndAllAsync(CloseAsync("the lease of this node has expired")).ConfigureAwait(false);
         while (!_disposed.IsCancellationRequested && IsWithoutLeaseSince(end))
         {
             await Task.Delay(LongestSleep, _time, _disposed.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -317,7 +326,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
                 Freeze?.Notices.Killed.Enqueue((guest, reason!));
             if (closed.HaveGuestsEnded)
                 return;
-            closing = CloseAsync("the lease of this node has ended");
+            closing = CloseAsync("the lease of this node has expired");
         }
     }
 
@@ -355,7 +364,8 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            return new GateClosed(false, [], $"what runs here could not be killed after the end of the lease, which is tried again: {e.Message}");
+            return new GateClosed(
+                false, [], $"could not kill the guests after the lease expired; retrying: {e.Message}");
         }
     }
 

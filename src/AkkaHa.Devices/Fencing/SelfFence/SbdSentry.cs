@@ -82,16 +82,21 @@ public sealed class SbdSentry : ISentry, IAsyncDisposable
 
     private void Obey(SbdMessage message, string disk)
     {
-        _tell($"{message.Sender} orders this machine to {message.Command.ToString().ToLowerInvariant()} by its mailbox on {disk}");
+        _tell(
+            $"{message.Sender} sent '{message.Command.ToString().ToLowerInvariant()}' to this host's "
+            + $"SBD mailbox on {disk}");
         if (_machine.Give(message.Command == SbdCommand.Off ? SysRq.Off : SysRq.Reset) is { } problem)
-            _tell($"this machine was ordered to end and could not: {problem}. Its guests are killed; switch it off by hand.");
+            _tell(
+                $"this host failed to self-fence as requested: {problem}. Its guests are being killed; "
+                + "power it off manually.");
         // A kernel that does not end at once still ends them, again with every look while the order stands.
         _ = Kill();
     }
 
     private async Task Kill()
     {
-        var closed = await _vmHost.CloseGateAsync("this machine is ordered to end over SBD", KillTimeout).ConfigureAwait(false);
+        var closed =
+            await _vmHost.CloseGateAsync("this host received an SBD fence request", KillTimeout).ConfigureAwait(false);
         if (!closed.AllDead)
             _tell(closed.Detail);
     }

@@ -32,7 +32,9 @@ public sealed class SshDevice(SshSettings settings, IToolRunner tools, TimeProvi
         if (SecretFile.Problem(settings.KeyFile) is { } problem)
             problems.Add($"SSH device '{Name}': {problem}.");
         if (!File.Exists(settings.KnownHostsFile))
-            problems.Add($"SSH device '{Name}': the file {settings.KnownHostsFile} with the nodes' host keys does not exist; make it with ssh-keyscan.");
+            problems.Add(
+                $"SSH device '{Name}': the known-hosts file {settings.KnownHostsFile} does not exist; "
+                + "create it with ssh-keyscan.");
         return Task.FromResult<IReadOnlyList<string>>(problems);
     }
 
@@ -56,7 +58,12 @@ public sealed class SshDevice(SshSettings settings, IToolRunner tools, TimeProvi
             || (result is { Exit.Code: NoConnection } && result.Error.Contains("closed by remote host", StringComparison.Ordinal));
         var elapsed = time.GetElapsedTime(started);
         return taken
-            ? new FenceOutcome(PowerState.Off, FenceVerdict.Claimed, false, $"{node} was told over SSH to switch itself off (device '{Name}'): no proof that it did.", elapsed)
+            ? new FenceOutcome(
+                PowerState.Off,
+                FenceVerdict.Claimed,
+                false,
+                $"{node} was sent a power-off command over SSH (device '{Name}'): no proof that it is off.",
+                elapsed)
             : new FenceOutcome(PowerState.Off, FenceVerdict.Failed, false, problem, elapsed);
     }
 
@@ -73,7 +80,8 @@ public sealed class SshDevice(SshSettings settings, IToolRunner tools, TimeProvi
     /// <inheritdoc />
     public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) =>
         Task.FromResult(new FenceOutcome(PowerState.On, FenceVerdict.Failed, false,
-            $"{node} cannot be switched on over SSH (device '{Name}'); use its power device, or switch it on by hand.", TimeSpan.Zero));
+            $"{node} cannot be powered on over SSH (device '{Name}'); use its power device, or power it on manually.",
+            TimeSpan.Zero));
 
     // A user that may only switch the node off cannot read the boot id: the order is given then.
     private async Task<string?> ReasonToSpareAsync(Boot boot, CancellationToken cancellationToken)
@@ -82,7 +90,8 @@ public sealed class SshDevice(SshSettings settings, IToolRunner tools, TimeProvi
         if (result is null or { TimedOut: true } or { Exit.Code: NoConnection })
             return problem;
         return Guid.TryParse(result.Output, out var told) && told.ToString() != boot.Id.Value
-            ? $"{boot.Node} was not switched off over SSH (device '{Name}'): another boot answers there. If {boot.Node} has started anew, its daemon gives the proof when it joins."
+            ? $"{boot.Node} was not powered off over SSH (device '{Name}'): the host has a different boot ID. "
+                + $"If {boot.Node} has rebooted, its daemon provides the proof when it joins."
             : null;
     }
 
@@ -106,7 +115,10 @@ public sealed class SshDevice(SshSettings settings, IToolRunner tools, TimeProvi
             var cause = result.TimedOut
                 ? FormattableString.Invariant($"no answer within {settings.Timing.CallTimeout.TotalSeconds:0.#} s")
                 : result.LastWords.Length > 0 ? result.LastWords : result.Exit.ToString();
-            return (result, $"{node} ({host}:{settings.Port.ToString(CultureInfo.InvariantCulture)}) did not obey over SSH (device '{Name}'): {cause.TrimEnd('.')}. It may still run.");
+            return (
+                result,
+                $"{node} ({host}:{settings.Port.ToString(CultureInfo.InvariantCulture)}): "
+                + $"the SSH command failed (device '{Name}'): {cause.TrimEnd('.')}. The node may still be running.");
         }
         catch (ToolMissingException e)
         {

@@ -126,7 +126,8 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
             using var log = new FileStream(settings.Log, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
             log.Seek(from, SeekOrigin.Begin);
             using var reader = new StreamReader(log);
-            return reader.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries).LastOrDefault() ?? "its process ended without a word.";
+            return reader.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries).LastOrDefault()
+                ?? "its process exited without output.";
         }
         catch (IOException e)
         {

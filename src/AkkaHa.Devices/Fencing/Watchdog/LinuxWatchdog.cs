@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 using AkkaHa.Devices.Processes;
@@ -49,7 +50,10 @@ public sealed unsafe class LinuxWatchdog : IWatchdog
         {
             var errno = Marshal.GetLastPInvokeError();
             throw new IOException($"The watchdog {path} cannot be opened: {LibC.Describe(errno)}. "
-                + (errno == LibC.ENoEnt ? "Load the driver of its hardware (modprobe softdog gives one in software, by which time proves nothing) or configure akkaha.watchdog.device = none." : "Does another program hold it?"));
+                + (errno == LibC.ENoEnt
+                    ? "Load the hardware watchdog driver, or set akkaha.watchdog.device = none. "
+                        + "'modprobe softdog' provides a software watchdog, which gives no time proof."
+                    : "Does another program hold it?"));
         }
         var watchdog = new LinuxWatchdog(path, descriptor);
         try
@@ -70,7 +74,7 @@ public sealed unsafe class LinuxWatchdog : IWatchdog
     {
         // The kernel ignores the argument, but its number announces one, and drivers outside the kernel write to it.
         int ignored;
-        Control(KeepAlive, &ignored, "take its feeding");
+        Control(KeepAlive, &ignored, "accept the keepalive");
     }
 
     /// <inheritdoc />
@@ -96,7 +100,7 @@ public sealed unsafe class LinuxWatchdog : IWatchdog
     {
         // struct watchdog_info: options, firmware version, identity
         var info = stackalloc byte[IdentityOffset + IdentityLength];
-        Control(GetSupport, info, "tell what it is");
+        Control(GetSupport, info, "report its identity");
         var options = *(uint*)info;
         var identity = new ReadOnlySpan<byte>(info + IdentityOffset, IdentityLength);
         var end = identity.IndexOf((byte)0);
@@ -106,12 +110,14 @@ public sealed unsafe class LinuxWatchdog : IWatchdog
         var seconds = (int)Math.Round(timeout.TotalSeconds);
         if ((options & HasSetTimeout) != 0)
             Take(seconds);
-        Control(GetTimeout, &seconds, "tell its timeout");
+        Control(GetTimeout, &seconds, "report its timeout");
         Timeout = TimeSpan.FromSeconds(seconds);
         if (Timeout < timeout || Timeout > timeout + TimeSpan.FromSeconds(MostSecondsAdded))
         {
-            throw new IOException(FormattableString.Invariant(
-                $"The watchdog {_path} ({Identity}) has a timeout of {Timeout.TotalSeconds:0.#} s and does not take the configured {timeout.TotalSeconds:0.#} s."));
+            throw new IOException(string.Create(
+                CultureInfo.InvariantCulture,
+                $"The watchdog {_path} ({Identity}) has a timeout of {Timeout.TotalSeconds:0.#} s and does not accept "
+                + $"the configured {timeout.TotalSeconds:0.#} s."));
         }
     }
 
@@ -126,7 +132,7 @@ public sealed unsafe class LinuxWatchdog : IWatchdog
                 break;
         }
 
-        Control(SetTimeout, &seconds, "take its timeout");
+        Control(SetTimeout, &seconds, "accept the timeout");
     }
 
     private void Control(nuint request, void* argument, string what)

@@ -22,7 +22,8 @@ public sealed record WatchdogFacts(string Identity, bool? NoWayOut, bool StopsWh
     /// <param name="trustsSoftware">Whether the administrator takes a software watchdog for good enough.</param>
     public string? Doubt(bool trustsSoftware) =>
         IsSoftware && !trustsSoftware
-            ? $"its watchdog ({Identity}) is a timer of the kernel that it guards, and a kernel that hangs does not fire it; load the driver of a hardware watchdog, or say that you accept this (akkaha.watchdog.proves-with-softdog)"
+            ? $"its watchdog ({Identity}) is a kernel timer, which does not fire if the kernel hangs; "
+                + "load a hardware watchdog driver, or accept the risk with akkaha.watchdog.proves-with-softdog"
         : StopsWhenClosed
             ? $"its watchdog ({Identity}) stops when its feeder dies; load its driver with nowayout=1"
         : null;

@@ -42,18 +42,21 @@ public sealed class GuestPlace(string dataDirectory)
     /// <summary>Why a daemon with this configuration may not start now; null if it may.</summary>
     public string? Problem(BootId boot, string hypervisor, string runDirectory, NodeName? node = null) =>
         NotedIn(boot, runDirectory) is (var type, var folder) && (folder != runDirectory || !Keeps(hypervisor, type)) && MayAnyLive(boot, type, folder, hypervisor, node)
-            ? $"Guests of an earlier daemon still live with akkaha.hypervisor.type = {type} and run-directory = {folder}, but {hypervisor} and {runDirectory} are configured now: "
-                + "this daemon would not find them, and they would run twice. Set both back, move or stop the guests, and change them then."
+            ? $"Guests are still running with akkaha.hypervisor.type = {type} and run-directory = {folder}, "
+                + $"but {hypervisor} and {runDirectory} are now configured. This daemon would not find them, and they "
+                + "would run twice. Restore both settings, and move or stop the guests before changing them."
         : node is { } own && (GuestProcess.OtherDirectory(runDirectory, own) ?? OtherDirectoryOfCommands(boot, runDirectory, own)) is { } other
-            ? $"Guests of an earlier daemon still live with akkaha.hypervisor.run-directory = {other}, but {runDirectory} is configured now: "
-                + "this daemon would not find them, and they would run twice. Set it back, move or stop the guests, and change it then."
+            ? $"Guests are still running with akkaha.hypervisor.run-directory = {other}, "
+                + $"but {runDirectory} is now configured. This daemon would not find them, and they would run twice. "
+                + "Restore the setting, and move or stop the guests before changing it."
         : null;
 
     /// <summary>Why an arbiter's daemon may not start now; null if it may. It would neither report guests nor end them.</summary>
     public string? ArbiterProblem(BootId boot, string runDirectory, NodeName node) =>
         NotedIn(boot, runDirectory) is (var type, var folder) && MayAnyLive(boot, type, folder, hypervisor: "", node)
-            ? $"Guests of an earlier daemon still live here, but {node} has role = arbiter now: nobody would watch them, and they would run twice. "
-                + $"Set the role back, move them away (akkaha maintenance {node} --enable --wait), and change it then."
+            ? $"Guests are still running here, but {node} now has role = arbiter. They would not be monitored, "
+                + $"and would run twice. Restore the role, and run 'akkaha maintenance {node} --enable --wait' "
+                + "before changing it."
             : null;
 
     // Appending a driver hides no guest.

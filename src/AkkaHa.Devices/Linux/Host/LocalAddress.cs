@@ -19,7 +19,7 @@ public static class LocalAddress
         }
         catch (SocketException e)
         {
-            throw new InvalidOperationException($"There is no way to {host}: {e.Message}", e);
+            throw new InvalidOperationException($"No route to {host}: {e.Message}", e);
         }
     }
 

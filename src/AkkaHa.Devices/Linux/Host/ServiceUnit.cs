@@ -34,11 +34,15 @@ public static class ServiceUnit
             var result = await tools.RunAsync(new ToolCommand("systemctl", ["show", "--property=" + string.Join(',', Asked), unit], Timeout), cancellationToken).ConfigureAwait(false);
             return result.Succeeded
                 ? Problems(unit, result.Output, runDirectory)
-                : [$"{unit}: systemctl does not tell how it is set up ({result.LastWords}); whether guests outlive a restart of the daemon is not known."];
+                : [
+                    $"{unit}: systemctl did not report the unit's settings ({result.LastWords}); "
+                    + "guests may not survive a daemon restart."];
         }
         catch (Exception e) when (e is ToolMissingException or Win32Exception)
         {
-            return [$"{unit}: systemctl cannot be asked how it is set up ({e.Message}); whether guests outlive a restart of the daemon is not known."];
+            return [
+                $"{unit}: cannot run systemctl to read the unit's settings ({e.Message}); "
+                + "guests may not survive a daemon restart."];
         }
     }
 
@@ -74,14 +78,20 @@ public static class ServiceUnit
         string Of(string name) => values.GetValueOrDefault(name, "");
         var problems = new List<string>();
         if (Of("KillMode") is "control-group" or "mixed")
-            problems.Add($"{unit}: KillMode={Of("KillMode")} ends all that is left in the unit's control group whenever the daemon is stopped or restarted: guests, and the feeder of the watchdog, which then resets the node. Set KillMode=process.");
+            problems.Add(
+                $"{unit}: KillMode={Of("KillMode")} kills the guests and the watchdog feeder whenever the daemon "
+                + "stops or restarts, and the watchdog then resets the node. Set KillMode=process.");
         if (Of("RuntimeDirectoryPreserve") is "no" or "restart"
             && Of("RuntimeDirectory").Split(' ', StringSplitOptions.RemoveEmptyEntries).Any(folder => IsIn(runDirectory, Path.Combine(RuntimeRoot, folder))))
-            problems.Add($"{unit}: systemd empties {runDirectory} when the daemon is stopped, and guests that live on cannot be shut down in good order or migrated any more. Set RuntimeDirectoryPreserve=yes.");
+            problems.Add(
+                $"{unit}: systemd empties {runDirectory} when the daemon stops, so running guests can no longer be "
+                + "shut down cleanly or migrated. Set RuntimeDirectoryPreserve=yes.");
         if (Of("Delegate") == "no")
             problems.Add($"{unit}: a guest that runs out of memory stops the daemon as well, since its control group is not delegated. Set Delegate=yes.");
         if (problems.Count > 0)
-            problems.Add($"{unit}: 'systemctl edit {unit}' changes it, 'systemctl daemon-reload' suffices to make it so; config/akkaha.service is a whole unit.");
+            problems.Add(
+                $"{unit}: to fix this, run 'systemctl edit {unit}' and 'systemctl daemon-reload'; "
+                + "no restart is needed. See config/akkaha.service for a complete unit.");
         return problems;
     }
 

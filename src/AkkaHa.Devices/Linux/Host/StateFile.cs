@@ -37,7 +37,7 @@ public static class StateFile
     public static void Copy(string from, string to)
     {
         if (!File.Exists(from))
-            throw new StateException($"{from} is not there.");
+            throw new StateException($"{from} does not exist.");
         try
         {
             using var source = Connect(from, SqliteOpenMode.ReadWrite);
@@ -56,7 +56,9 @@ public static class StateFile
         }
         catch (SqliteException e) when (e.SqliteErrorCode == SQLitePCL.raw.SQLITE_BUSY)
         {
-            throw new StateException($"{from} cannot be copied: another process has had it for itself for {PatienceMilliseconds / 1000} s. `fuser {from}` names that process.");
+            throw new StateException(
+                $"{from} cannot be copied: another process has held an exclusive lock for "
+                + $"{PatienceMilliseconds / 1000} s. Run 'fuser {from}' to find it.");
         }
         catch (SqliteException e)
         {
@@ -69,7 +71,7 @@ public static class StateFile
     public static void CopyToNew(string from, string to)
     {
         if (File.Exists(to))
-            throw new StateException($"{to} exists already; give another name, or remove it.");
+            throw new StateException($"{to} already exists; choose another name, or remove it.");
         Copy(from, to);
     }
 

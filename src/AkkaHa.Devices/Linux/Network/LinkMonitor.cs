@@ -64,7 +64,10 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
             ?? await monitor._routes.UnpinAsync(settings.Peers.Values, cancellationToken).ConfigureAwait(false)
             ?? await monitor._routes.PinAsync(settings.Self, cancellationToken).ConfigureAwait(false);
         if (problem is not null)
-            throw new InvalidOperationException($"The second link cannot be used: {problem}. It needs 'ip' of iproute2 and the right to change routes (root, or CAP_NET_ADMIN and CAP_NET_RAW); leave the nodes' second-address out to do without it.");
+            throw new InvalidOperationException(
+                $"The second link cannot be used: {problem}. It requires 'ip' from iproute2 and permission to change "
+                + "routes (root, or CAP_NET_ADMIN and CAP_NET_RAW). "
+                + "To use a single link, remove second-address from the nodes.");
         monitor._running = monitor.RunAsync();
         return monitor;
     }
@@ -220,27 +223,29 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
         if (problem is not null)
         {
             // Not taken: tried again at the next look.
-            Tell($"what is sent to {peer} cannot be led over the {(after.Choice == LinkChoice.Second ? "second" : "first")} link: {problem}");
+            Tell(
+                $"cannot route traffic to {peer} over the {(after.Choice == LinkChoice.Second ? "second" : "first")} "
+                + $"link: {problem}");
             return;
         }
 
         lock (_state)
             _health[peer] = _health[peer] with { Choice = after.Choice };
-        _tell($"What is sent to {peer} goes over the {(after.Choice == LinkChoice.Second ? "second" : "first")} link now.");
+        _tell($"Traffic to {peer} now uses the {(after.Choice == LinkChoice.Second ? "second" : "first")} link.");
     }
 
     private static string Sentence(NodeName peer, (bool First, bool Second) up) => up switch
     {
-        (true, true) => $"Both links to {peer} work.",
-        (false, true) => $"The first link to {peer} does not answer; the second does.",
-        (true, false) => $"The second link to {peer} does not answer: if the first fails as well, {peer} is out of reach.",
-        (false, false) => $"Neither link to {peer} answers.",
+        (true, true) => $"Both links to {peer} are up.",
+        (false, true) => $"The first link to {peer} is down; the second is up.",
+        (true, false) => $"The second link to {peer} is down: if the first also fails, {peer} becomes unreachable.",
+        (false, false) => $"Both links to {peer} are down.",
     };
 
     private void Tell(string problem)
     {
         if (problem != _lastProblem && problem.Length > 0)
-            _tell($"The links: {problem}.");
+            _tell($"Cluster links: {problem}.");
         _lastProblem = problem;
     }
 }

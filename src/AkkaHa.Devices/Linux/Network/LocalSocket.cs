@@ -29,7 +29,7 @@ public sealed class LocalSocket : IDisposable
     {
         ArgumentNullException.ThrowIfNull(path);
         if (!OperatingSystem.IsLinux())
-            throw new IOException("this system knows no such sockets");
+            throw new IOException("this system does not support Unix sockets");
         if (Problem(path, group) is { } problem)
             throw new IOException(problem);
         var groupId = group is null ? null : LibC.GroupId(group);
@@ -42,7 +42,8 @@ public sealed class LocalSocket : IDisposable
                 Give(folder, groupId);
             }
 
-            var held = LockFile.TryTake(path + ".lock") ?? throw new IOException("another daemon on this host has it");
+            var held = LockFile.TryTake(path + ".lock")
+                ?? throw new IOException("another daemon on this host is using it");
             try
             {
                 return new LocalSocket(Bound(path, groupId), held);
@@ -61,8 +62,10 @@ public sealed class LocalSocket : IDisposable
 
     /// <summary>Why no socket can be made there for that group, whoever listens; null where one can.</summary>
     public static string? Problem(string path, string? group) =>
-        Encoding.UTF8.GetByteCount(path) is > PathLimit and var length ? FormattableString.Invariant($"its path has {length} bytes, and a socket's has at most {PathLimit}")
-        : group is not null && LibC.GroupId(group) is null ? $"there is no group {group} here"
+        Encoding.UTF8.GetByteCount(path) is > PathLimit and var length
+            ? FormattableString.Invariant(
+                $"its path is {length} bytes long, and the limit for a socket is {PathLimit}")
+        : group is not null && LibC.GroupId(group) is null ? $"the group {group} does not exist"
         : null;
 
     /// <summary>Speaks to who listens on a socket.</summary>
@@ -113,7 +116,7 @@ public sealed class LocalSocket : IDisposable
         if (File.Exists(path))
         {
             if (FileNumbers.Of(path) is not { IsSocket: true })
-                throw new IOException("there is a file of that name, which is no socket");
+                throw new IOException("the path exists and is not a socket");
             File.Delete(path);
         }
 
@@ -137,6 +140,7 @@ public sealed class LocalSocket : IDisposable
     private static void Give(string path, uint? group)
     {
         if (group is { } id && LibC.Chown(path, LibC.Unchanged, id) != 0)
-            throw new IOException($"{path} cannot be given to its group: {LibC.Describe(Marshal.GetLastPInvokeError())}");
+            throw new IOException(
+                $"Cannot change the group of {path}: {LibC.Describe(Marshal.GetLastPInvokeError())}");
     }
 }

@@ -190,7 +190,7 @@ public sealed class ChildProcess : IDisposable
             {
                 var ends = stackalloc int[2];
                 if (LibC.Pipe2(ends, LibC.OCloseOnExec) != 0)
-                    throw new Win32Exception(Marshal.GetLastPInvokeError(), "The kernel refused a pipe");
+                    throw new Win32Exception(Marshal.GetLastPInvokeError(), "Cannot create a pipe");
                 (wire._theirs, wire._ours) = childReads ? (ends[0], ends[1]) : (ends[1], ends[0]);
             }
             return wire;

@@ -17,7 +17,8 @@ public sealed class DeviceThread(string name, int abandonedLimit = 4)
     {
         var result = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         if (Start(call, result) is null)
-            throw new TimeoutException($"{name}: {abandonedLimit} earlier calls still hang; nothing further is tried until one of them ends.");
+            throw new TimeoutException(
+                $"{name}: {abandonedLimit} earlier calls are still hung; new calls are refused until one returns.");
         if (!await result.Task.IsCompletedWithinAsync(timeout, time, cancellationToken).ConfigureAwait(false))
             throw new TimeoutException(FormattableString.Invariant($"{name}: no answer within {timeout.TotalSeconds:0.###} s."));
         return await result.Task.ConfigureAwait(false);

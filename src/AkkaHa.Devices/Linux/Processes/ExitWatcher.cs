@@ -28,7 +28,7 @@ internal sealed unsafe class ExitWatcher
     {
         _epoll = LibC.EpollCreate(LibC.EpollCloseOnExec);
         if (_epoll < 0)
-            throw new Win32Exception(Marshal.GetLastPInvokeError(), "The kernel refused an epoll instance");
+            throw new Win32Exception(Marshal.GetLastPInvokeError(), "Cannot create an epoll instance");
 #pragma warning disable RS0030 // The kernel's wait for the end of processes blocks: it has this one thread of its own.
         var thread = new Thread(WaitForEver) { IsBackground = true, Name = "process-exits" };
 #pragma warning restore RS0030
@@ -54,7 +54,7 @@ internal sealed unsafe class ExitWatcher
             if (LibC.EpollCtl(_epoll, LibC.EpollCtlAdd, pidfd, pointer) != 0)
             {
                 _watched.TryRemove(pidfd, out _);
-                throw new Win32Exception(Marshal.GetLastPInvokeError(), "The end of a process could not be watched");
+                throw new Win32Exception(Marshal.GetLastPInvokeError(), "Cannot watch a process for its exit");
             }
         }
         return exited.Task;

@@ -46,7 +46,7 @@ public sealed unsafe class SectorFile(string path, TimeSpan timeout, TimeProvide
         {
             var errno = Marshal.GetLastPInvokeError();
             throw new IOException($"{path} cannot be opened: {LibC.Describe(errno)}."
-                + (errno == LibC.EInval ? " Its file system does not know O_DIRECT." : ""));
+                + (errno == LibC.EInval ? " Its file system does not support O_DIRECT." : ""));
         }
         try
         {

@@ -36,7 +36,8 @@ public sealed class CertificateAuthority(string folder, TimeProvider time)
     public void Create(string name, TimeSpan validity)
     {
         if (File.Exists(CertificateFile) || File.Exists(KeyFile))
-            throw new InvalidOperationException($"{folder} holds a certificate authority already; nothing was changed.");
+            throw new InvalidOperationException(
+                $"{folder} already contains a certificate authority; nothing was changed.");
         var subject = CertificateNames.Subject(name, role: null);
         Directory.CreateDirectory(folder);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -61,9 +62,11 @@ public sealed class CertificateAuthority(string folder, TimeProvider time)
     public void Issue(string name, IReadOnlyCollection<string> hosts, string file, string? password, TimeSpan validity, string? role = null)
     {
         if (!IsThere)
-            throw new InvalidOperationException($"{folder} holds no certificate authority; make one with 'akkaha certificate authority --folder {folder}'.");
+            throw new InvalidOperationException(
+                $"{folder} contains no certificate authority; "
+                + $"create one with 'akkaha certificate authority --folder {folder}'.");
         if (File.Exists(file))
-            throw new InvalidOperationException($"{file} is there already; nothing was changed.");
+            throw new InvalidOperationException($"{file} already exists; nothing was changed.");
         using var authority = Load();
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest(CertificateNames.Subject(name, role), key, HashAlgorithmName.SHA256);

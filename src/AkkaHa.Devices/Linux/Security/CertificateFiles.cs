@@ -66,8 +66,10 @@ internal sealed record CertificateContent(X509Certificate2 Own, X509Certificate2
     /// <summary>What is wrong with a chain of certificates, for people who do not know the words of OpenSSL.</summary>
     public static string Text(IEnumerable<X509ChainStatus> faults) => string.Join("; ", faults.Select(fault => fault.Status switch
     {
-        X509ChainStatusFlags.PartialChain or X509ChainStatusFlags.UntrustedRoot => "another authority than that of this cluster has issued it",
-        X509ChainStatusFlags.NotValidForUsage => "it is not meant for both ends of a connection (extended key usage: server and client authentication)",
+        X509ChainStatusFlags.PartialChain or X509ChainStatusFlags.UntrustedRoot =>
+            "it was not issued by this cluster's certificate authority",
+        X509ChainStatusFlags.NotValidForUsage =>
+            "its extended key usage must allow both server and client authentication",
         _ => fault.StatusInformation.Trim().TrimEnd('.'),
     }).Distinct());
 }

@@ -25,7 +25,12 @@ public sealed record CertificateLook(IReadOnlyList<string> Faults, IReadOnlyList
         }
         catch (InvalidOperationException e)
         {
-            return new CertificateLook([files.PasswordFile is null && File.Exists(files.Certificate) ? $"{e.Message} If it has a password, name a file with it (akkaha.tls.password-file)." : e.Message], [], IsInTime: false);
+            return new CertificateLook(
+                [files.PasswordFile is null && File.Exists(files.Certificate)
+                    ? $"{e.Message} If it is password-protected, set akkaha.tls.password-file."
+                    : e.Message],
+                [],
+                IsInTime: false);
         }
 
         var certificate = content.Own;
@@ -34,14 +39,20 @@ public sealed record CertificateLook(IReadOnlyList<string> Faults, IReadOnlyList
             faults.Add($"The certificate in {files.Certificate} would be refused by the other nodes: {reason}");
         var isNamed = own.Any(name => CertificateNames.Names(certificate, name));
         if (!isNamed && others.FirstOrDefault(name => CertificateNames.Names(certificate, name)) is { } other)
-            faults.Add($"The certificate in {files.Certificate} is that of {other}, not of {own[0]}.");
+            faults.Add($"The certificate in {files.Certificate} was issued to {other}, not to {own[0]}.");
         var whose = $"The certificate of {own[0]} ({files.Certificate})";
-        List<string?> warnings = [CertificateTerm.Warning(whose, certificate, now, "Issue another one and put it in its place; no restart is needed.")];
+        List<string?> warnings = [CertificateTerm.Warning(
+            whose, certificate, now, "Issue a new one and replace the file; no restart is needed.")];
         if (!isNamed && warnings[0] is not null)
-            warnings.Add($"{whose} names neither {string.Join(" nor ", own)}: the other nodes will refuse it from its end on.");
+            warnings.Add(
+                $"{whose} names neither {string.Join(" nor ", own)}: the other nodes will refuse it once it expires.");
         // Who trusts both an old and a new authority does well while certificates are replaced.
         if (content.Trusted?.MaxBy(authority => authority.NotAfter) is { } longest && longest.NotAfter != certificate.NotAfter)
-            warnings.Add(CertificateTerm.Warning($"The certificate authority ({files.Authority})", longest, now, "Make another one, and let all nodes trust both while their certificates are replaced."));
+            warnings.Add(CertificateTerm.Warning(
+                $"The certificate authority ({files.Authority})",
+                longest,
+                now,
+                "Create a new one, and make all nodes trust both while their certificates are replaced."));
         return new CertificateLook(faults, [.. warnings.OfType<string>()], now >= certificate.NotBefore && now <= certificate.NotAfter);
     }
 

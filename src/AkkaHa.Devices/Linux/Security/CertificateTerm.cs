@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
 
 namespace AkkaHa.Devices.Security;
@@ -19,12 +20,17 @@ public static class CertificateTerm
     public static string? Warning(string whose, DateTimeOffset begin, DateTimeOffset end, DateTimeOffset now, string remedy)
     {
         if (now < begin)
-            return FormattableString.Invariant($"{whose} is valid only from {begin.UtcDateTime:yyyy-MM-dd HH:mm} UTC on. Is the clock of this host right?");
+            return FormattableString.Invariant(
+                $"{whose} is not valid before {begin.UtcDateTime:yyyy-MM-dd HH:mm} UTC. Check this host's clock.");
         var left = end - now;
         if (left <= TimeSpan.Zero)
-            return FormattableString.Invariant($"{whose} ended on {end.UtcDateTime:yyyy-MM-dd HH:mm} UTC, {Days((int)-left.TotalDays)} ago. {remedy}");
+            return string.Create(
+                CultureInfo.InvariantCulture,
+                $"{whose} expired on {end.UtcDateTime:yyyy-MM-dd HH:mm} UTC, {Days((int)-left.TotalDays)} ago. "
+                + $"{remedy}");
         return _daysBefore.Where(days => left.TotalDays <= days).Select(days => (int?)days).FirstOrDefault() is { } within
-            ? FormattableString.Invariant($"{whose} ends on {end.UtcDateTime:yyyy-MM-dd HH:mm} UTC, in less than {Days(within)}. {remedy}")
+            ? FormattableString.Invariant(
+                $"{whose} expires on {end.UtcDateTime:yyyy-MM-dd HH:mm} UTC, in less than {Days(within)}. {remedy}")
             : null;
     }
 

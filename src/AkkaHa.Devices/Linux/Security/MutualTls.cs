@@ -15,7 +15,7 @@ namespace AkkaHa.Devices.Security;
 /// </remarks>
 public sealed class MutualTls
 {
-    private const string NoCertificate = "The other side shows no certificate.";
+    private const string NoCertificate = "The peer presented no certificate.";
 
     private readonly CertificateFiles _files;
     private readonly Action<string> _warn;
@@ -107,7 +107,10 @@ public sealed class MutualTls
         }
         catch (AuthenticationException e)
         {
-            throw new IOException($"It does not introduce itself with a certificate. Is akkaha.tls set there? ({(e.InnerException ?? e).Message})", e);
+            throw new IOException(
+                "The peer did not present a certificate. Is akkaha.tls set there? "
+                + $"({(e.InnerException ?? e).Message})",
+                e);
         }
     }
 
@@ -115,7 +118,8 @@ public sealed class MutualTls
     private string? ReasonToRefuse(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         if (certificate is X509Certificate2 limited && CertificateNames.RoleOf(limited) is { } role)
-            return $"The certificate '{limited.Subject}' is of a person who is {role}: the API takes it, and no port of a node, which takes any order.";
+            return $"The certificate '{limited.Subject}' is limited to the role {role}: it is valid for the API, "
+                + "but not for the cluster port, which grants full access.";
         if ((errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None)
             return null;
         if (certificate is not X509Certificate2 shown)
@@ -125,8 +129,10 @@ public sealed class MutualTls
             return $"The certificate '{shown.Subject}' is refused: {CertificateContent.Text(faults)}.";
         var term = FormattableString.Invariant($"The certificate '{shown.Subject}' is valid from {shown.NotBefore.ToUniversalTime():yyyy-MM-dd HH:mm} to {shown.NotAfter.ToUniversalTime():yyyy-MM-dd HH:mm} UTC only");
         if (!_nodes.Any(node => CertificateNames.Names(shown, node)))
-            return $"{term}. It is refused; issue another one ('akkaha certificate issue').";
-        _warn($"{term}. It is believed all the same, since it names a node of this cluster, and a date must cost no guest; replace it now ('akkaha certificate issue').");
+            return $"{term}. It is refused; issue a new one ('akkaha certificate issue').";
+        _warn(
+            $"{term}. It is still accepted to avoid an outage, because it belongs to a node of this cluster; "
+            + "replace it now ('akkaha certificate issue').");
         return null;
     }
 
@@ -139,7 +145,7 @@ public sealed class MutualTls
         }
         catch (InvalidOperationException e)
         {
-            _warn($"{e.Message} What was read before is used further.");
+            _warn($"{e.Message} The previously loaded certificates remain in use.");
             return _last;
         }
     }

@@ -61,7 +61,7 @@ public sealed class ServerTls
         var content = Current();
         // The machine trusts authorities of the whole world.
         if (content.Trusted is null)
-            return "certificates count only where akkaha.tls.authority names their authority";
+            return "client certificates are accepted only if akkaha.tls.authority is set";
         using var chain = new X509Chain { ChainPolicy = content.Policy() };
         chain.ChainPolicy.ExtraStore.AddRange(content.Others);
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ClientUse));
@@ -77,7 +77,7 @@ public sealed class ServerTls
         }
         catch (InvalidOperationException e)
         {
-            _warn($"{e.Message} What was read before is used further.");
+            _warn($"{e.Message} The previously loaded certificates remain in use.");
             return _last;
         }
     }

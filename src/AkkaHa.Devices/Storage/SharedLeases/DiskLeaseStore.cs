@@ -59,7 +59,9 @@ internal sealed class DiskLeaseStore(string directory, string leaseName, TimePro
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
             throw new IOException(
-                $"The directory {directory} has no file '{Marker}', so nobody gets a lease there. Either the shared file system is not mounted, or it was never set up: then make that file once, from one node, when it is mounted.",
+                $"The directory {directory} has no file '{Marker}', so no lease can be acquired there. "
+                + "Mount the shared file system. On first use, create that file once, from one node, "
+                + "while it is mounted.",
                 missing);
         }
 

@@ -27,7 +27,9 @@ internal sealed record LeaseRecord(string Owner, long Token, long Sequence, Time
             return new LeaseRecord(Uri.UnescapeDataString(owner), token, sequence, TimeSpan.FromMilliseconds(duration));
         }
 
-        throw new IOException($"The file {path} is no lease, or is damaged. Nobody gets the lease until it is removed by hand; do so only when no owner can be alive.");
+        throw new IOException(
+            $"The file {path} is damaged or is not a lease. The lease cannot be acquired until you delete the file; "
+            + "do so only when no owner can be alive.");
     }
 
     private static string? Value(string line, string name) => line.StartsWith(name, StringComparison.Ordinal) ? line[name.Length..] : null;

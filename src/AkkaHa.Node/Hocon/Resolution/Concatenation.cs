@@ -72,13 +72,15 @@ internal sealed class Concatenation(Func<Expression, Value?> evaluate, Func<Cell
     }
 
     private static HoconParserException TooLong(ConcatenationExpression expression) =>
-        HoconParserException.At(expression.Position, $"the substitutions here make a value that is longer than {HoconValue.MaxSize}.");
+        HoconParserException.At(
+            expression.Position, $"the substitutions here produce a value longer than {HoconValue.MaxSize}.");
 
     private static HoconParserException Mixed(List<(Expression Expression, Value? Value)> values)
     {
         var first = Kind(values[0].Value!);
         var (wrong, value) = values.First(v => Kind(v.Value!) != first);
-        return HoconParserException.At(wrong.Position, $"{first} and {Kind(value!)} cannot stand in one value. Is a comma or a new line missing?");
+        return HoconParserException.At(
+            wrong.Position, $"{first} and {Kind(value!)} cannot be concatenated. Is a comma or a new line missing?");
     }
 
     private static string Kind(Value value) => value switch

@@ -43,10 +43,13 @@ internal sealed class Resolver
     {
         var finished = Finished(value);
         if (finished.Height > HoconValue.MaxHeight)
-            throw HoconParserException.At(value.Position, $"objects and lists are nested too deeply here: more than {HoconValue.MaxHeight} in each other.");
+            throw HoconParserException.At(
+                value.Position,
+                $"objects and lists are nested too deeply here: more than {HoconValue.MaxHeight} levels.");
         return finished.Size <= HoconValue.MaxSize
             ? finished
-            : throw HoconParserException.At(value.Position, $"the substitutions here stand for more than {HoconValue.MaxSize} values.");
+            : throw HoconParserException.At(
+                value.Position, $"the substitutions here expand to more than {HoconValue.MaxSize} values.");
     }
 
     private HoconValue Finished(Value value) => value switch
@@ -54,14 +57,15 @@ internal sealed class Resolver
         ScalarValue scalar => scalar.Text,
         ArrayValue array => array.Resolved ??= new HoconList(array.Position, array.Items.Select(Finish).ToList()),
         ObjectValue obj => new HoconObject(obj.Position, obj.Shared.Resolved ??= FinishFields(obj.Shared), obj.HidesLower),
-        _ => throw new InvalidOperationException($"{value.GetType()} is no value."),
+        _ => throw new InvalidOperationException($"{value.GetType()} is not a value."),
     };
 
     private OrderedDictionary<string, HoconValue> FinishFields(ObjectFields shared)
     {
         EnsureDepth(shared.Position);
         if (shared.IsBeingResolved)
-            throw HoconParserException.At(shared.Position, "a substitution inside this object refers to the object itself, which would make it endless.");
+            throw HoconParserException.At(
+                shared.Position, "a substitution inside this object refers to the object itself, which is a cycle.");
         shared.IsBeingResolved = true;
         var fields = new OrderedDictionary<string, HoconValue>();
         foreach (var (key, cell) in shared.Cells)
@@ -184,7 +188,8 @@ internal sealed class Resolver
             return new ArrayValue(append.Position, added);
         return _concatenation.AsList(before) is { } items
             ? new ArrayValue(before.Position, [.. items, .. added])
-            : throw HoconParserException.At(append.Position, $"'+=' adds to a list, but {cell.Name} was no list before ({before.Position}).");
+            : throw HoconParserException.At(
+                append.Position, $"'+=' appends to a list, but {cell.Name} is not a list ({before.Position}).");
     }
 
     private Value? Look(ReferenceExpression reference)
@@ -204,7 +209,7 @@ internal sealed class Resolver
         if (reference.IsOptional)
             return null;
         throw HoconParserException.At(reference.Position, leadsBack
-            ? $"{reference} leads back to the field that it stands in, and the field has no earlier value."
+            ? $"{reference} refers to its own field, which has no earlier value."
             : $"{reference} has no value: neither this configuration nor the environment has {PathExpression.Render(reference.Path)}. Set it, or write ${{?...}} if it may be missing.");
     }
 

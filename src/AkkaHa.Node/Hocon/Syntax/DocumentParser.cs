@@ -176,7 +176,8 @@ internal sealed class DocumentParser
         var inner = Lexer.Read(token.Text, _scope.Source);
         var words = inner.Take(inner.Count - 1).ToList();
         if (words.Find(w => w.Kind is not (TokenKind.Unquoted or TokenKind.Quoted or TokenKind.Whitespace)) is { } wrong)
-            throw HoconParserException.At(token.Position, $"a substitution holds a path, but {token.Describe()} has {wrong.Describe()} in it.");
+            throw HoconParserException.At(
+                token.Position, $"a substitution must be a path, but {token.Describe()} contains {wrong.Describe()}.");
         var path = PathExpression.FromTokens(words.Select(w => w with { Position = token.Position }), token.Position);
         return new ReferenceExpression(token.Position, _scope.Candidates(path), token.IsOptional);
     }
@@ -184,6 +185,8 @@ internal sealed class DocumentParser
     private void Enter()
     {
         if (++_depth > HoconValue.MaxHeight)
-            throw HoconParserException.At(_tokens.Current.Position, $"objects and lists are nested too deeply here: more than {HoconValue.MaxHeight} in each other.");
+            throw HoconParserException.At(
+                _tokens.Current.Position,
+                $"objects and lists are nested too deeply here: more than {HoconValue.MaxHeight} levels.");
     }
 }

@@ -23,7 +23,7 @@ internal sealed record IncludeStatement(SourcePosition Position, string Name, bo
         var after = tokens.Current is { Kind: TokenKind.Unquoted or TokenKind.Whitespace } && before.Length > 0 ? Closers(tokens) : "";
 
         if (before is not ("" or "file(" or "required(" or "required(file("))
-            throw HoconParserException.At(at, $"'{before}' is no kind of include. Expected {Forms}.");
+            throw HoconParserException.At(at, $"'{before}' is not a supported include type. Expected {Forms}.");
         if (after.Length != before.Count(c => c == '('))
             throw HoconParserException.At(name.Position, $"the brackets of this include do not match: expected {before}\"{name.Text}\"{new string(')', before.Count(c => c == '('))}.");
         if (name.Text.Length == 0)

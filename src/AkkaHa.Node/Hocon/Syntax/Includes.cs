@@ -11,7 +11,9 @@ internal static class Includes
         if (scope.Directory is null && !Path.IsPathRooted(statement.Name))
         {
             throw HoconParserException.At(
-                statement.Position, $"\"{statement.Name}\" is relative to nothing, because the text with the include is not a file. Use an absolute path.");
+                statement.Position,
+                $"the relative include \"{statement.Name}\" cannot be resolved, because this configuration is not a "
+                + "file. Use an absolute path.");
         }
 
         var file = Path.GetFullPath(Path.Combine(scope.Directory ?? "/", statement.Name));
@@ -38,7 +40,8 @@ internal static class Includes
         }
         catch (IOException e)
         {
-            throw HoconParserException.At(statement.Position, $"\"{statement.Name}\" is there but cannot be read: {e.Message}.", e);
+            throw HoconParserException.At(
+                statement.Position, $"\"{statement.Name}\" exists but cannot be read: {e.Message}.", e);
         }
     }
 

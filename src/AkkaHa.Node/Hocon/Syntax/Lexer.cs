@@ -131,7 +131,8 @@ internal sealed class Lexer
             _offset++;
 
         if (_offset == start)
-            throw HoconParserException.At(position, $"'{Peek()}' may not stand in a text without quotes. Put the text in quotes.");
+            throw HoconParserException.At(
+                position, $"'{Peek()}' is not allowed in an unquoted string. Put the text in quotes.");
         if (_text.AsSpan(start, _offset - start).ContainsAnyInRange('\0', '\u0008'))
             throw HoconParserException.At(position, "there is a control character here. Is this a text file?");
         _tokens.Add(new Token(TokenKind.Unquoted, position, _text[start.._offset]));
@@ -155,7 +156,12 @@ internal sealed class Lexer
             if (Peek() == '\\')
                 content.Append(ReadEscape());
             else if (char.IsControl(Peek()) && Peek() != '\t')
-                throw HoconParserException.At(Here, string.Create(null, $"the control character \\u{(int)Peek():x4} may not stand in a quoted string. Write it as an escape."));
+                throw HoconParserException.At(
+                    Here,
+                    string.Create(
+                        null,
+                        $"the control character \\u{(int)Peek():x4} is not allowed in a quoted string. "
+                        + $"Use an escape sequence."));
             else
                 content.Append(_text[_offset++]);
         }
@@ -184,7 +190,10 @@ internal sealed class Lexer
             case 'u':
                 throw HoconParserException.At(position, "'\\u' must be followed by four hexadecimal digits.");
             default:
-                throw HoconParserException.At(position, $"'\\{(c is EndOfText or '\n' ? "" : c)}' is no escape. Write '\\\\' for a backslash.");
+                throw HoconParserException.At(
+                    position,
+                    $"'\\{(c is EndOfText or '\n' ? "" : c)}' is not a valid escape sequence. "
+                    + "Write '\\\\' for a backslash.");
         }
     }
 
