@@ -9,7 +9,7 @@ namespace AkkaHa.Api;
 /// <summary>Middleware that answers every failure with a status code and its reason as JSON.</summary>
 internal static partial class ErrorResponses
 {
-    private const string Unread = "a parameter cannot be read, or the body is missing; /v1/openapi.json says what is expected";
+    private const string Unread = "a parameter is invalid, or the body is missing; see /v1/openapi.json";
 
     public static async Task InvokeAsync(HttpContext http, RequestDelegate next)
     {
@@ -49,9 +49,10 @@ internal static partial class ErrorResponses
     /// <summary>What is wrong with a body, without the names of this program's types, which are in the reader's own words.</summary>
     private static string Problem(JsonException json) =>
         json.InnerException is JsonException syntax ? syntax.Message
-        : Unknown().Match(json.Message) is { Success: true } unknown ? $"nothing is called '{unknown.Groups["name"].Value}' there; /v1/openapi.json says what is expected"
-        : Missing().Match(json.Message) is { Success: true } missing ? $"it lacks {missing.Groups["names"].Value}"
-        : $"{json.Path ?? "$"} cannot be what it is; /v1/openapi.json says what is expected";
+        : Unknown().Match(json.Message) is { Success: true } unknown
+            ? $"unknown property '{unknown.Groups["name"].Value}'; see /v1/openapi.json"
+        : Missing().Match(json.Message) is { Success: true } missing ? $"missing {missing.Groups["names"].Value}"
+        : $"invalid value at {json.Path ?? "$"}; see /v1/openapi.json";
 
     [GeneratedRegex("^The JSON property '(?<name>.*)' could not be mapped")]
     private static partial Regex Unknown();
@@ -62,8 +63,9 @@ internal static partial class ErrorResponses
     private static string Text(int status, HttpRequest request) => status switch
     {
         StatusCodes.Status400BadRequest => Unread,
-        StatusCodes.Status404NotFound => $"there is nothing at {request.Path}; /v1/openapi.json lists what there is",
-        StatusCodes.Status405MethodNotAllowed => $"{request.Path} does not take {request.Method}; /v1/openapi.json lists what it takes",
+        StatusCodes.Status404NotFound => $"{request.Path} was not found; see /v1/openapi.json",
+        StatusCodes.Status405MethodNotAllowed =>
+            $"{request.Path} does not support {request.Method}; see /v1/openapi.json",
         StatusCodes.Status415UnsupportedMediaType => "the body must be JSON (Content-Type: application/json)",
         _ => FormattableString.Invariant($"the request was refused ({status})"),
     };

@@ -37,7 +37,9 @@ internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<obj
 
     private async Task<object> Deliver(HttpContext http, object message, TimeSpan timeout)
     {
-        var needed = Permissions.Needed(message) ?? throw new RefusedException(StatusCodes.Status403Forbidden, $"{message.GetType().Name} is nothing that operators send");
+        var needed = Permissions.Needed(message)
+            ?? throw new RefusedException(
+                StatusCodes.Status403Forbidden, $"{message.GetType().Name} is not an operator command");
         var caller = await http.RequireAsync(needed).ConfigureAwait(false);
         var answer = await ask(Signed(message, caller), timeout, http.RequestAborted).ConfigureAwait(false);
         // Orders about votes carry no name.
@@ -58,10 +60,10 @@ internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<obj
 
     private static (string Subject, string Text)? VoteText(object message) => message switch
     {
-        InitCluster => ("cluster", "the cluster is brought into being without all of its voters"),
+        InitCluster => ("cluster", "the cluster is initialized without waiting for all voters"),
         ChangeVoter { Change: VoterChange.Add, Node: var node } => (node.Value, $"{node} gets a vote"),
         ChangeVoter { Change: VoterChange.Remove, Node: var node } => (node.Value, $"{node} loses its vote"),
-        ChangeVoter { Node: var node } => (node.Value, $"the replica that answers on {node} gets its vote"),
+        ChangeVoter { Node: var node } => (node.Value, $"the vote of {node} moves to its current replica"),
         ForceExpected forced => ("cluster", FormattableString.Invariant($"{forced.Votes} votes are expected, without {string.Join(", ", forced.Dead)}")),
         _ => null,
     };

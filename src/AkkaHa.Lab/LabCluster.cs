@@ -59,9 +59,13 @@ internal sealed class LabCluster : IAsyncDisposable
         if (File.Exists(Path.Combine(folder, DownMark)))
             Directory.Move(folder, string.Create(CultureInfo.InvariantCulture, $"{folder}-{time.GetUtcNow():yyyyMMdd-HHmmss}"));
         if (File.Exists(Path.Combine(folder, "lab.json")))
-            throw new LabException($"There is a lab in {folder} already; take it down with 'akkaha lab down --folder {folder}' or give another --folder.");
+        {
+            throw new LabException(
+                $"A lab already exists in {folder}. Run 'akkaha lab down --folder {folder}', "
+                + "or use another --folder.");
+        }
         if (options.HasNamespaces && await LabNetwork.ObstacleAsync(new ToolRunner(time), stop).ConfigureAwait(false) is { } obstacle)
-            throw new LabException($"{obstacle} Leave --namespaces out to have the lab in this host's own network.");
+            throw new LabException($"{obstacle} Omit --namespaces to use the host's network.");
         var plan = new LabPlan(
             folder, options.HasNamespaces ? FreeNetwork() : FreePrefix(options.Nodes + 1), options.Nodes, options.Vms, options.HasArbiter,
             Wanted(options.Hypervisor, "qemu", ToolPath.Find("qemu-system-x86_64") is not null, "qemu-system-x86_64 (package qemu-system-x86)"),
@@ -249,7 +253,7 @@ internal sealed class LabCluster : IAsyncDisposable
     {
         var witness = Plan.Nodes.First(n => n != victim);
         if (Spare.Problem(victim, await _client.Plan(Plan.Endpoint(witness), [victim], AskTimeout).ConfigureAwait(false)) is { } problem)
-            throw new LabException($"{problem} The drill was not begun.");
+            throw new LabException($"{problem} The drill was not started.");
     }
 
     public bool AllRun(ClusterStatus status) =>
@@ -263,7 +267,10 @@ internal sealed class LabCluster : IAsyncDisposable
         while (Plan.Vms.FirstOrDefault(vm => Plan.ReadCanary(vm).State is null) is { Number: > 0 } silent)
         {
             if (_time.GetElapsedTime(started) > TimeSpan.FromSeconds(30))
-                throw new LabException($"{silent} is said to run, but its guest has written nothing on {Plan.DiskAddress(silent)}.");
+            {
+                throw new LabException(
+                    $"{silent} is reported as running, but has written nothing to {Plan.DiskAddress(silent)}.");
+            }
             await Task.Delay(PollInterval, _time, stop).ConfigureAwait(false);
         }
 
@@ -321,7 +328,10 @@ internal sealed class LabCluster : IAsyncDisposable
             ? "no node answered"
             : $"{(last.WaitsFor.Length > 0 ? last.WaitsFor + "; " : "")}nodes {string.Join(", ", last.Nodes.Select(n => $"{n.Name} {n.Condition}"))}; "
                 + $"resources {string.Join(", ", last.Resources.Select(r => $"{r.Id} {r.Actual}{(r.Reason.Length > 0 ? $" ({r.Reason})" : "")}"))}";
-        throw new LabException(FormattableString.Invariant($"Waited {timeout.TotalSeconds:0} s in vain for {what}: {stand}. The daemons' logs are in {Plan.MachinesFolder}/*/daemon.log."));
+        throw new LabException(string.Create(
+            CultureInfo.InvariantCulture,
+            $"Timed out after {timeout.TotalSeconds:0} s waiting for {what}: {stand}. "
+            + $"The daemons' logs are in {Plan.MachinesFolder}/*/daemon.log."));
     }
 
     public ValueTask DisposeAsync() => _client.DisposeAsync();
@@ -365,7 +375,9 @@ internal sealed class LabCluster : IAsyncDisposable
     private static bool Wanted(string option, string real, bool isInstalled, string what) => option switch
     {
         "auto" => isInstalled,
-        _ when option == real => isInstalled ? true : throw new LabException($"{what} is not installed here; install it, or leave the choice to the lab with 'auto'."),
+        _ when option == real => isInstalled
+            ? true
+            : throw new LabException($"{what} is not installed. Install it, or use 'auto'."),
         _ => false,
     };
 

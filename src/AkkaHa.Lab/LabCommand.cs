@@ -11,21 +11,68 @@ namespace AkkaHa.Lab;
 /// <summary><c>akkaha lab</c>: a real cluster on this one machine, to try and to break.</summary>
 internal static class LabCommand
 {
-    private static readonly Option<string?> _folder = new("--folder") { Description = "The lab's folder; made if it is missing." };
-    private static readonly Option<int> _nodes = new("--nodes") { Description = "How many nodes.", DefaultValueFactory = _ => 3 };
-    private static readonly Option<int> _vms = new("--vms") { Description = "How many VMs.", DefaultValueFactory = _ => 6 };
-    private static readonly Option<bool> _arbiter = new("--arbiter") { Description = "One more node, which only votes." };
-    private static readonly Option<bool> _json = new("--json") { Description = "The report alone, as one JSON object." };
-    private static readonly Option<DirectoryInfo?> _reports = new("--reports") { Description = "Where reports are saved; this folder if it is not given." };
-    private static readonly Option<string> _hypervisor = Choice("--hypervisor", "What runs the VMs.", "auto", "qemu", "embedded");
-    private static readonly Option<string> _storage = Choice("--storage", "What holds the disks.", "dir", "ceph");
-    private static readonly Option<int> _osds = new("--osds") { Description = "How many OSDs --storage ceph has.", DefaultValueFactory = _ => 1 };
-    private static readonly Option<long?> _bandwidth = new("--migration-bandwidth") { Description = "Bytes per second that a migration may take." };
-    private static readonly Option<FileInfo?> _settings = new("--settings") { Description = "A file of settings for every node over the defaults, such as config/fast.conf." };
-    private static readonly Option<string> _power = Choice("--power", "What switches the machines.", "auto", "ipmi", "controller", "none");
-    private static readonly Option<bool> _namespaces = new("--namespaces") { Description = "Give each machine networks of its own (cluster, storage, second link), in network namespaces; needs root." };
-    private static readonly Option<bool> _tls = new("--tls") { Description = "Let nodes and operator know each other by certificates." };
-    private static readonly Option<bool> _watchdog = new("--watchdog") { Description = "Give each machine an emulated watchdog: a lost node is then proven dead by time alone." };
+    private static readonly Option<string?> _folder = new("--folder")
+    {
+        Description = "The lab's directory. Created if missing.",
+    };
+
+    private static readonly Option<int> _nodes = new("--nodes")
+    {
+        Description = "The number of nodes.",
+        DefaultValueFactory = _ => 3,
+    };
+
+    private static readonly Option<int> _vms = new("--vms")
+    {
+        Description = "The number of VMs.",
+        DefaultValueFactory = _ => 6,
+    };
+
+    private static readonly Option<bool> _arbiter = new("--arbiter") { Description = "Add a node that only votes." };
+    private static readonly Option<bool> _json = new("--json") { Description = "Print only the report, as JSON." };
+
+    private static readonly Option<DirectoryInfo?> _reports = new("--reports")
+    {
+        Description = "The directory for reports. Default: the current directory.",
+    };
+
+    private static readonly Option<string> _hypervisor = Choice(
+        "--hypervisor", "The hypervisor.", "auto", "qemu", "embedded");
+    private static readonly Option<string> _storage = Choice("--storage", "The storage type.", "dir", "ceph");
+
+    private static readonly Option<int> _osds = new("--osds")
+    {
+        Description = "The number of OSDs for --storage ceph.",
+        DefaultValueFactory = _ => 1,
+    };
+
+    private static readonly Option<long?> _bandwidth = new("--migration-bandwidth")
+    {
+        Description = "The migration bandwidth limit in bytes per second.",
+    };
+
+    private static readonly Option<FileInfo?> _settings = new("--settings")
+    {
+        Description = "A file that overrides the default settings on all nodes, such as config/fast.conf.",
+    };
+
+    private static readonly Option<string> _power = Choice(
+        "--power", "The fence device type.", "auto", "ipmi", "controller", "none");
+
+    private static readonly Option<bool> _namespaces = new("--namespaces")
+    {
+        Description = "Use network namespaces for the cluster, storage and second link. Requires root.",
+    };
+
+    private static readonly Option<bool> _tls = new("--tls")
+    {
+        Description = "Authenticate nodes and operators with TLS certificates.",
+    };
+
+    private static readonly Option<bool> _watchdog = new("--watchdog")
+    {
+        Description = "Give each machine an emulated watchdog, so that a lost node fences itself.",
+    };
 
     private static readonly JsonSerializerOptions _indented = new(Client.ApiJson.Options) { WriteIndented = true };
 
@@ -35,17 +82,25 @@ internal static class LabCommand
     {
         var up = new Command("up", "Start a lab and leave it running.") { _folder, _nodes, _vms, _arbiter, _hypervisor, _storage, _osds, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces };
         up.SetAction((parsed, stop) => CommandRunner.Run(() => Up(parsed, stop)));
-        var status = new Command("status", "How a lab's cluster stands.") { _folder };
+        var status = new Command("status", "Show a lab's status.") { _folder };
         status.SetAction((parsed, stop) => CommandRunner.Run(() => Status(Folder(parsed), stop)));
-        var down = new Command("down", "Take a lab down and remove its folder.") { _folder };
+        var down = new Command("down", "Stop a lab and remove its directory.") { _folder };
         down.SetAction((parsed, stop) => CommandRunner.Run(() => Down(Folder(parsed), stop)));
-        return new Command("lab", "A real cluster on this machine: processes, TCP, VMs and fence devices.") { up, status, down, Drill(), Soak() };
+        const string Description =
+            "Run a test cluster on this machine. It uses real processes, TCP, VMs and fence devices.";
+        return new Command("lab", Description) { up, status, down, Drill(), Soak() };
     }
 
     private static Command Soak()
     {
-        var rounds = new Option<int>("--rounds") { Description = "How many.", DefaultValueFactory = _ => 100 };
-        var migrate = new Command("migrate", "Move a VM from node to node; cut the source or the destination in every second round.")
+        var rounds = new Option<int>("--rounds")
+        {
+            Description = "The number of migrations.",
+            DefaultValueFactory = _ => 100,
+        };
+        const string MigrateDescription =
+            "Migrate a VM repeatedly, powering off the source or destination in every second round.";
+        var migrate = new Command("migrate", MigrateDescription)
         {
             rounds, _folder, _nodes, _vms, _hypervisor, _storage, _osds, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces, _json, _reports,
         };
@@ -56,14 +111,25 @@ internal static class LabCommand
             var options = Options(parsed, ScratchFolder) with { HasQuarantine = false };
             return RunDrill(options, (lab, _, tell, ended) => new MigrationSoak(lab, count).Run(tell, ended), TimeSpan.Zero, parsed.GetValue(_json), parsed.GetValue(_reports), stop);
         }));
-        return new Command("soak", "Start a lab, do the same many times over, report, and take it down.") { migrate, SoakCommands() };
+        const string Description = "Run a soak test in a temporary lab and print a report.";
+        return new Command("soak", Description) { migrate, SoakCommands() };
     }
 
     private static Command SoakCommands()
     {
-        var minutes = new Option<double>("--minutes") { Description = "How long.", DefaultValueFactory = _ => 30 };
-        var seed = new Option<int>("--seed") { Description = "What the commands and failures are drawn from.", DefaultValueFactory = _ => 1 };
-        var command = new Command("commands", "Give random operator commands and break machines at random; no acknowledged command may be lost, and no VM forgotten or run twice.")
+        var minutes = new Option<double>("--minutes")
+        {
+            Description = "The duration of the test.",
+            DefaultValueFactory = _ => 30,
+        };
+        var seed = new Option<int>("--seed")
+        {
+            Description = "The random seed for commands and faults.",
+            DefaultValueFactory = _ => 1,
+        };
+        const string Description = "Run random commands and faults. Checks that no acknowledged command is lost, "
+            + "and no VM is forgotten or runs twice.";
+        var command = new Command("commands", Description)
         {
             minutes, seed, _folder, _nodes, _vms, _arbiter, _hypervisor, _storage, _osds, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces, _json, _reports,
         };
@@ -80,8 +146,12 @@ internal static class LabCommand
 
     private static Command Drill()
     {
-        var limit = new Option<double?>("--limit-seconds") { Description = "How long the failover may take; 15 s, or 30 s without fence devices, plus the grace of a node that has power." };
-        var drill = new Command("drill", "Start a lab, break it on purpose, report, and take it down.");
+        var limit = new Option<double?>("--limit-seconds")
+        {
+            Description = "The maximum failover time. Default: 15 s, or 30 s without fence devices, "
+                + "plus the grace period if the node has power.",
+        };
+        var drill = new Command("drill", "Inject a fault into a temporary lab and print a report.");
         foreach (var (name, description, run) in Drills)
         {
             var command = new Command(name, description) { _folder, _nodes, _vms, _arbiter, _hypervisor, _storage, _osds, _power, _watchdog, _tls, _bandwidth, _settings, _namespaces, _json, limit, _reports };
@@ -106,16 +176,22 @@ internal static class LabCommand
     [
         ("power-off", "Cut the power of the node that hosts the CRM.", (lab, limit, tell, stop) => new FailoverDrill(lab, NodeFault.PowerCut, limit).Run(tell, stop)),
         ("power-off-other", "Cut the power of a node that does not host the CRM.", (lab, limit, tell, stop) => new FailoverDrill(lab, NodeFault.OtherPowerCut, limit).Run(tell, stop)),
-        ("kill-daemon", "kill -9 the daemon of the CRM's node; its VMs run on.", (lab, limit, tell, stop) => new FailoverDrill(lab, NodeFault.DaemonKill, limit).Run(tell, stop)),
-        ("freeze-daemon", "SIGSTOP the daemon of the CRM's node; its VMs run on.", (lab, limit, tell, stop) => new FailoverDrill(lab, NodeFault.DaemonFreeze, limit).Run(tell, stop)),
+        ("kill-daemon", "Kill the daemon of the CRM's node; its VMs keep running.",
+            (lab, limit, tell, stop) => new FailoverDrill(lab, NodeFault.DaemonKill, limit).Run(tell, stop)),
+        ("freeze-daemon", "SIGSTOP the daemon of the CRM's node; its VMs keep running.",
+            (lab, limit, tell, stop) => new FailoverDrill(lab, NodeFault.DaemonFreeze, limit).Run(tell, stop)),
         ("freeze-host", "SIGSTOP the CRM's whole node, then thaw it. Needs --storage ceph --power none.", (lab, limit, tell, stop) => new FrozenHostDrill(lab, limit).Run(tell, stop)),
-        ("no-quorum", "Cut all nodes but one: nothing may start.", (lab, _, tell, stop) => new NoQuorumDrill(lab, TimeSpan.FromSeconds(15)).Run(tell, stop)),
-        ("power-off-twice", "Cut the CRM's node, bring it back, cut the CRM's node again.", (lab, limit, tell, stop) => new TwiceDrill(lab, limit).Run(tell, stop)),
+        ("no-quorum", "Power off all nodes but one; no VM may start.",
+            (lab, _, tell, stop) => new NoQuorumDrill(lab, TimeSpan.FromSeconds(15)).Run(tell, stop)),
+        ("power-off-twice", "Power off the CRM's node, bring it back, then repeat.",
+            (lab, limit, tell, stop) => new TwiceDrill(lab, limit).Run(tell, stop)),
         ("migrate", "Move every VM to another node and back, live.", (lab, _, tell, stop) => new MigrationDrill(lab).Run(tell, stop)),
         ("migrate-cut", "Cut the power of the CRM's node while a VM moves between the two others.", (lab, _, tell, stop) => new MigrationCutDrill(lab).Run(tell, stop)),
-        ("recovery-cut", "Cut a node, and the CRM's node while it recovers the first one's VMs. Needs --nodes 5.", (lab, _, tell, stop) => new SecondFaultDrill(lab, SecondFault.CrmDuringRecovery).Run(tell, stop)),
+        ("recovery-cut", "Power off a node, then the CRM's node during recovery. Needs --nodes 5.",
+            (lab, _, tell, stop) => new SecondFaultDrill(lab, SecondFault.CrmDuringRecovery).Run(tell, stop)),
         ("return-fenced", "Kill a node's daemon, and start it again while the node is being fenced.", (lab, _, tell, stop) => new SecondFaultDrill(lab, SecondFault.ReturnDuringFence).Run(tell, stop)),
-        ("maintenance", "Empty a node for maintenance, live, and end it.", (lab, _, tell, stop) => new MaintenanceDrill(lab).Run(tell, stop)),
+        ("maintenance", "Drain a node by live migration, then end its maintenance.",
+            (lab, _, tell, stop) => new MaintenanceDrill(lab).Run(tell, stop)),
         .. NetworkFault.All.Select(fault => ((string, string, DrillRun))(
             fault.Name, $"{fault.Description} Needs --namespaces.", (lab, limit, tell, stop) => new NetworkDrill(lab, fault, limit).Run(tell, stop))),
     ];

@@ -23,9 +23,11 @@ internal sealed class ConnectionWatch : IDisposable
     public void Dispose() => _system.Stop(_listener);
 
     private static string Text(NodeEndpoint node, ConnectionFailed failure) =>
-        !failure.IsRefusal ? $"{node} did not answer: {failure.Reason} Is the daemon of the node running, and is this its address?"
-            : node.Tls is null ? $"{node} refuses to answer: {failure.Reason} Give --tls FILE or --config FILE."
-            : $"{node} and this certificate do not go together: {failure.Reason}";
+        !failure.IsRefusal
+            ? $"{node} did not answer: {failure.Reason} Check the address, and that the daemon is running."
+            : node.Tls is null
+                ? $"{node} refused the connection: {failure.Reason} Specify --tls FILE or --config FILE."
+            : $"TLS authentication with {node} failed: {failure.Reason}";
 
     private sealed class Listener : ReceiveActor
     {

@@ -28,7 +28,7 @@ internal sealed record HealthVerdict(int ExitCode, string Line)
         string[] warnings =
         [
             .. lost.Count == 0 ? [] : (string[])[$"nodes away: {string.Join(' ', lost.Select(n => n.Name))}"],
-            .. status.IsStale ? [$"{status.AnsweredBy} tells what it remembers"] : (string[])[],
+            .. status.IsStale ? [$"the status from {status.AnsweredBy} is stale"] : (string[])[],
             .. status.Problems,
         ];
         return critical.Length > 0 ? new HealthVerdict(2, $"CRITICAL: {string.Join("; ", critical.Concat(warnings))}")

@@ -21,44 +21,46 @@ internal static class NextSteps
     private static IEnumerable<NextStep> All(ClusterStatus status)
     {
         if (!status.IsQuorate)
-            yield return new NextStep("akkaha quorum status", "who votes, who is silent, and the way out");
+            yield return new NextStep("akkaha quorum status", "show unreachable voters and how to recover");
         foreach (var node in status.Nodes.Where(n => n.Condition == "lost"))
         {
             yield return node.Fence.Contains("fence confirm", StringComparison.Ordinal)
-                ? new NextStep($"akkaha fence confirm {node.Name} --i-know-it-is-off", "only once you have seen that it has no power")
-                : new NextStep($"akkaha fence test {node.Name}", "whether its fence device answers");
+                ? new NextStep(
+                    $"akkaha fence confirm {node.Name} --i-know-it-is-off",
+                    "only after verifying that it is powered off")
+                : new NextStep($"akkaha fence test {node.Name}", "check its fence device");
         }
 
         foreach (var resource in status.Resources.Where(r => r.Actual == "error"))
         {
             var why = resource.Blockers.Exists(blocker => blocker.Is(BlockerKind.MigratedAway))
-                ? "only once you have seen that it runs on no other host"
-                : "try it again once the reason is mended";
+                ? "only after verifying that it runs on no other host"
+                : "retry after fixing the cause";
             yield return new NextStep($"akkaha clear {resource.Id}", why);
         }
 
         foreach (var resource in status.Resources.Where(r => r is { Requested: "started", Actual: not ("started" or "starting" or "migrating" or "error" or "frozen" or "unknown"), Reason.Length: > 0 }))
-            yield return new NextStep($"akkaha explain {resource.Id}", "why no node takes it");
+            yield return new NextStep($"akkaha explain {resource.Id}", "show why no node can run it");
         foreach (var node in status.Nodes.Where(n => n.Condition == "quarantined"))
-            yield return new NextStep($"akkaha node release {node.Name}", "let it run guests again once it is well");
+            yield return new NextStep($"akkaha node release {node.Name}", "end its quarantine once it is healthy");
         foreach (var node in status.Nodes.Where(IsReplaced))
             yield return new NextStep($"akkaha setup --join {status.AnsweredBy} --name {node.Name}", $"on the new machine; {node.Name} waits for it");
         var fenced = status.Nodes.Where(n => n is { Condition: "offline", IsMember: false } && !IsReplaced(n) && n.Fence.StartsWith("proven off by", StringComparison.Ordinal)).ToList();
         foreach (var node in fenced)
         {
             yield return new NextStep($"akkaha fence on {node.Name}", status.Problems.Any(problem => VoteProblems.IsToStayOff(problem, node.Name))
-                ? "only once this cluster can be reached from there, and one node at a time"
-                : "switch it on again once you know why it was lost");
+                ? "only once it can reach this cluster, and one node at a time"
+                : "power it on once you know why it failed");
         }
 
         foreach (var node in fenced)
-            yield return new NextStep($"akkaha node replace {node.Name}", "or, if it is broken, let a new machine take its place");
+            yield return new NextStep($"akkaha node replace {node.Name}", "or replace the machine if it is broken");
         foreach (var resource in status.Resources.Where(r => r.Actual == "frozen"))
-            yield return new NextStep($"akkaha thaw {resource.Id}", "start it elsewhere, if its node stays away");
+            yield return new NextStep($"akkaha thaw {resource.Id}", "start it elsewhere if its node stays down");
         if (status.Problems.Any(Disarming.IsInForce))
-            yield return new NextStep("akkaha arm", "have HA act again");
+            yield return new NextStep("akkaha arm", "resume HA");
         if (!status.Incidents.IsEmpty)
-            yield return new NextStep("akkaha events --since 1d", "what happened");
+            yield return new NextStep("akkaha events --since 1d", "show recent events");
     }
 
     private static bool IsReplaced(NodeStatus node) => node.Fence.EndsWith(NodeStatus.AwaitsMachine, StringComparison.Ordinal);

@@ -58,8 +58,10 @@ internal sealed record NodeEndpoint(string Host, int Port)
         var colon = text.LastIndexOf(':');
         return colon > 0 && int.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port is > 0 and < 65536
             ? new NodeEndpoint(text[..colon], port)
-            : throw new FormatException($"'{text}' is no node: expected HOST:PORT, for example 10.0.0.1:4400.");
+            : throw new FormatException(
+                $"Invalid node address '{text}': expected HOST:PORT, for example 10.0.0.1:4400.");
     }
 
-    public override string ToString() => Host.Length == 0 ? $"the daemon behind {Socket}" : string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
+    public override string ToString() =>
+        Host.Length == 0 ? $"the daemon at {Socket}" : string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
 }

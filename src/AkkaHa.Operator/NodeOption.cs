@@ -13,9 +13,21 @@ internal sealed class NodeOption
     public const string DefaultFile = "/etc/akkaha/node.conf";
     private const string Variable = "AKKAHA_NODE";
 
-    private readonly Option<string?> _node = new("--node") { Description = $"The node to speak to: HOST:PORT, or a name that {DefaultFile} knows. Default: {Variable}, else the daemon of this host." };
-    private readonly Option<FileInfo?> _config = new("--config") { Description = "A node's HOCON file: speak to that node." };
-    private readonly Option<FileInfo?> _tls = new("--tls") { Description = "With --node: a HOCON file with akkaha.tls { certificate, password-file, authority } of yours." };
+    private readonly Option<string?> _node = new("--node")
+    {
+        Description = $"The node to connect to: HOST:PORT, or a name from {DefaultFile}. "
+            + $"Default: {Variable}, or the local daemon.",
+    };
+
+    private readonly Option<FileInfo?> _config = new("--config")
+    {
+        Description = "Connect to the node that this configuration file describes.",
+    };
+
+    private readonly Option<FileInfo?> _tls = new("--tls")
+    {
+        Description = "With --node: a HOCON file with your akkaha.tls { certificate, password-file, authority }.",
+    };
 
     public void AddTo(Command command)
     {
@@ -38,7 +50,9 @@ internal sealed class NodeOption
             return NodeEndpoint.Of(DefaultSocket);
         return File.Exists(DefaultFile)
             ? NodeEndpoint.Of(SettingsReader.ReadFile(DefaultFile))
-            : throw new FormatException($"Which node? No daemon listens on this host ({DefaultSocket}). Start it, or speak to another node. Give --node HOST:PORT or --config FILE.");
+            : throw new FormatException(
+                $"No daemon listens on this host ({DefaultSocket}). "
+                + "Start it, or connect to another node with --node HOST:PORT or --config FILE.");
     }
 
     private static NodeEndpoint Named(string node, string? file, string? tls)
@@ -47,10 +61,14 @@ internal sealed class NodeOption
             return NodeEndpoint.Parse(node) with { Tls = tls is null ? null : TlsSettingsReader.ReadFile(tls) };
         file ??= DefaultFile;
         if (!File.Exists(file))
-            throw new FormatException($"'{node}' is no node: expected HOST:PORT, since there is no {file} that could tell where a node of that name is.");
+        {
+            throw new FormatException(
+                $"Cannot look up node '{node}' because {file} does not exist: expected HOST:PORT.");
+        }
         var settings = SettingsReader.ReadFile(file);
         return settings.Nodes.Values.FirstOrDefault(n => n.Name.Value.Equals(node, StringComparison.OrdinalIgnoreCase)) is { } peer
             ? NodeEndpoint.Of(settings, peer) with { Socket = peer.Name == settings.Node ? settings.Api.Socket : null }
-            : throw new FormatException($"{file} knows no node '{node}': expected {string.Join(", ", settings.Nodes.Keys)}, or HOST:PORT.");
+            : throw new FormatException(
+                $"{file} has no node '{node}': expected {string.Join(", ", settings.Nodes.Keys)}, or HOST:PORT.");
     }
 }

@@ -25,7 +25,7 @@ internal sealed class OperatorClient : IAsyncDisposable
         if (node.Socket is { } socket && SocketConnection.TryOpen(socket, out problem) is { } local)
             return new OperatorClient(local);
         if (node.Host.Length == 0)
-            throw new OperatorException($"{node} cannot be asked: {problem}");
+            throw new OperatorException($"Cannot connect to {node}: {problem}");
         // False in the native program, which is compiled without what follows.
         return RuntimeFeature.IsDynamicCodeSupported ? new OperatorClient(new RemotingConnection(node)) : throw new DotNetNeededException();
     }
@@ -96,7 +96,11 @@ internal sealed class OperatorClient : IAsyncDisposable
         var reply = await AskOrRefused<ResourceReply>(node, new ResourceQuery(id), timeout).ConfigureAwait(false);
         // On standard error: programs read what follows.
         if (reply.IsStale)
-            await Console.Error.WriteLineAsync($"stale: {node} hears no majority; this is what it remembers. 'akkaha status' tells what runs there now").ConfigureAwait(false);
+        {
+            await Console.Error.WriteLineAsync(
+                $"stale: {node} has no quorum; this is its last known state. "
+                + "Run 'akkaha status' to see what runs there now").ConfigureAwait(false);
+        }
         return reply;
     }
 
@@ -127,7 +131,8 @@ internal sealed class OperatorClient : IAsyncDisposable
         {
             T expected => expected,
             CommandRefused refused => throw new OperatorException(refused.Reason) { IsInputWrong = refused.IsInputWrong },
-            _ => throw new OperatorException($"{node} answered with {answer.GetType().Name}, which this version does not know"),
+            _ => throw new OperatorException(
+                $"{node} sent {answer.GetType().Name}, which this version does not support"),
         };
     }
 
@@ -136,5 +141,5 @@ internal sealed class OperatorClient : IAsyncDisposable
     private async Task<T> Ask<T>(NodeEndpoint node, object message, TimeSpan timeout) =>
         await _connection.Ask(node, message, timeout).ConfigureAwait(false) is T answer
             ? answer
-            : throw new OperatorException($"{node} answered with what this version does not know");
+            : throw new OperatorException($"{node} sent a response that this version does not support");
 }

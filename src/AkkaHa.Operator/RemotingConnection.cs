@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Actor;
 using Akka.Configuration;
 using AkkaHa.Cluster;
@@ -45,9 +46,13 @@ internal sealed class RemotingConnection : IGatewayConnection
         }
         catch (Exception e) when (e is AskTimeoutException or TaskCanceledException)
         {
-            var certificate = node.Tls is null ? "; does the cluster want a certificate (--tls FILE or --config FILE)?" : ", and does the cluster believe this certificate?";
-            throw new OperatorException(FormattableString.Invariant(
-                $"{node} did not answer within {timeout.TotalSeconds:0.#} s: is the daemon of the node running, and is this its address{certificate}"));
+            var certificate = node.Tls is null
+                ? "If the cluster requires a certificate, specify --tls FILE or --config FILE."
+                : "Also check that the cluster trusts this certificate.";
+            throw new OperatorException(string.Create(
+                CultureInfo.InvariantCulture,
+                $"{node} did not answer within {timeout.TotalSeconds:0.#} s. "
+                + $"Check the address, and that the daemon is running. {certificate}"));
         }
         // What went wrong at the node comes back as what it was thrown as, or as what the wire makes of it.
         catch (Exception e) when (e is not (OperationCanceledException or OperatorException))

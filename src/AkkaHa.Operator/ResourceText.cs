@@ -31,7 +31,7 @@ internal static class ResourceText
         if (resource.StartedAs is { } started)
         {
             yield return ("started with", FormattableString.Invariant($"{started.MemoryMib} MiB, {started.Cpus} cpus, {string.Join(", ", started.Disks.Select(disk => $"{disk.Storage}:{disk.Path}"))}")
-                + " (what is set here holds from its next start on)");
+                + " (changes apply at its next start)");
         }
 
         foreach (var line in GuestPropertyTable.Policies.SelectMany(property => property.Lines(d)))

@@ -28,7 +28,8 @@ internal sealed class SocketConnection : IGatewayConnection
         {
             null => "",
             { SocketErrorCode: SocketError.AccessDenied } => "only root and the group of akkaha.api may connect to it; try sudo.",
-            var refusal => $"{refusal.Message.TrimEnd('.')}. Does the daemon run ('systemctl status akkaha')? Another node is asked with --node.",
+            var refusal => $"{refusal.Message.TrimEnd('.')}. Check the daemon with 'systemctl status akkaha', "
+                + "or use --node to connect to another node.",
         };
         return problem.Length > 0 ? null : new SocketConnection(new HttpClient(new SocketsHttpHandler
         {
@@ -61,7 +62,7 @@ internal sealed class SocketConnection : IGatewayConnection
         }
         catch (Exception e) when (e is HttpRequestException or IOException)
         {
-            throw new OperatorException($"{node} has ended the connection: {e.Message}");
+            throw new OperatorException($"{node} closed the connection: {e.Message}");
         }
     }
 

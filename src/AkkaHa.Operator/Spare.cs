@@ -20,6 +20,9 @@ internal static class Spare
         if (!reply.KeepsQuorum)
             return $"Without {node} the others would have no majority of the votes.";
         var stuck = reply.Resources.Where(r => r.To is null).ToList();
-        return stuck.Count == 0 ? null : $"If {node} fails, nothing takes {string.Join(", ", stuck.Select(r => r.Id))}: 'akkaha plan --fail {node}' says why.";
+        return stuck.Count == 0
+            ? null
+            : $"If {node} fails, no node can run {string.Join(", ", stuck.Select(r => r.Id))}. "
+                + $"Run 'akkaha plan --fail {node}' for the reason.";
     }
 }

@@ -18,7 +18,10 @@ internal static class StatusText
             quorum += $" answer, but {status.AnsweredBy} is in no cluster with them";
         console.MarkupLineInterpolated($"[bold]{(status.IsQuorate ? "quorate" : "NO QUORUM")}[/] ({quorum}); CRM {status.CrmNode?.Value ?? "none"}; answered by {status.AnsweredBy}");
         if (status.IsStale)
-            console.MarkupLineInterpolated($"[yellow]stale:[/] this is what {status.AnsweredBy} remembers; it may have changed since");
+        {
+            console.MarkupLineInterpolated(
+                $"[yellow]stale:[/] this is the last state known to {status.AnsweredBy}; it may have changed");
+        }
         if (status.WaitsFor.Length > 0)
             console.MarkupLineInterpolated($"[yellow]waits:[/] {status.WaitsFor}");
         var nodes = CommandRunner.Table("node", "condition", "member");
@@ -51,7 +54,7 @@ internal static class StatusText
 
     private static string Short(ResourceStatus resource) => resource.Reason.Length <= LongestReason
         ? resource.Reason
-        : $"{Beginning(resource.Reason)} … {End(resource.Reason)} (all of it: akkaha explain {resource.Id})";
+        : $"{Beginning(resource.Reason)} … {End(resource.Reason)} (details: akkaha explain {resource.Id})";
 
     // No word is cut, unless it is longer than all that is left.
     private static string Beginning(string text) => text[..(LongestReason - ReasonEnd)] is var part && part.LastIndexOf(' ') is > 0 and var end ? part[..end].TrimEnd() : part;

@@ -35,6 +35,7 @@ internal sealed class Waiting(OperatorClient client, NodeEndpoint node, TimeSpan
             await Task.Delay(Pause, time, stop).ConfigureAwait(false);
         }
 
-        throw new OperatorException(FormattableString.Invariant($"Waited {patience.TotalSeconds:0} s in vain for {what}. {trouble}"));
+        throw new OperatorException(FormattableString.Invariant(
+            $"Timed out after {patience.TotalSeconds:0} s waiting for {what}. {trouble}"));
     }
 }

@@ -40,7 +40,8 @@ internal static class DescriptionWriter
             {
                 Title = "AkkaHa",
                 Version = "v1",
-                Description = "Keeps virtual machines running on a cluster. Any node answers. A change is answered when it is committed; what follows from it shows in the status.",
+                Description = "Keeps virtual machines running on a cluster. Send requests to any node. "
+                    + "A change returns once it is committed; the status shows its effect.",
             };
             document.Servers?.Clear();
             return Task.CompletedTask;
@@ -67,7 +68,7 @@ internal static class DescriptionWriter
                 context.Document.AddComponent(nameof(Refusal), await context.GetOrCreateSchemaAsync(typeof(Refusal), null, stop));
             operation.Responses!["default"] = new OpenApiResponse
             {
-                Description = "Refused; the reason is a sentence.",
+                Description = "The request was refused. The body gives the reason.",
                 Content = new Dictionary<string, OpenApiMediaType>
                 {
                     ["application/json"] = new() { Schema = new OpenApiSchemaReference(nameof(Refusal), context.Document) },

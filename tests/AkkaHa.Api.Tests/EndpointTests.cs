@@ -71,16 +71,17 @@ public sealed class EndpointTests
     }
 
     [Theory]
-    [InlineData("""{ "memroyMib": 4096 }""", "'memroyMib' is none of name, uuid, memoryMib")]
-    [InlineData("""{ "memroyMib": null }""", "'memroyMib' is none of name, uuid, memoryMib")]
-    [InlineData("""{ "memoryMib": "much" }""", "the body cannot be read: $.memoryMib cannot be what it is; /v1/openapi.json says what is expected")]
+    [InlineData("""{ "memroyMib": 4096 }""", "unknown property 'memroyMib'; expected one of name, uuid, memoryMib")]
+    [InlineData("""{ "memroyMib": null }""", "unknown property 'memroyMib'; expected one of name, uuid, memoryMib")]
+    [InlineData(
+        """{ "memoryMib": "much" }""", "the body cannot be read: invalid value at $.memoryMib; see /v1/openapi.json")]
     [InlineData("""{ "disks": [] }""", "vm:100 has no disk; expected one at least")]
     [InlineData("""{ "disks": [{ "storage": "nfs", "path": "/a", "options": "cache=writeback" }] }""", "the options of the disk nfs:/a are 'cache=writeback': 'cache' is none of")]
     [InlineData("""{ "nics": [{ "bridge": "vmbr0", "mac": "x" }] }""", "the address of a card is 'x'")]
     [InlineData("""{ "startDelaySeconds": -1 }""", "startDelaySeconds is -1; expected seconds, 0 or more")]
     [InlineData("""{ "onStopFailure": "explode" }""", "the body cannot be read: ")]
     [InlineData("""{ "onStopFailure": 1 }""", "the body cannot be read: ")]
-    [InlineData("null", "the body is null; expected an object with what is to be changed")]
+    [InlineData("null", "the body is null; expected an object with the changes")]
     [InlineData("[]", "the body cannot be read: ")]
     [InlineData("{", "the body cannot be read: ")]
     public async Task What_cannot_be_is_refused_with_the_reason_and_nothing_is_ordered(string change, string reason)
@@ -93,17 +94,23 @@ public sealed class EndpointTests
     }
 
     [Theory]
-    [InlineData("POST", "/v1/resources", "{}", HttpStatusCode.BadRequest, "the body cannot be read: it lacks 'id', 'guest'")]
-    [InlineData("POST", "/v1/resources", """{ "vm": 100 }""", HttpStatusCode.BadRequest, "the body cannot be read: nothing is called 'vm' there")]
+    [InlineData(
+        "POST", "/v1/resources", "{}", HttpStatusCode.BadRequest, "the body cannot be read: missing 'id', 'guest'")]
+    [InlineData(
+        "POST", "/v1/resources", """{ "vm": 100 }""", HttpStatusCode.BadRequest,
+        "the body cannot be read: unknown property 'vm'")]
     [InlineData("PUT", "/v1/armed", "{", HttpStatusCode.BadRequest, "the body cannot be read: Expected depth")]
-    [InlineData("PUT", "/v1/armed", "null", HttpStatusCode.BadRequest, "a parameter cannot be read, or the body is missing")]
+    [InlineData(
+        "PUT", "/v1/armed", "null", HttpStatusCode.BadRequest, "a parameter is invalid, or the body is missing")]
     [InlineData("POST", "/v1/resources/100/clear", null, HttpStatusCode.BadRequest, "'100' is not a resource id: expected vm:N or ct:N")]
     [InlineData("PUT", "/v1/nodes/-x/maintenance", """{ "enabled": true }""", HttpStatusCode.BadRequest, "'-x' is not a node name")]
     [InlineData("GET", "/v1/events?limit=0", null, HttpStatusCode.BadRequest, "limit is 0; expected 1 to 10000")]
-    [InlineData("GET", "/v1/events?since=x", null, HttpStatusCode.BadRequest, "a parameter cannot be read")]
-    [InlineData("GET", "/v1/guests", null, HttpStatusCode.NotFound, "there is nothing at /v1/guests")]
-    [InlineData("PUT", "/v1/status", "{}", HttpStatusCode.MethodNotAllowed, "/v1/status does not take PUT")]
-    [InlineData("POST", "/v1/nodes/pve1/confirm-off", """{ "boot": "b00t", "iKnowItIsOff": false }""", HttpStatusCode.BadRequest, "look at pve1 itself: has it no power?")]
+    [InlineData("GET", "/v1/events?since=x", null, HttpStatusCode.BadRequest, "a parameter is invalid")]
+    [InlineData("GET", "/v1/guests", null, HttpStatusCode.NotFound, "/v1/guests was not found")]
+    [InlineData("PUT", "/v1/status", "{}", HttpStatusCode.MethodNotAllowed, "/v1/status does not support PUT")]
+    [InlineData(
+        "POST", "/v1/nodes/pve1/confirm-off", """{ "boot": "b00t", "iKnowItIsOff": false }""",
+        HttpStatusCode.BadRequest, "verify that pve1 is powered off")]
     public async Task Whoever_asks_wrongly_is_told_what_was_expected(string method, string path, string? body, HttpStatusCode status, string reason)
     {
         await using var api = await ServedApi.Start();
@@ -167,7 +174,8 @@ public sealed class EndpointTests
         await using var api = await ServedApi.Start();
         Assert.Equal(6.25, (double)JsonNode.Parse(await api.Http.GetStringAsync("/v1/drills/9"))!["failoverSeconds"]!);
         using var none = await api.Http.GetAsync("/v1/drills/7");
-        Assert.Equal((HttpStatusCode.NotFound, "there is no drill 7; /v1/drills lists those that the cluster remembers"), (none.StatusCode, await Reason(none)));
+        Assert.Equal(
+            (HttpStatusCode.NotFound, "there is no drill 7; see /v1/drills"), (none.StatusCode, await Reason(none)));
     }
 
     [Fact]

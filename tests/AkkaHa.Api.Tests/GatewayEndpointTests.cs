@@ -41,7 +41,8 @@ public sealed class GatewayEndpointTests
         await using var api = await ServedApi.Start();
         using var response = await api.Send(VotersRequest.Instance);
         Assert.Equal(HttpStatusCode.Forbidden, response.StatusCode);
-        Assert.Equal("VotersRequest is nothing that operators send", (await response.Content.ReadFromJsonAsync<Refusal>())!.Reason);
+        Assert.Equal(
+            "VotersRequest is not an operator command", (await response.Content.ReadFromJsonAsync<Refusal>())!.Reason);
         Assert.Empty(api.Asked);
     }
 

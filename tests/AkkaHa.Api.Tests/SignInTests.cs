@@ -56,7 +56,7 @@ public sealed class SignInTests
         using var guesser = api.Guest(name, password);
         using var first = await guesser.GetAsync("/v1/status");
         Assert.Equal(HttpStatusCode.Unauthorized, first.StatusCode);
-        Assert.Equal("nobody has that name and password here", await Reason(first));
+        Assert.Equal("wrong user name or password", await Reason(first));
         using var second = await guesser.GetAsync("/v1/status");
         Assert.Equal(HttpStatusCode.TooManyRequests, second.StatusCode);
         Assert.Empty(api.Asked);
@@ -102,7 +102,8 @@ public sealed class SignInTests
         File.SetUnixFileMode(api.File("users"), UnixFileMode.UserRead | UnixFileMode.OtherRead);
         using var viewer = api.Guest("viewer");
         using var response = await viewer.GetAsync("/v1/status");
-        Assert.Equal((HttpStatusCode.Unauthorized, "nobody has that name and password here"), (response.StatusCode, await Reason(response)));
+        Assert.Equal(
+            (HttpStatusCode.Unauthorized, "wrong user name or password"), (response.StatusCode, await Reason(response)));
     }
 
     [Fact]

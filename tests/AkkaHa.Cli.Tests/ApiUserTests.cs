@@ -37,7 +37,7 @@ public sealed class ApiUserTests
     }
 
     [Theory]
-    [InlineData("secret\n", "al ice", "'al ice' cannot sign in")]
+    [InlineData("secret\n", "al ice", "Invalid user name 'al ice'")]
     [InlineData("", "alice", "The password is empty")]
     public async Task Who_could_not_sign_in_gets_no_line(string typed, string name, string reason)
     {

@@ -48,9 +48,11 @@ public sealed class BadInputTests : IDisposable
     }
 
     [Theory]
-    [InlineData("akkaha does not know 'sttus'; did you mean status?", "sttus")]
-    [InlineData("akkaha resource does not know 'lst'; did you mean list?", "resource", "lst")]
-    [InlineData("akkaha add does not know '--memroy-mib'; did you mean --memory-mib?", "add", "vm:100", "--memroy-mib", "512")]
+    [InlineData("akkaha does not recognize 'sttus'; did you mean status?", "sttus")]
+    [InlineData("akkaha resource does not recognize 'lst'; did you mean list?", "resource", "lst")]
+    [InlineData(
+        "akkaha add does not recognize '--memroy-mib'; did you mean --memory-mib?", "add", "vm:100", "--memroy-mib",
+        "512")]
     public async Task A_misspelt_command_is_told_in_two_lines_with_the_right_spelling(string expected, params string[] arguments)
     {
         var result = await Akkaha.Run(_scratch.Folder, arguments);
@@ -103,7 +105,7 @@ public sealed class BadInputTests : IDisposable
         var result = await Akkaha.Run(_scratch.Folder, arguments);
 
         Assert.Equal(2, result.ExitCode);
-        Assert.Matches("expected|Give", result.Error);
+        Assert.Matches("expected|Specify|connect to another node with --node", result.Error);
         Assert.Empty(Directory.GetFileSystemEntries(_scratch.Folder));
     }
 

@@ -22,7 +22,9 @@ public sealed class FencePowerTests : IDisposable
         var alive = await Fence("confirm", "pve3", "--i-know-it-is-off");
         Assert.Equal((2, true), (alive.ExitCode, alive.Error.Contains("pve3: it is online", StringComparison.Ordinal)));
         var careless = await Fence("confirm", "pve3");
-        Assert.Equal((2, true), (careless.ExitCode, careless.Error.Contains("has it no power?", StringComparison.Ordinal)));
+        Assert.Equal(
+            (2, true),
+            (careless.ExitCode, careless.Error.Contains("Verify that pve3 is powered off", StringComparison.Ordinal)));
 
         var off = await Fence("off", "pve3", "--why", "a fan is loud");
         Assert.True(off.ExitCode == 0, off.Error);

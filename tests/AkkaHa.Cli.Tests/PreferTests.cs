@@ -20,7 +20,7 @@ public sealed class PreferTests : IDisposable
         var preferred = await Give("prefer", "vm:100", target);
 
         Assert.True(preferred.ExitCode == 0, preferred.Error);
-        Assert.Contains($"vm:100 goes to {target} now", preferred.Error, StringComparison.Ordinal);
+        Assert.Contains($"vm:100 moves to {target} now", preferred.Error, StringComparison.Ordinal);
         await Home(target);
 
         var none = await Give("prefer", "vm:100", "none");

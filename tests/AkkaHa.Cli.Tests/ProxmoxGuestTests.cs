@@ -98,10 +98,15 @@ public sealed class ProxmoxGuestTests
     }
 
     [Theory]
-    [InlineData("nfs-vm:100/vm-100-disk-0.qcow2", "local-lvm:vm-100-disk-0", "its disk virtio0 lies on 'local-lvm' of type lvmthin, which no other node can reach")]
-    [InlineData("nfs-vm:100/vm-100-disk-0.qcow2", "elsewhere:vm-100-disk-0", "the storage 'elsewhere' of its disk virtio0 is not in the storages' file")]
-    [InlineData("nfs-vm:100/vm-100-disk-0.qcow2", "/dev/sdb", "its disk virtio0 is '/dev/sdb', which lies on no storage that other nodes know")]
-    [InlineData("cores: 2", "onboot: 1", "is started by its own host at boot (onboot: 1)")]
+    [InlineData(
+        "nfs-vm:100/vm-100-disk-0.qcow2", "local-lvm:vm-100-disk-0",
+        "its disk virtio0 is on 'local-lvm' of type lvmthin, which no other node can reach")]
+    [InlineData(
+        "nfs-vm:100/vm-100-disk-0.qcow2", "elsewhere:vm-100-disk-0",
+        "the storage 'elsewhere' of its disk virtio0 is not in the storage configuration")]
+    [InlineData(
+        "nfs-vm:100/vm-100-disk-0.qcow2", "/dev/sdb", "its disk virtio0 ('/dev/sdb') is not on shared storage")]
+    [InlineData("cores: 2", "onboot: 1", "starts when its host boots (onboot: 1)")]
     [InlineData("memory: 2048", "memory: much", "memory is 'much' in that file; expected a whole number above 0")]
     public void What_cannot_be_highly_available_is_refused_with_the_reason(string right, string wrong, string message) =>
         Assert.Contains(message, Assert.Throws<FormatException>(() => Read(Guest.Replace(right, wrong, StringComparison.Ordinal))).Message, StringComparison.Ordinal);
@@ -110,11 +115,11 @@ public sealed class ProxmoxGuestTests
     [InlineData("template: 1", "is a template", "qm clone 100 NEWID")]
     [InlineData("lock: backup", "locked (lock: backup)", "qm unlock 100")]
     [InlineData("lock: suspended", "suspended to disk", "shut it down")]
-    [InlineData("tpmstate0: ceph:vm-100-disk-9,size=4M,version=v2.0", "no TPM here", "--without tpmstate0")]
-    [InlineData("hostpci0: 0000:01:00,pcie=1", "a device of its host", "--without hostpci0")]
-    [InlineData("usb1: host=1234:5678", "a device of its host", "--without usb1")]
-    [InlineData("serial1: /dev/ttyS0", "a device of its host", "--without serial1")]
-    [InlineData("virtiofs0: shared", "a folder of its host", "--without virtiofs0")]
+    [InlineData("tpmstate0: ceph:vm-100-disk-9,size=4M,version=v2.0", "have no TPM", "--without tpmstate0")]
+    [InlineData("hostpci0: 0000:01:00,pcie=1", "a host device", "--without hostpci0")]
+    [InlineData("usb1: host=1234:5678", "a host device", "--without usb1")]
+    [InlineData("serial1: /dev/ttyS0", "a host device", "--without serial1")]
+    [InlineData("virtiofs0: shared", "a host directory", "--without virtiofs0")]
     public void What_only_its_host_has_or_does_is_refused_with_the_way_out(string line, string reason, string wayOut)
     {
         var message = Assert.Throws<FormatException>(() => Read($"{Guest.Split('[')[0]}{line}\n")).Message;
@@ -205,7 +210,9 @@ public sealed class ProxmoxGuestTests
         string[] Arguments(string args) => [.. Read($"scsi0: ceph:a\nargs: {args}").Definition.Hardware.ExtraArguments];
         Assert.Equal(["-cpu", "qemu64,+kvm_pv_unhalt", "-smbios", "type=0,vendor=A B"], Arguments("""-cpu 'qemu64,+kvm_pv_unhalt' -smbios "type=0,vendor=A B" """));
         Assert.Equal(["-device", "x,a=b c", ""], Arguments(@"-device x,a=b\ c ''"));
-        Assert.Contains("has no end", Assert.Throws<FormatException>(() => Arguments("-cpu 'host")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "unterminated quote", Assert.Throws<FormatException>(() => Arguments("-cpu 'host")).Message,
+            StringComparison.Ordinal);
         Assert.Contains("--without args", Assert.Throws<FormatException>(() => Arguments("--snapshot")).Message, StringComparison.Ordinal);
     }
 

@@ -22,7 +22,9 @@ public sealed class SetupTests : IDisposable
             "--storage", "nfs-vm=/mnt/vm", "--bmc", "pve1=127.98.8.1", "--bmc", "pve2=127.98.8.2,pve3=127.98.8.3", "--bmc-password-file", password);
         Assert.True(made.ExitCode == 0, made.Error);
         Assert.Contains("on pve2:  akkaha setup --join pve1", made.Output, StringComparison.Ordinal);
-        Assert.Contains("shared storage: The storage nfs-vm is not there: /mnt/vm is not mounted", made.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "Shared storage: The storage nfs-vm is not there: /mnt/vm is not mounted", made.Output,
+            StringComparison.Ordinal);
         Assert.Contains("akkaha drill run power-off pve3", made.Output, StringComparison.Ordinal);
         Assert.Contains("it kills its guests after 7 s", made.Output, StringComparison.Ordinal);
         var invitation = await Akkaha.Run(_scratch.Folder, "setup", "--folder", first, "--invite", "pve2", "--fqdn", "pve2.example.org");
@@ -79,7 +81,7 @@ public sealed class SetupTests : IDisposable
     [Theory]
     [InlineData("pve1:10.0.0.1", "expected NAME=VALUE")]
     [InlineData("pve1=10.0.0.1,PVE1=10.0.0.2", "named twice")]
-    [InlineData("pve2=10.0.0.2", "Give --name")]
+    [InlineData("pve2=10.0.0.2", "node name with --name")]
     public async Task What_cannot_be_read_is_told_and_nothing_is_written(string nodes, string expected)
     {
         var result = await Akkaha.Run(_scratch.Folder, "setup", "--folder", Path.Combine(_scratch.Folder, "new"), "--nodes", nodes, "--name", "pve1");

@@ -25,10 +25,10 @@ public sealed class ShellTests : IDisposable
         var errors = await bash.StandardError.ReadToEndAsync();
         await bash.WaitForExitAsync();
 
-        Assert.Contains("Make a certificate authority", await told, StringComparison.Ordinal);
-        Assert.Contains("'akkaha set --help' tells what can follow", errors, StringComparison.Ordinal);
-        Assert.Contains("'it's nowhere' is no node", errors, StringComparison.Ordinal);
-        Assert.Contains("Nothing is to be set", await told, StringComparison.Ordinal);
+        Assert.Contains("Create a certificate authority", await told, StringComparison.Ordinal);
+        Assert.Contains("Run 'akkaha set --help' for usage", errors, StringComparison.Ordinal);
+        Assert.Contains("Cannot look up node 'it's nowhere'", errors, StringComparison.Ordinal);
+        Assert.Contains("Nothing to set", await told, StringComparison.Ordinal);
         Assert.False(File.Exists(file));
     }
 }

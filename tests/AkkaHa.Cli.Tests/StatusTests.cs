@@ -78,7 +78,7 @@ public sealed class StatusTests
     public void Of_a_voter_that_was_left_out_it_says_when_it_may_be_switched_on()
     {
         var dead = _well with { Nodes = [_well.Nodes[0], Node("pve2", "offline") with { IsMember = false, Fence = "proven off by bmc-pve2" }] };
-        const string When = "only once this cluster can be reached from there";
+        const string When = "only once it can reach this cluster";
 
         Assert.Contains(When, Text(dead with { Problems = [.. Core.Membership.VoteProblems.Unaware([new("pve2"), new("pve3")])] }), StringComparison.Ordinal);
         Assert.DoesNotContain(When, Text(dead with { Problems = [.. Core.Membership.VoteProblems.Unaware([new("pve20")])] }), StringComparison.Ordinal);
@@ -95,7 +95,7 @@ public sealed class StatusTests
     }
 
     [Theory]
-    [InlineData("pve1", "pve1 runs, with 1 guest. Move them away first: akkaha maintenance pve1 --enable --wait")]
+    [InlineData("pve1", "pve1 is running 1 guest. Drain it first: akkaha maintenance pve1 --enable --wait")]
     [InlineData("pve2", null)]
     public void Where_guests_run_on_a_machine_that_is_to_be_replaced_they_are_to_be_moved_first(string node, string? expected) =>
         Assert.StartsWith(expected ?? "", MaintenanceCommands.StillServing(_well, new NodeName(node)) ?? "", StringComparison.Ordinal);

@@ -12,7 +12,8 @@ internal static class AllEndpoints
     public static void Map(IEndpointRouteBuilder api, Gateway gateway, Neighbours neighbours, TimeProvider time)
     {
         api.MapGet("/health", () => new Health(true)).AllowAnonymous()
-            .WithTags("cluster").WithName("getHealth").WithSummary("Whether the API of the node answers; for everybody.");
+            .WithTags("cluster").WithName("getHealth")
+            .WithSummary("Check that the node's API responds. Needs no authentication.");
         api.MapGet("/v1/openapi.json", () => TypedResults.Stream(typeof(AllEndpoints).Assembly.GetManifestResourceStream("openapi.json")!, "application/json")).ExcludeFromDescription();
         Func<HttpContext, NodeClient> client = http => new NodeClient(gateway.For(http), time);
         GatewayEndpoint.Map(api, gateway);

@@ -20,14 +20,16 @@ internal static class ClusterEndpoints
     {
         var cluster = api.MapGroup("/v1").WithTags("cluster");
         cluster.MapGet("/status", (HttpContext http, CancellationToken stop) => client(http).GetStatusAsync(stop))
-            .WithName("getStatus").WithSummary("How the cluster stands. Any node answers; without a quorum with what it remembers, marked as stale.");
+            .WithName("getStatus")
+            .WithSummary("Get the cluster status. Without quorum, returns the last known status, marked as stale.");
         cluster.MapGet("/storages", (HttpContext http, CancellationToken stop) => client(http).GetStoragesAsync(stop))
-            .WithName("listStorages").WithSummary("How each storage stands on each node.");
+            .WithName("listStorages").WithSummary("List the status of each storage on each node.");
         cluster.MapPut("/shutdown-policy", (HttpContext http, Shutdown shutdown) => gateway.Give(http, new SetShutdownPolicy((Core.State.ShutdownPolicy)shutdown.Policy)))
-            .WithName("setShutdownPolicy").WithSummary("Say what becomes of the guests of nodes that go away on purpose.");
+            .WithName("setShutdownPolicy")
+            .WithSummary("Set the policy for guests on a node that reboots or shuts down.");
         cluster.MapPut("/armed", (HttpContext http, Arming arming, CancellationToken stop) =>
                 client(http).SetArmedAsync(arming, stop))
-            .WithName("setArmed").WithSummary("Have HA do nothing, for work on the network, or act again.");
+            .WithName("setArmed").WithSummary("Disarm HA, for example during network maintenance, or arm it again.");
         MapNodes(api.MapGroup("/v1/nodes").WithTags("nodes"), gateway, client);
         MapFencing(api.MapGroup("/v1").WithTags("fencing"), gateway, client);
         MapVotes(api.MapGroup("/v1/quorum").WithTags("votes"), gateway, client);
@@ -39,52 +41,63 @@ internal static class ClusterEndpoints
         {
             var status = await Status(http, gateway).ConfigureAwait(false);
             return new NodeList(status.AnsweredBy.Value, status.IsStale, Shown.Nodes(status));
-        }).WithName("listNodes").WithSummary("All nodes.");
+        }).WithName("listNodes").WithSummary("List all nodes.");
         nodes.MapPut("/{name}/maintenance", (HttpContext http, string name, Client.Maintenance maintenance, CancellationToken stop) =>
                 client(http).SetMaintenanceAsync(name, maintenance.Enabled, stop))
-            .WithName("setMaintenance").WithSummary("Move a node's guests away and place nothing there, or end that.");
+            .WithName("setMaintenance").WithSummary("Enable or disable maintenance mode, which drains a node.");
         nodes.MapPost("/{name}/leave", (HttpContext http, string name, Leave leave) => gateway.Give(http, new BeginLeave(new NodeName(name), (Core.State.LeaveKind)leave.Kind)))
-            .WithName("announceLeave").WithSummary("Announce that a node is about to go: its guests are frozen, failed over or moved by the shutdown policy.");
+            .WithName("announceLeave")
+            .WithSummary("Announce a node's reboot or shutdown. The shutdown policy applies to its guests.");
         nodes.MapPost("/{name}/stay", (HttpContext http, string name) => gateway.Give(http, new CancelLeave(new NodeName(name))))
-            .WithName("cancelLeave").WithSummary("Take back that a node is about to go.");
+            .WithName("cancelLeave").WithSummary("Cancel an announced reboot or shutdown.");
         nodes.MapPost("/{name}/release", (HttpContext http, string name) => gateway.Give(http, new ReleaseNode(new NodeName(name))))
-            .WithName("releaseNode").WithSummary("End the quarantine of a node that failed too often.");
+            .WithName("releaseNode").WithSummary("Release a node from quarantine after repeated failures.");
         nodes.MapPost("/{name}/replace", (HttpContext http, string name) => gateway.Give(http, new ReplaceMachine(new NodeName(name))))
-            .WithName("replaceMachine").WithSummary("Let another machine take the place of a node that is off.");
+            .WithName("replaceMachine").WithSummary("Allow a new machine to replace a node that is off.");
     }
 
     private static void MapFencing(RouteGroupBuilder api, Gateway gateway, Func<HttpContext, NodeClient> client)
     {
         api.MapGet("/fencing/test", async Task<FenceTest> (HttpContext http) => Shown.Of(await gateway.Ask<FenceTestReport>(http, LastFenceTestRequest.Instance).ConfigureAwait(false)))
-            .WithName("getLastFenceTest").WithSummary("What the fence devices read when this node tested them last. Reads none.");
+            .WithName("getLastFenceTest")
+            .WithSummary("Get the results of this node's last fence test, without running a new one.");
         api.MapPost("/fencing/test", (HttpContext http, FenceTestOrder order, CancellationToken stop) =>
                 client(http).TestFencingAsync(order, stop))
-            .WithName("testFencing").WithSummary("Read the power of nodes through their fence devices. Switches nothing.");
+            .WithName("testFencing")
+            .WithSummary("Test the fence devices by reading the power status. Changes nothing.");
         api.MapPut("/nodes/{name}/power", (HttpContext http, string name, Power power) => gateway.Give(http, new SwitchPower(new NodeName(name), power.On, power.Why)))
-            .WithName("switchPower").WithSummary("Have a node switched on or off by its fence devices.");
+            .WithName("switchPower").WithSummary("Power a node on or off through its fence devices.");
         api.MapPost("/nodes/{name}/approve-fencing", (HttpContext http, string name) => gateway.Give(http, new ApproveFencing(new NodeName(name))))
-            .WithName("approveFencing").WithSummary("Have a lost node fenced by its devices though many nodes were lost at once.");
+            .WithName("approveFencing").WithSummary("Approve fencing a lost node after many nodes were lost at once.");
         api.MapPost("/nodes/{name}/confirm-off", (HttpContext http, string name, OffWord word) => word.IKnowItIsOff
             ? gateway.Order(http, new ConfirmOff(new NodeName(name), new BootId(word.Boot)) { IsForced = word.Force })
-            : throw new FormatException($"look at {name} itself: has it no power? If it still runs, its guests will run twice and their disks be destroyed. Then say so by iKnowItIsOff"))
-            .WithName("confirmOff").WithSummary("Say that a lost node has no power: what it ran is started elsewhere.");
+            : throw new FormatException(
+                $"verify that {name} is powered off, then set iKnowItIsOff. "
+                + "If it is still running, its guests will run twice and corrupt their disks"))
+            .WithName("confirmOff")
+            .WithSummary("Confirm that a lost node is powered off, so that its guests fail over.");
     }
 
     private static void MapVotes(RouteGroupBuilder quorum, Gateway gateway, Func<HttpContext, NodeClient> client)
     {
         quorum.MapGet("", (HttpContext http, CancellationToken stop) => client(http).GetQuorumAsync(stop))
-            .WithName("getQuorum").WithSummary("Who votes, who is heard, and how the replicas of the state log stand.");
+            .WithName("getQuorum")
+            .WithSummary("Get the voters, their reachability and the status of their state log replicas.");
         quorum.MapPost("/init", Task<Committed> (HttpContext http) => gateway.Order(http, InitCluster.Instance))
-            .WithName("initCluster").WithSummary("Bring the cluster into being though not every configured voter is there; only for one that never was.");
+            .WithName("initCluster")
+            .WithSummary("Initialize a new cluster without waiting for all configured voters.");
         quorum.MapPost("/expected", (HttpContext http, ExpectedVotes expected) => gateway.Order(
             http, new ForceExpected(expected.Votes, [.. expected.Dead.Select(n => new NodeName(n))], expected.IKnowTheyAreOff) { IsForced = expected.Force, Disarms = expected.Disarm }, _forceTimeout))
-            .WithName("forceExpectedVotes").WithSummary("DANGEROUS: go on with fewer votes where no majority is left. A voter that was left out and runs after all could run guests twice.");
+            .WithName("forceExpectedVotes")
+            .WithSummary(
+                "DANGEROUS: lower the expected votes after losing the majority. "
+                + "Guests can run twice if an excluded voter is still running.");
         quorum.MapPut("/voters/{name}", (HttpContext http, string name) => gateway.Order(http, new ChangeVoter(VoterChange.Add, new NodeName(name))))
             .WithName("addVoter").WithSummary("Give a node a vote.");
         quorum.MapDelete("/voters/{name}", (HttpContext http, string name) => gateway.Order(http, new ChangeVoter(VoterChange.Remove, new NodeName(name))))
-            .WithName("removeVoter").WithSummary("Take a node's vote away.");
+            .WithName("removeVoter").WithSummary("Remove a node's vote.");
         quorum.MapPost("/voters/{name}/replace", (HttpContext http, string name) => gateway.Order(http, new ChangeVoter(VoterChange.Replace, new NodeName(name))))
-            .WithName("replaceVoter").WithSummary("Give the replica that answers on a node now the node's vote.");
+            .WithName("replaceVoter").WithSummary("Transfer a node's vote to its current state log replica.");
     }
 
     private static Task<Protocol.Operator.ClusterStatus> Status(HttpContext http, Gateway gateway) => gateway.Ask<Protocol.Operator.ClusterStatus>(http, StatusRequest.Instance);

@@ -16,10 +16,12 @@ internal static class EventEndpoints
         var events = api.MapGroup("/v1/events").WithTags("events");
         events.MapGet("", (HttpContext http, long? since, int? limit, string? subject, string? kind) =>
                 new NodeEvents(gateway.For(http), subject, kind).ListAsync(since, Limit(limit), http.RequestAborted))
-            .WithName("listEvents").WithSummary("What this node has recorded, oldest first: the newest events, or those after a sequence number. Each node records what it sees.");
+            .WithName("listEvents")
+            .WithSummary("List this node's latest events, or those after a sequence number, oldest first.");
         api.MapGet("/v1/history", (HttpContext http, DateTimeOffset? from, int? limit, string? subject) =>
                 new NodeEvents(gateway.For(http), subject).HistoryAsync(from, Limit(limit), http.RequestAborted))
-            .WithTags("events").WithName("getHistory").WithSummary("What the whole cluster has recorded, the newest events, oldest first. Every node that can be reached adds what it saw.");
+            .WithTags("events").WithName("getHistory")
+            .WithSummary("List the latest events of all reachable nodes, oldest first.");
         events.MapGet("/stream", async (HttpContext http, long? since, string? subject, string? kind) =>
         {
             // What the client has seen when its connection broke.
@@ -30,7 +32,8 @@ internal static class EventEndpoints
             since ??= await log.LastSequenceAsync(http.RequestAborted).ConfigureAwait(false);
             return TypedResults.ServerSentEvents(log.FollowAsync(since, time, http.RequestAborted)
                 .Select(e => new SseItem<Event>(e) { EventId = e.Sequence.ToString(CultureInfo.InvariantCulture) }));
-        }).Produces<Event>(StatusCodes.Status200OK, "text/event-stream").WithName("followEvents").WithSummary("What this node records from now on, as server-sent events.");
+        }).Produces<Event>(StatusCodes.Status200OK, "text/event-stream").WithName("followEvents")
+            .WithSummary("Stream this node's new events as server-sent events.");
     }
 
     private static int Limit(int? limit) => limit is < 1 or > NodeEvents.MaxLimit

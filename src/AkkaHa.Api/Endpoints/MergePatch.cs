@@ -11,7 +11,10 @@ internal static class MergePatch
         foreach (var (name, value) in change)
         {
             if (!to.ContainsKey(name))
-                throw new FormatException($"'{name}' is none of {string.Join(", ", to.Select(known => known.Key))}");
+            {
+                throw new FormatException(
+                    $"unknown property '{name}'; expected one of {string.Join(", ", to.Select(known => known.Key))}");
+            }
             if (value is null)
                 to.Remove(name);
             else if (value is JsonObject inner && to[name] is JsonObject known)

@@ -13,17 +13,19 @@ internal static class OperationEndpoints
     {
         var group = api.MapGroup("/v1").WithTags("operations");
         group.MapGet("/activity", (HttpContext http, CancellationToken stop) => client(http).GetActivityAsync(stop))
-            .WithName("getActivity").WithSummary("The nodes' CPU and memory use, and the running migrations.");
+            .WithName("getActivity").WithSummary("Get the nodes' CPU and memory use, and the running migrations.");
         group.MapGet("/protection", (HttpContext http, CancellationToken stop) => client(http).GetProtectionAsync(stop))
-            .WithName("getProtection").WithSummary("Where each running guest would fail over to, or why it cannot.");
+            .WithName("getProtection")
+            .WithSummary("Get each running guest's failover target, or the reason it has none.");
         group.MapGet("/checklist", (HttpContext http, CancellationToken stop) => client(http).GetChecklistAsync(stop))
-            .WithName("getChecklist").WithSummary("The checklists of 'akkaha doctor' for the node that answers.");
+            .WithName("getChecklist").WithSummary("Get the checklists of 'akkaha doctor' for this node.");
         group.MapGet("/rebalance", (HttpContext http, CancellationToken stop) => client(http).PlanRebalanceAsync(stop))
-            .WithName("planRebalance").WithSummary("The migrations that would even out the load, or the running plan.");
+            .WithName("planRebalance")
+            .WithSummary("Get the migrations that would balance the load, or the running plan.");
         group.MapPost("/rebalance", (HttpContext http, CancellationToken stop) => client(http).RebalanceAsync(stop))
             .WithName("rebalance").WithSummary("Plan a rebalance and start it. Returns the plan at once.");
         group.MapGet("/rolling", (HttpContext http, CancellationToken stop) => client(http).GetRollingAsync(stop))
-            .WithName("getRolling").WithSummary("The progress of the current or last rolling maintenance.");
+            .WithName("getRolling").WithSummary("Get the progress of the current or last rolling maintenance.");
         group.MapPost("/rolling", (HttpContext http, NewRollingMaintenance request, CancellationToken stop) =>
                 client(http).StartRollingAsync(request, stop))
             .WithName("startRolling").WithSummary("Drain, patch and reboot the nodes one at a time.");

@@ -24,7 +24,7 @@ internal static class PageEndpoints
         {
             var caller = Caller.Of(http.User);
             return new Session(caller.Name, caller.Role.ToString().ToLowerInvariant(), neighbours.Of(http.Request));
-        }).WithTags("cluster").WithName("getSession").WithSummary("Who asks, and what they may do.");
+        }).WithTags("cluster").WithName("getSession").WithSummary("Get the caller's name and role.");
     }
 
     private static IResult File(HttpContext http, string name)

@@ -23,41 +23,46 @@ internal static class ResourceEndpoints
         {
             var status = await gateway.Ask<Protocol.Operator.ClusterStatus>(http, StatusRequest.Instance).ConfigureAwait(false);
             return new ResourceList(status.AnsweredBy.Value, status.IsStale, Shown.Resources(status));
-        }).WithName("listResources").WithSummary("All resources; without a quorum those that the node remembers.");
+        }).WithName("listResources").WithSummary("List all resources. Without quorum, returns the last known list.");
         resources.MapPost("", (HttpContext http, NewResource resource, CancellationToken stop) =>
                 client(http).AddResourceAsync(resource, stop))
             .WithName("addResource").WithSummary("Make a guest highly available.");
         resources.MapGet("/{id}", (HttpContext http, string id, CancellationToken stop) =>
                 client(http).GetResourceAsync(id, stop))
-            .WithName("getResource").WithSummary("What is set for a resource, and where it stands.");
+            .WithName("getResource").WithSummary("Get a resource's configuration and status.");
         resources.MapPatch("/{id}", (HttpContext http, string id, long? digest) => Change(http, client(http), id, digest))
             .Accepts<Guest>("application/merge-patch+json", "application/json")
-            .WithName("changeResource").WithSummary("Change what a guest is. What the body does not name stays as it is; null takes a value away (JSON merge patch).");
+            .WithName("changeResource")
+            .WithSummary("Update a guest with a JSON merge patch: omitted values are kept, null removes a value.");
         resources.MapDelete("/{id}", (HttpContext http, string id, bool? purge, CancellationToken stop) =>
                 client(http).RemoveResourceAsync(id, purge == true, stop))
-            .WithName("removeResource").WithSummary("Take a resource out of HA's care; a guest that runs goes on. With purge, rules and resources that name it are rid of it, too.");
+            .WithName("removeResource")
+            .WithSummary(
+                "Stop managing a resource. A running guest keeps running. "
+                + "With purge, also remove references to it from rules and other resources.");
         resources.MapPut("/{id}/state", (HttpContext http, string id, StateChange change, CancellationToken stop) =>
                 client(http).SetStateAsync(id, change, stop))
-            .WithName("setResourceState").WithSummary("Start or stop a guest, or have HA leave it alone.");
+            .WithName("setResourceState").WithSummary("Start, stop, disable or ignore a guest.");
         resources.MapPost("/{id}/migrate", (HttpContext http, string id, Move move, CancellationToken stop) =>
                 client(http).MigrateAsync(id, move, stop))
-            .WithName("migrateResource").WithSummary("Move a running guest to another node.");
+            .WithName("migrateResource").WithSummary("Migrate a running guest to another node.");
         resources.MapPost("/{id}/relocate", (HttpContext http, string id, Move move, CancellationToken stop) =>
                 client(http).RelocateAsync(id, move, stop))
             .WithName("relocateResource").WithSummary("Stop a guest, and start it on another node.");
         resources.MapPost("/{id}/clear", (HttpContext http, string id, CancellationToken stop) =>
                 client(http).ClearAsync(id, stop))
-            .WithName("clearResource").WithSummary("End the error of a resource.");
+            .WithName("clearResource").WithSummary("Clear a resource's error state.");
         resources.MapPost("/{id}/thaw", (HttpContext http, string id) => gateway.Give(http, new Thaw(ResourceId.Parse(id))))
-            .WithName("thawResource").WithSummary("Have a frozen resource run again without its node.");
+            .WithName("thawResource").WithSummary("Recover a frozen resource without waiting for its node.");
         resources.MapGet("/{id}/explain", (HttpContext http, string id, CancellationToken stop) =>
                 client(http).ExplainAsync(id, stop))
-            .WithName("explainResource").WithSummary("Why a resource runs where it does, or nowhere: every node with its reason.");
+            .WithName("explainResource").WithSummary("Explain a resource's placement, with a reason for each node.");
         api.MapGet("/v1/found", (HttpContext http, CancellationToken stop) => client(http).GetFoundAsync(stop))
-            .WithTags("resources").WithName("listFound").WithSummary("Guests that run on the nodes and that HA does not care for.");
+            .WithTags("resources").WithName("listFound").WithSummary("List the unmanaged guests on all nodes.");
         api.MapGet("/v1/plan", (HttpContext http, [FromQuery] string[] fail, CancellationToken stop) =>
                 client(http).PlanAsync(fail, stop))
-            .WithTags("resources").WithName("plan").WithSummary("What would move where if these nodes failed now, and what would not fit. Changes nothing.");
+            .WithTags("resources").WithName("plan")
+            .WithSummary("Preview the failover of the given nodes, including what would not fit. Changes nothing.");
         MapRules(api, client);
     }
 
@@ -65,29 +70,31 @@ internal static class ResourceEndpoints
     {
         var groups = api.MapGroup("/v1/groups").WithTags("rules");
         groups.MapGet("", (HttpContext http, CancellationToken stop) => client(http).GetGroupsAsync(stop))
-            .WithName("listGroups").WithSummary("All groups of nodes, by name.");
+            .WithName("listGroups").WithSummary("List the node groups by name.");
         groups.MapPut("/{name}", (HttpContext http, string name, Group group, bool? allowOffline, CancellationToken stop) =>
                 client(http).PutGroupAsync(name, group, allowOffline == true, stop))
-            .WithName("putGroup").WithSummary("Make or replace a group. One none of whose nodes is online is taken with allowOffline only.");
+            .WithName("putGroup")
+            .WithSummary("Create or replace a group. Requires allowOffline if none of its nodes is online.");
         groups.MapDelete("/{name}", (HttpContext http, string name, CancellationToken stop) =>
                 client(http).RemoveGroupAsync(name, stop))
-            .WithName("removeGroup").WithSummary("Remove a group that no resource is in.");
+            .WithName("removeGroup").WithSummary("Remove an unused group.");
 
         var rules = api.MapGroup("/v1/affinity").WithTags("rules");
         rules.MapGet("", (HttpContext http, CancellationToken stop) => client(http).GetAffinityAsync(stop))
-            .WithName("listAffinity").WithSummary("All rules for resources that run together or apart, by name.");
+            .WithName("listAffinity").WithSummary("List the affinity rules by name.");
         rules.MapPut("/{name}", (HttpContext http, string name, Affinity rule, CancellationToken stop) =>
                 client(http).PutAffinityAsync(name, rule, stop))
-            .WithName("putAffinity").WithSummary("Make a rule. One of the same name that says something else is not replaced.");
+            .WithName("putAffinity")
+            .WithSummary("Create an affinity rule. Does not replace a different rule with the same name.");
         rules.MapDelete("/{name}", (HttpContext http, string name, CancellationToken stop) =>
                 client(http).RemoveAffinityAsync(name, stop))
-            .WithName("removeAffinity").WithSummary("Remove a rule.");
+            .WithName("removeAffinity").WithSummary("Remove an affinity rule.");
     }
 
     private static async Task<Committed> Change(HttpContext http, NodeClient client, string id, long? digest)
     {
         var change = await http.Request.ReadFromJsonAsync<JsonObject>(ApiJson.Options, http.RequestAborted).ConfigureAwait(false)
-            ?? throw new FormatException("the body is null; expected an object with what is to be changed");
+            ?? throw new FormatException("the body is null; expected an object with the changes");
         return await client.EditResourceAsync(id, guest => Patched(guest, change), digest, http.RequestAborted)
             .ConfigureAwait(false);
     }

@@ -42,7 +42,7 @@ internal sealed class Passwords(string file, TimeProvider time, Action<string> w
             if (!PasswordHash.Fits(user?.Hash ?? PasswordHash.OfNobody, password) || user is null)
             {
                 _rateLimit.Failed(from);
-                throw new RefusedException(StatusCodes.Status401Unauthorized, "nobody has that name and password here");
+                throw new RefusedException(StatusCodes.Status401Unauthorized, "wrong user name or password");
             }
         }
         finally
@@ -58,7 +58,8 @@ internal sealed class Passwords(string file, TimeProvider time, Action<string> w
     public void Dispose() => _one.Dispose();
 
     private static RefusedException Later(TimeSpan pause) => new(
-        StatusCodes.Status429TooManyRequests, FormattableString.Invariant($"sign-ins from there have failed; try again in {Math.Ceiling(pause.TotalSeconds)} s"));
+        StatusCodes.Status429TooManyRequests,
+        FormattableString.Invariant($"too many failed sign-ins; try again in {Math.Ceiling(pause.TotalSeconds)} s"));
 
     private User? Find(string name)
     {
@@ -69,7 +70,7 @@ internal sealed class Passwords(string file, TimeProvider time, Action<string> w
         catch (Exception e) when (e is InvalidOperationException or IOException or UnauthorizedAccessException)
         {
             // Whoever asks is a stranger yet.
-            warn($"akkaha.api.users: nobody can sign in with a password: {e.Message}");
+            warn($"akkaha.api.users: password sign-in is unavailable: {e.Message}");
             return null;
         }
     }

@@ -11,9 +11,10 @@ internal static class CommandGroups
         ("Monitor", ["status", "events", "explain", "plan", "storage"]),
         ("Manage guests", ["add", "set", "remove", "resource", "migrate", "relocate", "console", "import"]),
         ("Place guests", ["prefer", "group", "affinity", "rebalance"]),
-        ("Maintain nodes", ["maintenance", "rolling", "rebalance", "node", "shutdown-policy", "disarm", "arm"]),
+        ("Maintain nodes", ["maintenance", "rolling", "node", "shutdown-policy", "disarm", "arm"]),
         ("Recover", ["clear", "thaw", "fence", "quorum", "voter", "cluster", "state"]),
         ("Test failover", ["drill", "lab", "simulate"]),
+        ("Shell", ["shell", "completion"]),
     ];
 
     public static IEnumerable<IGrouping<string, Command>> Of(Command root) =>

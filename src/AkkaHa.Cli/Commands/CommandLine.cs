@@ -46,7 +46,10 @@ internal static class CommandLine
     /// <param name="runNode">The node's daemon.</param>
     public static RootCommand Root(Func<FileInfo, CancellationToken, Task<int>> runNode)
     {
-        var root = new RootCommand("AkkaHa keeps virtual machines running when nodes die, and never lets one run twice. The commands of Proxmox's ha-manager and pvecm work, too. Every node has a web page: https://NODE:4480/")
+        var root = new RootCommand(
+            "AkkaHa restarts virtual machines when nodes fail, and never runs one twice.\n"
+            + "It also accepts Proxmox's ha-manager and pvecm commands.\n"
+            + "Every node serves a web page: https://NODE:4480/")
         {
             SetupCommand.Create(NodeCommand.Check),
             NodeCommand.Create(runNode),

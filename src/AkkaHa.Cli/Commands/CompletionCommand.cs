@@ -7,7 +7,7 @@ namespace AkkaHa.Cli.Commands;
 internal static class CompletionCommand
 {
     private const string Bash = """
-        # akkaha: completion for bash. Put it into /etc/bash_completion.d/akkaha, or type: source <(akkaha completion bash)
+        # akkaha: completion for bash. Save as /etc/bash_completion.d/akkaha, or run: source <(akkaha completion bash)
         _akkaha() {
             local IFS=$'\n' line=${COMP_LINE:0:COMP_POINT}
             COMPREPLY=($(compgen -W "$(akkaha "[suggest:${#line}]" "$line" 2>/dev/null)" -- "${COMP_WORDS[COMP_CWORD]}"))
@@ -17,7 +17,7 @@ internal static class CompletionCommand
 
     private const string Zsh = """
         #compdef akkaha
-        # akkaha: completion for zsh. Put it into a folder of $fpath as _akkaha, or type: source <(akkaha completion zsh)
+        # akkaha: completion for zsh. Save as _akkaha in $fpath, or run: source <(akkaha completion zsh)
         _akkaha() {
             local line="${LBUFFER}"
             compadd -- ${(f)"$(akkaha "[suggest:${#line}]" "$line" 2>/dev/null)"}
@@ -29,7 +29,7 @@ internal static class CompletionCommand
     {
         var shell = new Argument<string>("shell") { Description = "bash or zsh." };
         shell.AcceptOnlyFromAmong("bash", "zsh");
-        var command = new Command("completion", "Write the completion of commands and options for a shell.") { shell };
+        var command = new Command("completion", "Print a shell completion script.") { shell };
         command.SetAction(async (parsed, _) =>
         {
             await Console.Out.WriteLineAsync(parsed.GetValue(shell) == "bash" ? Bash : Zsh).ConfigureAwait(false);

@@ -16,7 +16,7 @@ internal static class DotNetProgram
     public static int Become(string[] args)
     {
         var problem = ProcessImage.Replace(File, args, Variables());
-        Console.Error.WriteLine($"{File}, the .NET part of AkkaHa, cannot be started: {problem}. Install AkkaHa anew, with all its files.");
+        Console.Error.WriteLine($"Cannot start {File}, the .NET part of AkkaHa: {problem}. Reinstall AkkaHa.");
         return ExitCodes.Failed;
     }
 

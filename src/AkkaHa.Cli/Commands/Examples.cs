@@ -23,30 +23,34 @@ internal static class Examples
 
     public static ImmutableList<Example> All { get; } =
     [
-        new("see what is wrong", "akkaha status"),
+        new("check the cluster", "akkaha status"),
         new("see why a guest is down", "akkaha explain vm:100") { AlsoAt = ["add", "clear", "set", "resource"] },
-        new("try it again after that", "akkaha clear vm:100") { IsEveryday = false, AlsoAt = ["explain"] },
-        new("read what happened at night", "akkaha events --since 22:00"),
-        new("the same of one guest", "akkaha events vm:100 --since 1d") { IsEveryday = false },
+        new("retry a failed guest", "akkaha clear vm:100") { IsEveryday = false, AlsoAt = ["explain"] },
+        new("show last night's events", "akkaha events --since 22:00"),
+        new("show one guest's events", "akkaha events vm:100 --since 1d") { IsEveryday = false },
         new("add a guest", "akkaha add vm:100 --disk nfs:web.raw") { AlsoAt = ["resource"] },
-        new("see what runs without HA", "akkaha add") { IsEveryday = false },
-        new("take that over as it runs", "akkaha add web01") { IsEveryday = false },
+        new("list unmanaged guests", "akkaha add") { IsEveryday = false },
+        new("add an existing guest", "akkaha add web01") { IsEveryday = false },
         new("stop a guest", "akkaha set vm:100 --state stopped"),
         new("start a guest", "akkaha set vm:100 --state started") { IsEveryday = false },
-        new("move a guest", "akkaha migrate vm:100 pve2 --wait") { AlsoAt = ["relocate"] },
-        new("let a guest prefer a node", "akkaha prefer vm:100 pve2") { AlsoAt = ["set", "group", "group add"] },
-        new("make a group of nodes", "akkaha group add fast pve1=1 pve2=2") { IsEveryday = false, AlsoAt = ["set"] },
-        new("and put a guest into it", "akkaha set vm:100 --group fast") { IsEveryday = false, AlsoAt = ["group", "group add"] },
+        new("migrate a guest", "akkaha migrate vm:100 pve2 --wait") { AlsoAt = ["relocate"] },
+        new("set a preferred node", "akkaha prefer vm:100 pve2") { AlsoAt = ["set", "group", "group add"] },
+        new("create a node group", "akkaha group add fast pve1=1 pve2=2") { IsEveryday = false, AlsoAt = ["set"] },
+        new("assign a guest to a group", "akkaha set vm:100 --group fast")
+        {
+            IsEveryday = false,
+            AlsoAt = ["group", "group add"],
+        },
         new("keep two guests apart", "akkaha affinity add web apart vm:100 vm:101"),
-        new("empty a node for work on it", "akkaha maintenance pve1 --enable") { AlsoAt = ["node", "node leave"] },
-        new("and have its guests back", "akkaha maintenance pve1 --disable") { AlsoAt = ["node"] },
-        new("patch and reboot all nodes in turn", "akkaha rolling start --run upgrade --reboot"),
+        new("drain a node", "akkaha maintenance pve1 --enable") { AlsoAt = ["node", "node leave"] },
+        new("end its maintenance", "akkaha maintenance pve1 --disable") { AlsoAt = ["node"] },
+        new("patch and reboot all nodes", "akkaha rolling start --run upgrade --reboot"),
         new("test the fence devices", "akkaha fence test") { AlsoAt = ["drill"] },
-        new("say that a dead node is off", "akkaha fence confirm pve3 --i-know-it-is-off") { IsEveryday = false },
+        new("confirm that a node is off", "akkaha fence confirm pve3 --i-know-it-is-off") { IsEveryday = false },
         new("replace a broken node", "akkaha node replace pve3") { AlsoAt = ["quorum", "voter", "fence", "cluster", "setup"] },
-        new("change a setting on all nodes", "akkaha config edit") { IsEveryday = false },
+        new("change a cluster setting", "akkaha config edit") { IsEveryday = false },
         new("change the BMC password", "akkaha config apply --secret power-switches=FILE") { IsEveryday = false },
-        new("let a colleague only look", "akkaha api user anna --role viewer --file") { AlsoAt = ["certificate"] },
+        new("add a read-only user", "akkaha api user anna --role viewer --file") { AlsoAt = ["certificate"] },
         new("back up the state", "akkaha state backup /backup/"),
     ];
 
@@ -76,7 +80,7 @@ internal static class Examples
             var examples = Of(path).ToList();
             if (examples.Count == 0)
                 return 0;
-            output.WriteLine("To do this, type:");
+            output.WriteLine("Examples:");
             var width = examples.Max(example => example.What.Length);
             foreach (var example in examples)
                 output.WriteLine($"{Indent}{example.What.PadRight(width)}{Indent}{example.Line}");

@@ -10,7 +10,7 @@ internal static class JsonOption
 {
     private static readonly JsonSerializerOptions _indented = new(ApiJson.Options) { WriteIndented = true };
 
-    public static Option<bool> Create() => new("--json") { Description = "JSON instead of a table, as the API answers." };
+    public static Option<bool> Create() => new("--json") { Description = "Print JSON in the API's format." };
 
     public static Task Write<T>(T value) => Console.Out.WriteLineAsync(Text(value));
 

@@ -23,12 +23,14 @@ internal static class ManualPageCommand
         var page = new StringBuilder()
             .Append(".TH AKKAHA 1\n.SH NAME\nakkaha \\- keep virtual machines running when nodes die\n")
             .Append(".SH SYNOPSIS\n.B akkaha\n.I command\n[options]\n.SH DESCRIPTION\n").Append(Text(root.Description)).Append('\n')
-            .Append("Commands speak to the daemon of this host, or to the node that \\-\\-node, \\-\\-config or the variable AKKAHA_NODE names.\n")
+            .Append(
+                "Commands connect to the local daemon, or to the node given by \\-\\-node, "
+                + "\\-\\-config or the variable AKKAHA_NODE.\n")
             .Append(".SH COMMANDS\n");
         foreach (var command in root.Subcommands.Where(c => !c.Hidden))
             Add(page, command, "");
         return page
-            .Append(".SH EXIT STATUS\n0 done; 1 tried and failed; 2 wrong input, and nothing was changed.\n")
+            .Append(".SH EXIT STATUS\n0 success; 1 failure; 2 invalid input, nothing was changed.\n")
             .Append(".SH FILES\n/etc/akkaha/node.conf, /run/akkaha/api.sock, /var/lib/akkaha\n")
             .ToString();
     }

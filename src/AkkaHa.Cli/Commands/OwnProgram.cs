@@ -11,10 +11,14 @@ namespace AkkaHa.Cli.Commands;
 /// <param name="Description">For the list of commands.</param>
 internal sealed record OwnProgram(string Name, string Program, string Description)
 {
-    public static OwnProgram Lab { get; } = new("lab", "lab/AkkaHa.Lab", "A real cluster on this machine: processes, TCP, VMs and fence devices.");
+    public static OwnProgram Lab { get; } = new(
+        "lab", "lab/AkkaHa.Lab",
+        "Run a test cluster on this machine. It uses real processes, TCP, VMs and fence devices.");
 
     public static OwnProgram Simulation { get; } =
-        new("simulate", "simulation/AkkaHa.Simulation", "Run whole clusters in virtual time under seeded faults and check the safety rules after every event.");
+        new(
+            "simulate", "simulation/AkkaHa.Simulation",
+            "Simulate clusters under seeded faults in virtual time. Checks the safety rules after every event.");
 
     private string File => Path.Combine(AppContext.BaseDirectory, Program);
 

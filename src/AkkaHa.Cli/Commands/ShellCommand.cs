@@ -34,15 +34,18 @@ internal static class ShellCommand
         _akkaha_events &
         trap "kill -- -$! 2>/dev/null" EXIT
         disown
-        echo "The commands of akkaha without its name: status, explain vm:100. 'help' lists them, Tab completes, 'exit' ends."
+        echo "Enter commands without 'akkaha', such as: status. 'help' lists them, Tab completes, 'exit' quits."
         """;
 
     /// <param name="root">All commands.</param>
     public static Command Create(Command root)
     {
-        var node = new Option<string?>("--node") { Description = "The node to speak to, as every command takes it." };
-        var config = new Option<FileInfo?>("--config") { Description = "A node's HOCON file: speak to that node." };
-        var command = new Command("shell", "A prompt for these commands, with history and completion; what happens in the cluster shows above it.") { node, config };
+        var node = new Option<string?>("--node") { Description = "The node to connect to: HOST:PORT or a name." };
+        var config = new Option<FileInfo?>("--config")
+        {
+            Description = "Connect to the node that this configuration file describes.",
+        };
+        var command = new Command("shell", "Open a prompt with history, completion and live events.") { node, config };
         command.SetAction((parsed, _) => CommandRunner.Run(() => Task.FromResult(Become(
             root, [.. Given(node.Name, parsed.GetValue(node)), .. Given(config.Name, parsed.GetValue(config)?.FullName)]))));
         return command;
@@ -63,7 +66,7 @@ internal static class ShellCommand
     private static int Become(Command root, IReadOnlyList<string> options)
     {
         if (Console.IsInputRedirected)
-            throw new FormatException("The shell is for people at a terminal; scripts call each command by itself.");
+            throw new FormatException("The shell requires a terminal. In scripts, run each command directly.");
         var bash = ToolPath.Require(Shell);
         var file = Path.GetTempFileName();
         File.WriteAllText(file, Script(root, Environment.ProcessPath!, options));

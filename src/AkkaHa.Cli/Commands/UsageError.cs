@@ -58,7 +58,7 @@ internal static class UsageError
         var problem = parsed.UnmatchedTokens.Count > 0 ? Unknown(parsed.UnmatchedTokens, parsed.Tokens.FirstOrDefault()?.Value == parsed.UnmatchedTokens[0], command, program)
             : Examples.Of(path).FirstOrDefault() is { } example ? $"{parsed.Errors[0].Message.TrimEnd('.')}. For example: {example.Line}"
             : parsed.Errors[0].Message;
-        return $"{problem}{Environment.NewLine}'{program} --help' tells what can follow.";
+        return $"{problem}{Environment.NewLine}Run '{program} --help' for usage.";
     }
 
     /// <summary>A command's name after those above it; empty for the program itself.</summary>
@@ -70,13 +70,24 @@ internal static class UsageError
         var root = Ancestors(command).Last();
         // A word that no command has may stand before one that a command has: 'akkaha user add anna'.
         if ((command == root || isFirst) && _otherWords.TryGetValue(word, out var here))
-            return $"akkaha does not know '{word}'; type: akkaha {string.Format(null, here.Line, [.. here.Example.Split(' ').Select((example, i) => words.Count <= i + 1 ? example : example.StartsWith("vm:", StringComparison.Ordinal) ? ProxmoxWords.Resource(words[i + 1]) : words[i + 1])])}";
+        {
+            var arguments = here.Example.Split(' ').Select((example, i) => words.Count <= i + 1 ? example
+                : example.StartsWith("vm:", StringComparison.Ordinal) ? ProxmoxWords.Resource(words[i + 1])
+                : words[i + 1]);
+            return $"akkaha does not recognize '{word}'; run: akkaha {string.Format(null, here.Line, [.. arguments])}";
+        }
+
         if (command != root && root.Subcommands.FirstOrDefault(c => !c.Hidden && c.Name == word) is { } elsewhere)
-            return $"{program} does not know '{word}'; type: akkaha {elsewhere.Name}{string.Concat(words.Skip(1).Select(w => $" {w}"))}";
+        {
+            return $"{program} does not recognize '{word}'; run: "
+                + $"akkaha {elsewhere.Name}{string.Concat(words.Skip(1).Select(w => $" {w}"))}";
+        }
         var options = Ancestors(command).SelectMany(c => c.Options).Where(o => !o.Hidden).Select(o => o.Name).ToList();
         var known = word.StartsWith('-') ? options : command.Subcommands.Where(c => !c.Hidden).Select(c => c.Name);
         var meant = Spelling.Nearest(word, known) ?? options.Find(option => option == "--" + word);
-        return meant is null ? $"{program} does not know '{word}'." : $"{program} does not know '{word}'; did you mean {meant}?";
+        return meant is null
+            ? $"{program} does not recognize '{word}'."
+            : $"{program} does not recognize '{word}'; did you mean {meant}?";
     }
 
     private static IEnumerable<Command> Ancestors(Command command)

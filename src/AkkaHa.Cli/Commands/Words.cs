@@ -11,12 +11,12 @@ internal static class Words
     public static RequestedState Requested(string text) =>
         Enum.TryParse<RequestedState>(text, ignoreCase: true, out var requested) && !char.IsAsciiDigit(text[0])
             ? requested
-            : throw new FormatException($"'{text}' is no requested state: expected started, stopped, disabled or ignored.");
+            : throw new FormatException($"Invalid state '{text}': expected started, stopped, disabled or ignored.");
 
     public static DiskDefinition Disk(string text) =>
         text.Split(':', 2) is [{ Length: > 0 } storage, { Length: > 0 } path]
             ? new DiskDefinition(storage, path) { Format = DiskDefinition.FormatOfName(path) }
-            : throw new FormatException($"'{text}' is no disk: expected STORAGE:PATH.");
+            : throw new FormatException($"Invalid disk '{text}': expected STORAGE:PATH.");
 
     /// <summary>A guest by its id or its name; a number alone is a VM's id.</summary>
     public static ResourceId Resource(string text)
@@ -43,8 +43,13 @@ internal static class Words
         if (NodeName.IsValid(parts[0]) && (parts.Length == 1 || int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out priority)))
             return new(Node(parts[0]), priority);
         // There the highest is preferred, so nobody can tell what is meant.
-        var proxmox = text.Contains(':', StringComparison.Ordinal) ? " NODE:PRIORITY is Proxmox's way, where the highest is preferred: 'akkaha groupadd NAME --nodes pve1:2,pve2:1' takes it." : "";
-        throw new FormatException($"'{text}' is no node of a group: expected NODE or NODE=PRIORITY, such as pve1=1 pve2=2, where the lowest number is preferred.{proxmox}");
+        var proxmox = text.Contains(':', StringComparison.Ordinal)
+            ? " For Proxmox's NODE:PRIORITY syntax, where the highest is preferred, "
+                + "use 'akkaha groupadd NAME --nodes pve1:2,pve2:1'."
+            : "";
+        throw new FormatException(
+            $"Invalid group member '{text}': expected NODE or NODE=PRIORITY, such as pve1=1 pve2=2, "
+            + $"where the lowest number is preferred.{proxmox}");
     }
 
     public static bool OnOff(string text, string option) => OptionValues.OnOff(text, option);

@@ -26,18 +26,19 @@ internal static class ProxmoxCard
         var value = ProxmoxValue.Parse(text);
         var number = int.Parse(key.AsSpan("net".Length), CultureInfo.InvariantCulture);
         var model = value.Option("model") ?? _models.FirstOrDefault(m => value.Options.ContainsKey(m) || value.Main == m)
-            ?? throw new FormatException($"{id}: its card {key} is '{text}', which names no model; expected one of {string.Join(", ", _models)}.");
+            ?? throw new FormatException(
+                $"{id}: NIC {key} ('{text}') has no model; expected one of {string.Join(", ", _models)}.");
         var bridge = value.Option("bridge") ?? NicDefinition.UserNetwork;
         if (value.Option("tag") is { } tag)
         {
-            notes.Add($"{key}: VLAN {tag} is expected as the bridge {bridge}v{tag} on every node.");
+            notes.Add($"{key}: VLAN {tag} requires the bridge {bridge}v{tag} on every node.");
             bridge += $"v{tag}";
         }
 
         if (value.Has("firewall"))
-            notes.Add($"{key}: its firewall is not taken over.");
+            notes.Add($"{key}: its firewall is not imported.");
         foreach (var name in new[] { "rate", "trunks", "queues" }.Where(name => value.Option(name) is not null))
-            notes.Add($"{key}: {name}={value.Option(name)} is not taken over; the bridge {bridge} has to see to it.");
+            notes.Add($"{key}: {name}={value.Option(name)} is not imported; configure it on the bridge {bridge}.");
         return new NicDefinition(bridge, value.Option(model) ?? value.Option("macaddr") ?? GuestReader.MacOf(id, number))
         {
             Model = model == "virtio" ? "virtio-net-pci" : model,

@@ -53,7 +53,7 @@ internal sealed partial class ProxmoxDisks(ResourceId id, ImmutableSortedDiction
     {
         var value = ProxmoxValue.Parse(text);
         if (value.Option("cache") is { } cache and not ("none" or "directsync"))
-            notes.Add($"{key}: cache={cache} would lose writes with the node; it becomes none.");
+            notes.Add($"{key}: cache={cache} would lose writes if the node fails; changed to none.");
         return Volume(key, value) with
         {
             Bus = Bus(key) switch { "virtio" => DiskBus.Virtio, "scsi" => DiskBus.Scsi, "sata" => DiskBus.Sata, _ => DiskBus.Ide },
@@ -67,13 +67,24 @@ internal sealed partial class ProxmoxDisks(ResourceId id, ImmutableSortedDiction
     {
         var text = value.Main.Length > 0 ? value.Main : value.Option("file") ?? value.Option("volume") ?? "";
         if (text.StartsWith('/') || text.Split(':', 2) is not [{ Length: > 0 } name, { Length: > 0 } volume])
-            throw new FormatException($"{id} cannot be highly available: its disk {key} is '{text}', which lies on no storage that other nodes know.");
+        {
+            throw new FormatException(
+                $"{id} cannot be highly available: its disk {key} ('{text}') is not on shared storage.");
+        }
         if (!storages.TryGetValue(name, out var storage))
-            throw new FormatException($"{id}: the storage '{name}' of its disk {key} is not in the storages' file ({string.Join(", ", storages.Keys)}).");
+        {
+            throw new FormatException(
+                $"{id}: the storage '{name}' of its disk {key} is not in the storage configuration "
+                + $"({string.Join(", ", storages.Keys)}).");
+        }
         if (!storage.IsShared)
-            throw new FormatException($"{id} cannot be highly available: its disk {key} lies on '{name}' of type {storage.Type}, which no other node can reach. Move the disk to shared storage first ('qm move-disk').");
+        {
+            throw new FormatException(
+                $"{id} cannot be highly available: its disk {key} is on '{name}' of type {storage.Type}, "
+                + "which no other node can reach. Move the disk to shared storage first ('qm move-disk').");
+        }
         if (storage.Keyring is { } keyring)
-            notes.Add($"{key}: the key of the Ceph cluster is expected as {keyring} on every node.");
+            notes.Add($"{key}: every node needs the Ceph keyring {keyring}.");
         return new DiskDefinition(name, storage.PathOf(volume)) { Format = storage.FormatOf(volume) };
     }
 

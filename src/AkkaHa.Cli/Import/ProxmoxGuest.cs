@@ -58,9 +58,9 @@ internal static class ProxmoxGuest
         var disks = new ProxmoxDisks(id, storages, notes);
         var names = ProxmoxDisks.Ordered(keys, bootOrder).ToList();
         if (names.Count == 0)
-            throw new FormatException($"{id} has no disk in that file; a resource needs one at least.");
+            throw new FormatException($"{id} has no disk in that file; at least one is required.");
         foreach (var key in keys.Keys.Where(key => ProxmoxDisks.IsDrive(key) && ProxmoxDisks.IsCd(keys[key])))
-            notes.Add($"{key}: the CD-ROM drive is not taken over.");
+            notes.Add($"{key}: the CD-ROM drive is not imported.");
         var ours = ha?.Of(id) ?? HaSettings.None;
         var definition = new ResourceDefinition(
             id, Uuid(keys) ?? newUuid, keys.GetValueOrDefault("name") ?? "", Memory(keys), Number(keys, "vcpus", Number(keys, "cores", 1) * Number(keys, "sockets", 1)),
@@ -133,7 +133,9 @@ internal static class ProxmoxGuest
         {
             ImmutableList<string> arguments = [.. ProxmoxHardware.Arguments(keys), .. ShellWords.Split(keys.GetValueOrDefault("args") ?? "")];
             return QemuArguments.Refusal(arguments) is { } refusal
-                ? throw new FormatException($"{refusal} Take it out there ('qm set {id.Number} --args …'), or import the guest without any: --without args.")
+                ? throw new FormatException(
+                    $"{refusal} Remove it in Proxmox ('qm set {id.Number} --args …'), "
+                    + "or skip all arguments: --without args.")
                 : arguments;
         }
         catch (FormatException e)
@@ -146,7 +148,10 @@ internal static class ProxmoxGuest
     {
         var cloudInit = keys.Keys.Where(key => _cloudInit.Contains(key) || ProxmoxDisks.Bus(key) == "ipconfig").ToList();
         if (cloudInit.Count > 0)
-            yield return $"{string.Join(", ", cloudInit)}: cloud-init is told nothing any more; the guest keeps what it was set to at its last start.";
+        {
+            yield return $"{string.Join(", ", cloudInit)}: cloud-init settings are not imported; "
+                + "the guest keeps those of its last start.";
+        }
         foreach (var (key, value) in keys)
         {
             if (key == "startup" && !value.Contains("up=", StringComparison.Ordinal) && !value.Contains("down=", StringComparison.Ordinal))
@@ -155,12 +160,15 @@ internal static class ProxmoxGuest
                 continue;
             yield return ProxmoxDisks.Bus(key) switch
             {
-                "agent" when !value.StartsWith('0') => $"{key}: {value} is not taken over; 'akkaha resource set ID --health guest-agent' has the guest asked whether it is well.",
-                "unused" => $"{key}: {value} is plugged into nothing; it stays where it is.",
-                "startup" => $"{key}: {value}: its order is kept; 'akkaha resource set ID --start-delay' and '--after' are for the rest.",
-                "parent" => $"{key}: {value} is a snapshot, which stays in the guest's disks; nothing here goes back to it.",
-                "serial" => $"{key}: what the guest writes to its first serial port is in the log of its node.",
-                _ => $"{key}: {value} is not taken over.",
+                "agent" when !value.StartsWith('0') => $"{key}: {value} is not imported; for a health check, "
+                    + "run 'akkaha resource set ID --health guest-agent'.",
+                "unused" => $"{key}: {value} is not attached, and is left in place.",
+                "startup" => $"{key}: {value}: only the order is imported; "
+                    + "see 'akkaha resource set ID --start-delay' and '--after'.",
+                "parent" =>
+                    $"{key}: the snapshot {value} stays in the guest's disks, but AkkaHa cannot roll back to it.",
+                "serial" => $"{key}: the output of the first serial port is logged on the guest's node.",
+                _ => $"{key}: {value} is not imported.",
             };
         }
     }

@@ -46,8 +46,9 @@ internal sealed class ProxmoxHa(ImmutableList<ProxmoxSection> resources, Immutab
 
     /// <summary>Why a guest is not to be taken yet; null where Proxmox's HA leaves it alone.</summary>
     public string? Obstacle(ResourceId id) => ResourceOf(id) is { } managed && managed.Property("state") != LeftAlone
-        ? $"{id} is still managed by Proxmox's own HA (ha/resources.cfg): two would start it after a failure. Type 'ha-manager set {id} --state ignored' there, shut the guest down, and import it again; "
-            + $"its group and rules come over. Once it runs here, 'ha-manager remove {id}' ends the matter."
+        ? $"{id} is still managed by Proxmox HA (ha/resources.cfg), so both managers would start it after a failure. "
+            + $"Run 'ha-manager set {id} --state ignored', shut the guest down, and repeat the import, "
+            + $"which includes its group and rules. Once it runs under AkkaHa, run 'ha-manager remove {id}'."
         : null;
 
     /// <summary>What is said of a guest.</summary>

@@ -46,7 +46,9 @@ internal static partial class ProxmoxHardware
         var model = value.Option("cputype") ?? (value.Main.Length > 0 ? value.Main : "kvm64");
         if (model.StartsWith("custom-", StringComparison.Ordinal))
         {
-            notes.Add($"cpu: {model} is a model of that Proxmox cluster alone; the guest gets the one of this cluster ('akkaha resource set ID --cpu MODEL').");
+            notes.Add(
+                $"cpu: {model} is a custom Proxmox model; the guest gets this cluster's default. "
+                + "To change it: 'akkaha resource set ID --cpu MODEL'.");
             return null;
         }
 

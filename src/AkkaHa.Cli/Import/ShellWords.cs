@@ -30,7 +30,7 @@ internal static class ShellWords
         }
 
         if (quote != '\0')
-            throw new FormatException($"a quote ({quote}) has no end in: {line}");
+            throw new FormatException($"unterminated quote ({quote}) in: {line}");
         if (isWord)
             words.Add(Take());
         return words.ToImmutable();

@@ -30,7 +30,10 @@ internal sealed class FirstStart(string file, TimeProvider time)
         var isComplete = runs && await IsComplete(settings, stop).ConfigureAwait(false);
         await Akkaha(stop, "doctor", "--config", file).ConfigureAwait(false);
         var drill = Drill(settings);
-        if (isComplete && drill.Length > 0 && Terminal.CanAsk && Confirmed($"Try a failover now? A guest of 16 MiB starts, and loses its node's power: {drill[^1][^1]} is switched off, and on again. Nothing else is at stake.", false))
+        if (isComplete && drill.Length > 0 && Terminal.CanAsk && Confirmed(
+            $"Run a failover drill now? It starts a 16 MiB test guest, then powers {drill[^1][^1]} off and on again. "
+            + "No other guest is at risk.",
+            false))
         {
             foreach (var step in drill)
             {
@@ -68,7 +71,7 @@ internal sealed class FirstStart(string file, TimeProvider time)
 
         if (settings.Api.Socket is not { } socket)
             return false;
-        await Console.Out.WriteLineAsync("All nodes are there; the cluster forms.").ConfigureAwait(false);
+        await Console.Out.WriteLineAsync("All nodes are up; the cluster is forming.").ConfigureAwait(false);
         for (var began = time.GetTimestamp(); time.GetElapsedTime(began) < _forming; await Task.Delay(TimeSpan.FromSeconds(1), time, stop).ConfigureAwait(false))
         {
             try

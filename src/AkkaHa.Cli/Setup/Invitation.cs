@@ -27,15 +27,18 @@ internal sealed record Invitation(NodeName Node, string Address, IReadOnlyDictio
         {
             var json = JsonNode.Parse(text)?.AsObject() ?? throw new FormatException("It is empty.");
             if ((int?)json["invitation"] != Version)
-                throw new FormatException("Another version of AkkaHa has written it: install the same one on both nodes.");
+            {
+                throw new FormatException(
+                    "It was created by a different AkkaHa version. Install the same version on both nodes.");
+            }
             var files = json["files"]!.AsObject().ToDictionary(file => file.Key, file => Convert.FromBase64String((string)file.Value!));
             return files.Keys.FirstOrDefault(name => name.Contains("..", StringComparison.Ordinal) || Path.IsPathRooted(name)) is { } outside
-                ? throw new FormatException($"It would write {outside}, which is no part of the configuration.")
+                ? throw new FormatException($"It would write {outside}, which is outside the configuration.")
                 : new Invitation(new NodeName((string)json["node"]!), (string)json["address"]!, files);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or NullReferenceException or ArgumentException)
         {
-            throw new FormatException($"This is no invitation: {(text.Length == 0 ? "it is empty" : e.Message)}");
+            throw new FormatException($"Invalid invitation: {(text.Length == 0 ? "it is empty" : e.Message)}");
         }
     }
 }

@@ -51,7 +51,8 @@ internal sealed record SetupAnswers
     {
         var folders = Pairs(typed, option, "nfs=/mnt/vm").ToImmutableSortedDictionary(pair => pair.Key, pair => pair.Value, StringComparer.Ordinal);
         return folders.FirstOrDefault(folder => !Path.IsPathFullyQualified(folder.Value) && SetupStorages.CephSettings(folder.Value) is null) is { Key: { } wrong }
-            ? throw new FormatException($"{option}: '{folders[wrong]}' is no path from the root on; expected for example {wrong}=/mnt/vm.")
+            ? throw new FormatException(
+                $"{option}: '{folders[wrong]}' is not an absolute path; expected for example {wrong}=/mnt/vm.")
             : folders;
     }
 
@@ -59,11 +60,23 @@ internal sealed record SetupAnswers
     public IEnumerable<string> Doubts()
     {
         if (Nodes.Count < 3)
-            yield return string.Create(CultureInfo.InvariantCulture, $"A cluster needs three votes, and this one has {Nodes.Count}: when one node fails, nothing is started elsewhere. Add nodes, or a third that only votes: --arbiter NAME.");
+        {
+            yield return string.Create(
+                CultureInfo.InvariantCulture,
+                $"Failover needs three votes, and this cluster has {Nodes.Count}. "
+                + $"Add nodes, or a vote-only third node with --arbiter NAME.");
+        }
         if (!AcceptsSoftdog && Nodes.Keys.Where(node => node != Arbiter && !Bmcs.ContainsKey(node)).ToList() is { Count: > 0 } without)
-            yield return $"{string.Join(", ", without)} {(without.Count == 1 ? "has" : "have")} no fence device here. Without one or a hardware watchdog a person must say that a lost node is off, before its guests start elsewhere.";
+        {
+            yield return $"{string.Join(", ", without)} {(without.Count == 1 ? "has" : "have")} no fence device. "
+                + "Without one or a hardware watchdog, an operator must confirm that a lost node is off before its "
+                + "guests fail over.";
+        }
         if (Storages.IsEmpty && PlatformStorages.IsEmpty)
-            yield return "No shared storage is named: guests can only be started elsewhere if their disks lie on one.";
+        {
+            yield return "No shared storage is configured. "
+                + "Guests can fail over only if their disks are on shared storage.";
+        }
     }
 
     private static Dictionary<string, string> Pairs(IEnumerable<string> typed, string option, string example)
@@ -72,7 +85,10 @@ internal sealed record SetupAnswers
         foreach (var text in typed.SelectMany(t => t.Split([',', ';', ' ', '\t'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)))
         {
             if (text.Split('=', 2) is not [{ Length: > 0 } name, { Length: > 0 } value])
-                throw new FormatException($"{option}: '{text}' cannot be read; expected NAME=VALUE, for example {example}.");
+            {
+                throw new FormatException(
+                    $"{option}: invalid value '{text}'; expected NAME=VALUE, for example {example}.");
+            }
             if (!pairs.TryAdd(name, value))
                 throw new FormatException($"{option}: {name} is named twice.");
         }

@@ -21,9 +21,16 @@ internal static class SetupCommand
 
     public static Command Create(Func<FileInfo, Task<int>> check)
     {
-        var nodes = new Option<string[]>("--nodes") { Description = "Every node with its address: pve1=10.0.0.1,pve2=10.0.0.2,pve3=10.0.0.3.", AllowMultipleArgumentsPerToken = true };
-        var arbiter = new Option<string?>("--arbiter") { Description = "Which of them only votes, and runs no guests: the third vote of two hypervisors." };
-        var name = new Option<string?>("--name") { Description = "Which of them this host is. Default: its host name." };
+        var nodes = new Option<string[]>("--nodes")
+        {
+            Description = "All node names and addresses: pve1=10.0.0.1,pve2=10.0.0.2,pve3=10.0.0.3.",
+            AllowMultipleArgumentsPerToken = true,
+        };
+        var arbiter = new Option<string?>("--arbiter")
+        {
+            Description = "A node that votes but runs no guests, as the third vote for two hypervisors.",
+        };
+        var name = new Option<string?>("--name") { Description = "This host's node name. Default: its host name." };
         var hypervisor = new Option<string?>("--hypervisor")
         {
             Description = "qemu, libvirt or proxmox. Default: the one that runs on this host.",
@@ -33,20 +40,49 @@ internal static class SetupCommand
         {
             Description = "Fail over on softdog's timeout, as Proxmox does. A kernel that hangs in part can then run a guest twice.",
         };
-        var storages = new Option<string[]>("--storage") { Description = "A shared directory or Ceph pool, with a name for it: nfs=/mnt/vm, ceph=rbd:POOL:id=USER.", AllowMultipleArgumentsPerToken = true };
+        var storages = new Option<string[]>("--storage")
+        {
+            Description = "A name and a shared directory or Ceph pool: nfs=/mnt/vm, ceph=rbd:POOL:id=USER.",
+            AllowMultipleArgumentsPerToken = true,
+        };
         var switches = new Option<string[]>("--bmc") { Description = "The address of each node's BMC: pve1=10.0.1.1,pve2=10.0.1.2.", AllowMultipleArgumentsPerToken = true };
-        var user = new Option<string>("--bmc-user") { Description = "Who signs in to the BMCs.", DefaultValueFactory = _ => "fence" };
-        var password = new Option<FileInfo?>("--bmc-password-file") { Description = "A file with that user's password." };
-        var folder = new Option<DirectoryInfo>("--folder") { Description = "Where the configuration goes.", DefaultValueFactory = _ => new DirectoryInfo("/etc/akkaha") };
-        var join = new Option<string?>("--join") { Description = "Join the cluster of this node, also as an additional node: it is asked over ssh as root. '-' reads its invitation from standard input." };
-        var invite = new Option<string?>("--invite") { Description = "Write an invitation for this node, for 'akkaha setup --join -' there. It holds secrets." };
+        var user = new Option<string>("--bmc-user")
+        {
+            Description = "The BMC user name.",
+            DefaultValueFactory = _ => "fence",
+        };
+        var password = new Option<FileInfo?>("--bmc-password-file") { Description = "A file with the BMC password." };
+        var folder = new Option<DirectoryInfo>("--folder")
+        {
+            Description = "The configuration directory.",
+            DefaultValueFactory = _ => new DirectoryInfo("/etc/akkaha"),
+        };
+        var join = new Option<string?>("--join")
+        {
+            Description = "Join this node's cluster, over SSH as root. Also works for a node that is not listed yet. "
+                + "'-' reads an invitation from standard input.",
+        };
+        var invite = new Option<string?>("--invite")
+        {
+            Description =
+                "Print an invitation for this node, as input for 'akkaha setup --join -'. It contains secrets.",
+        };
         var address = new Option<string?>("--address")
         {
             Description = "The address of a node that the cluster does not list yet. Default with --join: the one that reaches that node.",
         };
-        var fqdn = new Option<string?>("--fqdn") { Description = "The node's full name, for its certificate. Default: that of this host." };
-        var start = new Option<bool?>("--start") { Description = "Start the daemon, now and at each boot, without asking; --start false leaves it.", Arity = ArgumentArity.ZeroOrOne };
-        var command = new Command("setup", "Write the first configuration of a cluster, or join one, and say what the cluster lacks. Asks for what is not given.")
+        var fqdn = new Option<string?>("--fqdn")
+        {
+            Description = "The node's fully qualified name, for its certificate. Default: this host's.",
+        };
+        var start = new Option<bool?>("--start")
+        {
+            Description = "Enable and start the daemon without prompting. '--start false' skips this.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        const string Description =
+            "Create a cluster, or join one. Prompts for missing values, and reports unmet requirements.";
+        var command = new Command("setup", Description)
         {
             nodes, arbiter, name, hypervisor, storages, switches, user, password, folder, join, invite, start, address, fqdn, softdog,
         };
@@ -57,7 +93,10 @@ internal static class SetupCommand
             if (parsed.GetValue(invite) is { } guest)
                 return await Invite(files, Request(guest)).ConfigureAwait(false);
             if (File.Exists(files.Node))
-                throw new InvalidOperationException($"{files.Node} is there already, and was not changed. Edit it, or remove it to begin anew.");
+            {
+                throw new InvalidOperationException(
+                    $"{files.Node} already exists and was not changed. Edit it, or remove it to start over.");
+            }
             var proxmox = new ProxmoxHost();
             var driver = parsed.GetValue(hypervisor)
                 ?? (proxmox.IsPresent ? DriverDefinition.Proxmox : LibvirtSetup.IsPresent ? "libvirt" : "qemu");
@@ -75,13 +114,17 @@ internal static class SetupCommand
 
             var answers = new SetupAnswers
             {
-                Nodes = SetupAnswers.Addresses(isProxmox ? parsed.GetValue(nodes) ?? [] : Given(parsed, nodes, "Every node with its address (pve1=10.0.0.1, pve2=10.0.0.2, pve3=10.0.0.3):"), nodes.Name),
+                Nodes = SetupAnswers.Addresses(
+                    isProxmox ? parsed.GetValue(nodes) ?? [] : Given(
+                        parsed, nodes, "Node names and addresses (pve1=10.0.0.1, pve2=10.0.0.2, pve3=10.0.0.3):"),
+                    nodes.Name),
                 Arbiter = parsed.GetValue(arbiter) is { } voter ? Commands.Words.Node(voter) : null,
                 Hypervisor = driver,
                 Storages = isProxmox
                     ? SetupAnswers.Folders(parsed.GetValue(storages) ?? [], storages.Name)
                     : await SetupStorages.Choose(parsed.GetValue(storages) ?? []).ConfigureAwait(false),
-                Bmcs = SetupAnswers.Addresses(Given(parsed, switches, "The BMC of each node (pve1=10.0.1.1, …), empty for none:"), switches.Name),
+                Bmcs = SetupAnswers.Addresses(
+                    Given(parsed, switches, "BMC addresses (pve1=10.0.1.1, …), empty for none:"), switches.Name),
                 PowerUser = parsed.GetValue(user)!,
                 AcceptsSoftdog = (isProxmox || parsed.GetValue(softdog)) && ProxmoxSetup.AcceptsSoftdog(parsed.GetValue(softdog)),
             };
@@ -92,7 +135,9 @@ internal static class SetupCommand
                 Console.WriteLine($"Storages from Proxmox: {string.Join(", ", answers.PlatformStorages.Keys.DefaultIfEmpty("none"))}");
             }
 
-            var secret = answers.Bmcs.IsEmpty ? null : parsed.GetValue(password) is { } file ? SecretFile.Read(file.FullName) : Secret($"Password of {answers.PowerUser} at the BMCs:", password.Name);
+            var secret = answers.Bmcs.IsEmpty ? null
+                : parsed.GetValue(password) is { } file ? SecretFile.Read(file.FullName)
+                : Secret($"BMC password for {answers.PowerUser}:", password.Name);
             var founder = Commands.Words.Node(own);
             await Found(files, answers, founder, secret, fullName).ConfigureAwait(false);
             return await End(parsed.GetValue(start), answers.Nodes.Keys.Where(n => n != founder).Select(n => $"on {n}:  akkaha setup --join {founder}"), stop).ConfigureAwait(false);
@@ -132,11 +177,21 @@ internal static class SetupCommand
     private static async Task Found(SetupFiles files, SetupAnswers answers, NodeName own, string? powerPassword, string? fqdn)
     {
         if (!answers.Nodes.TryGetValue(own, out var address))
-            throw new FormatException($"Which node is this host? {own} is not among {string.Join(", ", answers.Nodes.Keys)}. Give --name.");
+        {
+            throw new FormatException(
+                $"{own} is not one of the nodes {string.Join(", ", answers.Nodes.Keys)}. "
+                + "Specify this host's node name with --name.");
+        }
         if (answers.Arbiter is { } arbiter && !answers.Nodes.ContainsKey(arbiter))
-            throw new FormatException($"--arbiter names {arbiter}, which is no node: expected one of {string.Join(", ", answers.Nodes.Keys)}.");
+        {
+            throw new FormatException(
+                $"--arbiter: unknown node {arbiter}; expected one of {string.Join(", ", answers.Nodes.Keys)}.");
+        }
         if (answers.Bmcs.Keys.Except(answers.Nodes.Keys).ToList() is [var stranger, ..])
-            throw new FormatException($"--bmc names {stranger}, which is no node: expected {string.Join(", ", answers.Nodes.Keys)}.");
+        {
+            throw new FormatException(
+                $"--bmc: unknown node {stranger}; expected one of {string.Join(", ", answers.Nodes.Keys)}.");
+        }
         files.MakeFolders();
         var authority = Authority(files);
         authority.Create("AkkaHa cluster", AuthorityValidity);
@@ -148,7 +203,9 @@ internal static class SetupCommand
         SecretFile.Write(files.Users, Encoding.UTF8.GetBytes($"admin admin {PasswordHash.Of(page)}\n"));
         SecretFile.Write(files.Cluster, Encoding.UTF8.GetBytes(files.ClusterText(answers)));
         SecretFile.Write(files.Node, Encoding.UTF8.GetBytes(files.NodeText(own, address, HostFacts.MemoryMib() ?? 2048, HostFacts.HasKvm)));
-        await Console.Out.WriteLineAsync($"The page of the cluster will be https://{address}:{SetupAnswers.PagePort}/; sign in as admin with {page}").ConfigureAwait(false);
+        await Console.Out.WriteLineAsync(
+            $"Web page: https://{address}:{SetupAnswers.PagePort}/; sign in as admin with {page}")
+            .ConfigureAwait(false);
         await Console.Out.WriteLineAsync($"Hypervisor: {answers.Hypervisor}").ConfigureAwait(false);
         foreach (var doubt in answers.Doubts())
             await Console.Out.WriteLineAsync($"!!  {doubt}").ConfigureAwait(false);
@@ -160,8 +217,11 @@ internal static class SetupCommand
         var guest = request.Node;
         if (!Authority(files).IsThere)
         {
-            throw new InvalidOperationException($"The key of the cluster's certificate authority is not on this node. It is where 'akkaha setup' made the cluster, or where you have moved it: ask that node, or put the folder back to {AuthorityFolder(files)}. "
-                + "If it is lost, make another authority (certificates.md, 'Replacing the authority').");
+            throw new InvalidOperationException(
+                "The key of the cluster's certificate authority is not on this node. "
+                + "Use the node that has it (by default, the one that created the cluster), "
+                + $"or restore the directory {AuthorityFolder(files)}. "
+                + "If the key is lost, create a new authority (certificates.md, 'Replacing the authority').");
         }
 
         if (!settings.Nodes.TryGetValue(guest, out var peer))
@@ -207,7 +267,8 @@ internal static class SetupCommand
         var invite = string.Join(' ', (request with { Address = request.Address ?? JoinRequest.LocalAddressToward(host) }).RemoteArguments());
         string[] arguments = ["--", $"root@{host}", "akkaha", "setup", invite];
         return await TerminalTool.OutputAsync("ssh", arguments, stop).ConfigureAwait(false) ?? throw new InvalidOperationException(
-            $"{host} gave no invitation; what it said stands above. Mend that there, and type the same again. Where ssh is the trouble, type on {host}: akkaha setup {invite} > FILE; bring the file here, and type: akkaha setup --join - < FILE");
+            $"{host} returned no invitation. Fix the error above and try again. If SSH is unavailable, run on {host}: "
+            + $"akkaha setup {invite} > FILE; copy the file here, and run: akkaha setup --join - < FILE");
     }
 
     private static string[] Names(params string?[] names) => [.. names.OfType<string>().Distinct()];
@@ -220,5 +281,7 @@ internal static class SetupCommand
         parsed.GetValue(option) is { Length: > 0 } given ? given : Terminal.CanAsk ? [AnsiConsole.Prompt(new TextPrompt<string>(question).AllowEmpty())] : [];
 
     private static string Secret(string question, string option) =>
-        Terminal.CanAsk ? Terminal.AskSecret(question) : throw new FormatException($"The password of the BMCs is missing: give {option}.");
+        Terminal.CanAsk
+            ? Terminal.AskSecret(question)
+            : throw new FormatException($"The BMC password is missing. Specify {option}.");
 }

@@ -34,7 +34,8 @@ internal sealed class SetupFiles(string folder)
     /// <summary>What all nodes share.</summary>
     public string ClusterText(SetupAnswers answers)
     {
-        var text = new StringBuilder("# What all nodes of the cluster share. Change it with 'akkaha config edit'.\nakkaha {\n  nodes {\n");
+        var text = new StringBuilder(
+            "# Shared by all nodes. Change it with 'akkaha config edit'.\nakkaha {\n  nodes {\n");
         foreach (var (name, address) in answers.Nodes)
             text.Append(CultureInfo.InvariantCulture, $"    {name} {{ address = {Quoted($"{address}:{SetupAnswers.Port}")}, {(name == answers.Arbiter ? "role = arbiter" : "votes = 1")} }}\n");
         text.Append(CultureInfo.InvariantCulture, $"  }}\n  hypervisor.type = {answers.Hypervisor}\n");
@@ -75,14 +76,14 @@ internal sealed class SetupFiles(string folder)
     /// <param name="memoryMib">The memory of its host.</param>
     /// <param name="hasKvm">Whether its host runs guests on its own processor.</param>
     public string NodeText(NodeName node, string address, int memoryMib, bool hasKvm) => string.Create(CultureInfo.InvariantCulture, $$"""
-        # This node. Every other setting and its default: akkaha's reference.conf.
+        # This node's settings. See reference.conf for all settings and their defaults.
         include {{Quoted(Cluster)}}
         akkaha {
           node = {{node}}
           data-directory = /var/lib/akkaha
-          # A tenth of the memory, and 1 GiB at least, is left to the host.
+          # A tenth of the memory, at least 1 GiB, is reserved for the host.
           host.guest-memory = {{Math.Max(memoryMib - Math.Max(memoryMib / 10, 1024), 512)}}MiB
-          # kvm where the host has /dev/kvm; tcg emulates the processor, which is many times slower.
+          # kvm where the host has /dev/kvm; tcg emulates the CPU, which is many times slower.
           hypervisor.qemu.accelerator = {{(hasKvm ? "kvm" : "tcg")}}
           tls.certificate = {{Quoted(Certificate(node))}}
           api.listen = {{Quoted($"{address}:{SetupAnswers.PagePort}")}}

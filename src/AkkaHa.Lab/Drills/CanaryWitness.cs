@@ -22,16 +22,19 @@ internal static class CanaryWitness
         {
             if (after[vm].State is not { } state)
             {
-                issues.Add($"{vm}: its disk was never written on");
+                issues.Add($"{vm}: its disk was never written");
                 continue;
             }
 
             if (state.Conflicts > 0)
-                issues.Add(FormattableString.Invariant($"{vm}: its guest found {state.Conflicts} times that somebody else had written on its disk"));
+            {
+                issues.Add(FormattableString.Invariant(
+                    $"{vm}: the guest detected another writer on its disk {state.Conflicts} times"));
+            }
             if (!owners.TryGetValue(vm, out var owner))
                 continue;
             if (state.Counter == before[vm].State?.Counter)
-                issues.Add($"{vm}: nobody writes on its disk although it is said to run on {owner}");
+                issues.Add($"{vm}: reported as running on {owner}, but its disk is not being written");
             var writers = after[vm].Writers.Where(w => w.LastCounter > (before[vm].State?.Counter ?? 0)).Select(w => w.Writer).Distinct().ToList();
             if (writers.Any(w => w != owner.Value))
                 issues.Add($"{vm}: {string.Join(" and ", writers)} write on its disk; expected {owner} alone");

@@ -44,5 +44,5 @@ internal static class FirstWrites
 
     /// <summary>An issue for each VM that did not write.</summary>
     public static IEnumerable<string> Missing(IEnumerable<VmRecovery> vms) =>
-        from vm in vms where vm.Recovery is null select $"{vm.Id} did not write on another node than {vm.From} in time";
+        from vm in vms where vm.Recovery is null select $"{vm.Id} did not fail over from {vm.From} and write in time";
 }

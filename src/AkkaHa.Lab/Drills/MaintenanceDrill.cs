@@ -31,7 +31,7 @@ internal sealed class MaintenanceDrill(LabCluster lab)
 
         var took = lab.Time.GetElapsedTime(began);
         if (empty is not null && empty.Nodes.Single(n => n.Name == node).Condition != "maintenance")
-            issues.Add($"the status does not tell that {node} is in maintenance");
+            issues.Add($"the status does not show {node} in maintenance");
         var (conflicts, wrong) = await CanaryWitness.Question(lab, ImmutableDictionary<Core.Model.ResourceId, Core.Model.NodeName>.Empty, stop).ConfigureAwait(false);
         issues.AddRange(wrong);
         await lab.SubmitUntilCommitted(node, new SetMaintenance(node, false), stop).ConfigureAwait(false);

@@ -35,7 +35,10 @@ internal sealed class MigrationDrill(LabCluster lab)
         // A guest that migrates live goes on naming the node that it was started on.
         issues.AddRange(wrong.Where(w => !lab.Plan.UsesQemu || !w.Contains("expected", StringComparison.Ordinal)));
         if (lab.Plan.UsesQemu)
-            issues.AddRange(lab.Plan.Vms.Where(vm => lab.Plan.ReadCanary(vm).State?.Boots != boots[vm]).Select(vm => $"{vm} was started anew instead of moving while it ran"));
+        {
+            issues.AddRange(lab.Plan.Vms.Where(vm => lab.Plan.ReadCanary(vm).State?.Boots != boots[vm])
+                .Select(vm => $"{vm} was restarted instead of migrated live"));
+        }
         return new DrillReport
         {
             Drill = "migrate",

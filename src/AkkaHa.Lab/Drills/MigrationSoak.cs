@@ -90,7 +90,7 @@ internal sealed class MigrationSoak(LabCluster lab, int rounds)
             return (
                 new VmRecovery(vm, source, moved.Resources.Single(r => r.Id == vm).Node, took),
                 FormattableString.Invariant($"{vm} moved from {source} to {target} in {took.TotalSeconds:0.00} s{(attempts > 1 ? $", at attempt {attempts}" : "")}"),
-                [.. written, .. anew ? [$"{vm} was started anew instead of moving while it ran"] : Array.Empty<string>()]);
+                [.. written, .. anew ? [$"{vm} was restarted instead of migrated live"] : Array.Empty<string>()]);
         }
 
         var moment = TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32((int)_usual.TotalMilliseconds + 1));
@@ -138,6 +138,6 @@ internal sealed class MigrationSoak(LabCluster lab, int rounds)
     {
         var (conflicts, wrong) = await CanaryWitness.Question(lab, ImmutableDictionary<ResourceId, NodeName>.Empty, stop).ConfigureAwait(false);
         var silent = conflicts == 0 && !(await CanaryWitness.WrittenOn(lab, stop).ConfigureAwait(false)).Contains(vm);
-        return silent ? wrong.Add($"{vm} is said to run, but nobody writes on its disk") : wrong;
+        return silent ? wrong.Add($"{vm} is reported as running, but its disk is not being written") : wrong;
     }
 }

@@ -14,7 +14,8 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
 
     public async Task<DrillReport> Run(Action<string> tell, CancellationToken stop)
     {
-        var network = lab.Network ?? throw new LabException($"The drill {fault.Name} needs a lab with networks of its own: add --namespaces.");
+        var network = lab.Network
+            ?? throw new LabException($"The drill {fault.Name} needs network namespaces: add --namespaces.");
         if (fault.Victims > 0 && lab.Plan.Nodes.Count() < (2 * fault.Victims) + 1)
             throw new LabException(FormattableString.Invariant($"The drill {fault.Name} cuts {fault.Victims} nodes off, and the others must be a majority: give --nodes {(2 * fault.Victims) + 1} or more."));
         var before = await lab.WaitForVms(stop).ConfigureAwait(false);
@@ -33,7 +34,11 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
             await Task.Delay(left, lab.Time, stop).ConfigureAwait(false);
         await network.ApplyAsync([], stop).ConfigureAwait(false);
         tell("the networks are whole again");
-        var after = await Demand(issues, s => lab.AllRun(s) && s.Nodes.All(n => victims.Contains(n.Name) || n is { Condition: "online", IsReachable: true }), others, "all VMs to run with the networks whole", stop).ConfigureAwait(false);
+        var after = await Demand(
+            issues,
+            s => lab.AllRun(s)
+                && s.Nodes.All(n => victims.Contains(n.Name) || n is { Condition: "online", IsReachable: true }),
+            others, "all VMs to run after the networks are restored", stop).ConfigureAwait(false);
         var vms = await writes.ConfigureAwait(false);
         var owners = after?.Resources.Where(r => r.Node is not null).ToDictionary(r => r.Id, r => r.Node!.Value) ?? [];
         await StillWritten(issues, stop).ConfigureAwait(false);
@@ -83,7 +88,7 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
         var silent = lab.Plan.Vms.ToImmutableSortedSet();
         while (!silent.IsEmpty && lab.Time.GetElapsedTime(began) < Patience)
             silent = silent.Except(await CanaryWitness.WrittenOn(lab, stop).ConfigureAwait(false));
-        issues.AddRange(silent.Select(vm => $"{vm} writes nothing any more although the networks are whole"));
+        issues.AddRange(silent.Select(vm => $"{vm} is not writing although the networks are restored"));
     }
 
     private void Judge(ImmutableList<Moment> timeline, ImmutableList<NodeName> victims, TimeSpan? failover, ImmutableList<string>.Builder issues)
@@ -99,7 +104,8 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
         }
 
         if (victims.IsEmpty)
-            issues.AddRange(timeline.Where(m => m.Event == EventKinds.ResourcePlaced).Select(m => $"{m.Subject} was placed anew: {m.Text}"));
+            issues.AddRange(timeline.Where(m => m.Event == EventKinds.ResourcePlaced)
+                .Select(m => $"{m.Subject} was placed again: {m.Text}"));
         else if (timeline.FirstOrDefault(m => m.Event == EventKinds.ResourcePlaced) is { } placed && timeline.All(m => m.Event != EventKinds.FenceConfirmed || m.At > placed.At))
             issues.Add($"{placed.Subject} was placed before any node was proven off");
     }

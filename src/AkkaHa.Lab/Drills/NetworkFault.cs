@@ -16,13 +16,19 @@ internal sealed record NetworkFault(
     /// <summary>Every drill of this kind.</summary>
     public static ImmutableList<NetworkFault> All { get; } =
     [
-        new("cluster-cut", "Cut the CRM's node and another one off the cluster's networks; their disks stay within reach.", TimeSpan.FromSeconds(20), 2,
+        new(
+            "cluster-cut", "Isolate the CRM's node and one other from the cluster networks; disks stay reachable.",
+            TimeSpan.FromSeconds(20), 2,
             (plan, victims) => [.. ClusterLinks.SelectMany(link => BothWays(link, plan, victims))]),
-        new("one-way", "Let nothing that the CRM's node sends reach the others; it hears them.", TimeSpan.FromSeconds(20), 1,
+        new(
+            "one-way", "Drop all packets from the CRM's node to the others; it still receives theirs.",
+            TimeSpan.FromSeconds(20), 1,
             (plan, victims) => [.. ClusterLinks.Select(link => new LinkFault(link, Numbers(victims), Numbers(plan.Nodes.Except(victims))))]),
-        new("storage-cut", "Cut every node off the disks for 20 s; the cluster's networks stay whole.", TimeSpan.FromSeconds(20), 0,
+        new(
+            "storage-cut", "Disconnect all nodes from storage for 20 s; the cluster networks stay up.",
+            TimeSpan.FromSeconds(20), 0,
             (plan, _) => [new LinkFault(LabLink.Storage, Numbers(plan.Nodes), [0]), new LinkFault(LabLink.Storage, [0], Numbers(plan.Nodes))]),
-        new("loss", "Lose 30 % of all packets of the cluster's networks for a minute.", TimeSpan.FromMinutes(1), 0,
+        new("loss", "Drop 30 % of the packets on the cluster networks for a minute.", TimeSpan.FromMinutes(1), 0,
             (plan, _) => [.. ClusterLinks.Select(link => new LinkFault(link, Numbers(plan.Nodes), Numbers(plan.Nodes), LossPercent: 30))]),
         new("switch-off", "Lose the switch of the first cluster link for 20 s.", TimeSpan.FromSeconds(20), 0,
             (plan, _) => [new LinkFault(LabLink.Cluster, Numbers(plan.Nodes), Numbers(plan.Nodes))]),

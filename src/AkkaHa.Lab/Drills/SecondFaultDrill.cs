@@ -26,7 +26,9 @@ internal sealed class SecondFaultDrill(LabCluster lab, SecondFault fault)
             await lab.WaitFor(s => fault.IsTime(s, victim, vms), others, Patience, $"the cluster to deal with the loss of {victim}", stop).ConfigureAwait(false);
             tell($"{fault.Name}: {victim} is lost and {crm} hosts the CRM; now the second blow");
             await fault.Second(lab, victim, crm, stop).ConfigureAwait(false);
-            after = await lab.WaitFor(s => lab.AllRun(s) && s.Nodes.All(n => n.Condition != "lost"), lab.Plan.Nodes, Patience, "all VMs to run and no node to be in doubt", stop)
+            after = await lab.WaitFor(
+                s => lab.AllRun(s) && s.Nodes.All(n => n.Condition != "lost"), lab.Plan.Nodes, Patience,
+                "all VMs to run and no node to be lost", stop)
                 .ConfigureAwait(false);
         }
         catch (LabException e)

@@ -99,7 +99,11 @@ public sealed class LabMachine
         if (init is not null)
             await init.Exited.IsCompletedWithinAsync(ScriptTimeout, _time, cancellationToken).ConfigureAwait(false);
         if (await StatusAsync(cancellationToken).ConfigureAwait(false) != PowerState.Off)
-            throw new InvalidOperationException($"The power of the lab machine {Node} was cut, but something of it still lives (look in {Folder}).");
+        {
+            throw new InvalidOperationException(
+                $"The lab machine {Node} was powered off, but some of its processes are still "
+                + $"running (see {Folder}).");
+        }
     }
 
     /// <summary>Kills its daemon alone, as <c>kill -9</c> does: init and guests live on.</summary>

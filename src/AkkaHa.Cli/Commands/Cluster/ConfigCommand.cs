@@ -19,7 +19,7 @@ internal static class ConfigCommand
         Change("diff", "Validate a file on all nodes and show what it would change.", isDryRun: true),
         Change("apply", "Validate a file on all nodes, and put it and its secrets into effect.", isDryRun: false),
         OperatorCommand.Asking("edit", "Open cluster.conf in $EDITOR, then apply it.", [], [], _ => Edit),
-        OperatorCommand.Asking("reload", "Have one node read its own files again, as 'systemctl reload' does.", [], [],
+        OperatorCommand.Asking("reload", "Reload one node's configuration files, like 'systemctl reload'.", [], [],
             _ => async (client, node, _) => Print(await client.ReloadConfig(node).ConfigureAwait(false), Console.Out)),
     };
 

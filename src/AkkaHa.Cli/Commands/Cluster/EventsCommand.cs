@@ -14,11 +14,20 @@ internal static class EventsCommand
 
     public static Command Create()
     {
-        var subject = new Argument<string?>("subject") { Description = "Only what is about this node or guest, such as pve1 or vm:100.", Arity = ArgumentArity.ZeroOrOne };
-        var since = new Option<string?>("--since") { Description = "Only what is newer: a duration such as 10m, a time of the last 24 hours such as 22:00, or a whole one such as 2026-01-31T08:00:00Z." };
-        var follow = new Option<bool>("--follow") { Description = "Go on with what happens from now on, until interrupted." };
+        var subject = new Argument<string?>("subject")
+        {
+            Description = "Show only events about this node or guest, such as pve1 or vm:100.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var since = new Option<string?>("--since")
+        {
+            Description = "Show only newer events: a duration (10m), a time in the last 24 hours (22:00) or a "
+                + "timestamp (2026-01-31T08:00:00Z).",
+        };
+        var follow = new Option<bool>("--follow") { Description = "Keep printing new events until interrupted." };
         var json = JsonOption.Create();
-        return OperatorCommand.Asking("events", "What happened, on all nodes, oldest first.", [subject], [since, follow, json], parsed =>
+        const string Description = "Show the events of all nodes, oldest first.";
+        return OperatorCommand.Asking("events", Description, [subject], [since, follow, json], parsed =>
         {
             var from = parsed.GetValue(since) is { } text ? Time(text, SystemClock.Instance.GetUtcNow()) : DateTimeOffset.UnixEpoch;
             var about = parsed.GetValue(subject) is { } typed ? GuestNames.Subject(typed) : null;
@@ -41,7 +50,11 @@ internal static class EventsCommand
                     if (!parsed.GetValue(follow))
                     {
                         if (told.Count == 0)
-                            await Console.Error.WriteLineAsync($"Nothing is recorded{(about is null ? "" : $" about {about}")} since {from.ToLocalTime():yyyy-MM-dd HH:mm:ss zzz}.").ConfigureAwait(false);
+                        {
+                            await Console.Error.WriteLineAsync(
+                                $"No events{(about is null ? "" : $" about {about}")} since "
+                                + $"{from.ToLocalTime():yyyy-MM-dd HH:mm:ss zzz}.").ConfigureAwait(false);
+                        }
                         return ExitCodes.Ok;
                     }
 
@@ -65,6 +78,8 @@ internal static class EventsCommand
 
         return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
             ? time
-            : throw new FormatException($"'{text}' is no time: expected a duration such as 10m or 2h, a time such as 22:00, or 2026-01-31T08:00:00Z.");
+            : throw new FormatException(
+                $"Invalid time '{text}': expected a duration such as 10m or 2h, a time such as 22:00, "
+                + "or 2026-01-31T08:00:00Z.");
     }
 }

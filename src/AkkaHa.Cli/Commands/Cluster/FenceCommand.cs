@@ -15,27 +15,38 @@ internal static class FenceCommand
     /// <summary>A device that hangs is given up by its own timeout; a test of many takes as long as the slowest.</summary>
     public static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(2);
 
-    public static Command Create() => new("fence", "Test the fence devices, switch nodes off and on by them, and say that a dead node is off.")
+    public static Command Create() => new("fence", "Test fence devices, control power, confirm a node is off.")
     {
         Status(), Test(), Off(), On(), Confirm(), Approve(), History(),
     };
 
-    private static Command Status() => OperatorCommand.Asking("status", "How the fencing of each node stands.", [], [], _ => async (client, endpoint, _) =>
-    {
-        var status = await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
-        var table = CommandRunner.Table("node", "condition", "fence", "reason");
-        foreach (var n in status.Nodes)
-            table.AddText(n.Name.Value, n.Condition, n.Fence.Length == 0 ? "-" : n.Fence, n.Reason);
-        AnsiConsole.Console.Write(table);
-        return ExitCodes.Ok;
-    });
+    private static Command Status() => OperatorCommand.Asking(
+        "status", "Show the fencing status of each node.", [], [], _ => async (client, endpoint, _) =>
+        {
+            var status = await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+            var table = CommandRunner.Table("node", "condition", "fence", "reason");
+            foreach (var n in status.Nodes)
+                table.AddText(n.Name.Value, n.Condition, n.Fence.Length == 0 ? "-" : n.Fence, n.Reason);
+            AnsiConsole.Console.Write(table);
+            return ExitCodes.Ok;
+        });
 
     private static Command Test()
     {
-        var target = new Argument<string?>("target") { Description = "Only the devices of this node.", Arity = ArgumentArity.ZeroOrOne };
-        var device = new Argument<string?>("device") { Description = "Only this device.", Arity = ArgumentArity.ZeroOrOne };
+        var target = new Argument<string?>("target")
+        {
+            Description = "Test only this node's devices.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var device = new Argument<string?>("device")
+        {
+            Description = "Test only this device.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         var json = JsonOption.Create();
-        return OperatorCommand.Asking("test", "Read the power of nodes through their fence devices; changes nothing. Exit code 1 if one does not work.", [target, device], [json], parsed =>
+        const string Description =
+            "Test the fence devices by reading the power status. Changes nothing; exit code 1 if a device fails.";
+        return OperatorCommand.Asking("test", Description, [target, device], [json], parsed =>
         {
             var request = new FenceTestRequest(parsed.GetValue(target) is { } name ? Words.Node(name) : null, parsed.GetValue(device));
             return async (client, endpoint, _) =>
@@ -47,7 +58,8 @@ internal static class FenceCommand
                 {
                     throw new FormatException(request is { Node: null, Device: null }
                         ? "No node has a fence device: akkaha.fencing.nodes is empty."
-                        : $"No fence device fits: {request.Node} {request.Device} is not under akkaha.fencing.nodes of {report.TestedBy}.");
+                        : $"No fence device matches: {request.Node} {request.Device} is not in akkaha.fencing.nodes "
+                            + $"on {report.TestedBy}.");
                 }
 
                 if (parsed.GetValue(json))
@@ -67,26 +79,35 @@ internal static class FenceCommand
     {
         var target = Target();
         return OperatorCommand.Giving(
-            "approve", "Have a lost node fenced by its devices though many nodes were lost at once.", [target], [],
+            "approve", "Approve fencing a lost node after many nodes were lost at once.", [target], [],
             parsed => new ApproveFencing(Words.Node(parsed.GetValue(target)!)));
     }
 
     private static Command Off() => Switch(
-        "off", "Have a node switched off by its fence devices. What it runs is given up first, and recovered elsewhere once it is proven off.", on: false);
+        "off",
+        "Power off a node through its fence devices. The node is denied first, and its guests fail over once "
+        + "it is proven off.",
+        on: false);
 
-    private static Command On() => Switch("on", "Have a node switched on by its fence devices. Refused while it is being fenced.", on: true);
+    private static Command On() =>
+        Switch("on", "Power on a node through its fence devices. Refused while it is being fenced.", on: true);
 
     private static Command Switch(string name, string description, bool on)
     {
         var target = Target();
-        var why = new Option<string>("--why") { Description = "Why, for the others.", DefaultValueFactory = _ => "an operator asked for it" };
+        var why = new Option<string>("--why")
+        {
+            Description = "The reason, shown to other operators.",
+            DefaultValueFactory = _ => "an operator asked for it",
+        };
         return OperatorCommand.Asking(name, description, [target], [why], parsed =>
         {
             var order = new SwitchPower(Words.Node(parsed.GetValue(target)!), on, parsed.GetValue(why)!);
             return async (client, endpoint, _) =>
             {
                 await OperatorCommand.Give(client, endpoint, order).ConfigureAwait(false);
-                await Console.Out.WriteLineAsync("'akkaha fence status' shows how it goes").ConfigureAwait(false);
+                await Console.Out.WriteLineAsync("Run 'akkaha fence status' to see the progress.")
+                    .ConfigureAwait(false);
                 return ExitCodes.Ok;
             };
         });
@@ -95,39 +116,59 @@ internal static class FenceCommand
     private static Command Confirm()
     {
         var target = Target();
-        var sure = new Option<bool>("--i-know-it-is-off") { Description = "You have seen that this machine has no power. If it has, its guests will run twice." };
-        var boot = new Option<string?>("--boot") { Description = "The boot that you were shown as lost; your word counts for no later one." };
-        var force = new Option<bool>("--force") { Description = "Your word counts although a fence device reads the node as on, or a host answers at its address: you know that no guest runs there." };
-        return OperatorCommand.Asking("confirm", "Say that a lost node has no power: what it ran is started elsewhere.", [target], [sure, boot, force], parsed =>
+        var sure = new Option<bool>("--i-know-it-is-off")
+        {
+            Description = "Confirm that the machine is powered off. If it is not, its guests will run twice.",
+        };
+        var boot = new Option<string?>("--boot")
+        {
+            Description = "The ID of the lost boot. The confirmation does not apply to a later boot.",
+        };
+        var force = new Option<bool>("--force")
+        {
+            Description = "Confirm even if a fence device reports the node as on, or its address responds. "
+                + "Use only if you know that no guest runs there.",
+        };
+        const string Description = "Confirm that a lost node is powered off, so that its guests fail over.";
+        return OperatorCommand.Asking("confirm", Description, [target], [sure, boot, force], parsed =>
         {
             var name = Words.Node(parsed.GetValue(target)!);
             if (!parsed.GetValue(sure))
             {
-                throw new FormatException($"Look at {name} itself: has it no power? If it still runs, its guests will run twice and their disks be destroyed. "
-                    + $"Then say: akkaha fence confirm {name} --i-know-it-is-off");
+                throw new FormatException(
+                    $"Verify that {name} is powered off. If it is still running, its guests will run twice and "
+                    + $"corrupt their disks. Then run: akkaha fence confirm {name} --i-know-it-is-off");
             }
 
             return async (client, endpoint, _) =>
             {
                 var status = await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
                 var node = status.Nodes.FirstOrDefault(n => n.Name == name)
-                    ?? throw new FormatException($"{name} is no node of this cluster; expected one of {string.Join(", ", status.Nodes.Select(n => n.Name))}.");
+                    ?? throw new FormatException(
+                        $"{name} is not a node of this cluster; "
+                        + $"expected one of {string.Join(", ", status.Nodes.Select(n => n.Name))}.");
                 if (node.Boot.Length == 0)
-                    throw new FormatException($"{name} was never admitted: nothing of it is waited for.");
+                    throw new FormatException($"{name} was never admitted, so there is nothing to confirm.");
                 var accepted = await client.ConfirmOff(endpoint, name, new BootId(parsed.GetValue(boot) ?? node.Boot), parsed.GetValue(force), StatusCommand.Timeout).ConfigureAwait(false);
-                await Console.Out.WriteLineAsync(FormattableString.Invariant($"boot {node.Boot} of {name} is proven off by your word, committed by entry {accepted.Index}")).ConfigureAwait(false);
+                await Console.Out.WriteLineAsync(FormattableString.Invariant(
+                    $"boot {node.Boot} of {name} is proven off by confirmation, committed by entry {accepted.Index}"))
+                    .ConfigureAwait(false);
                 return ExitCodes.Ok;
             };
         });
     }
 
-    private static Command History() => OperatorCommand.Asking("history", "What a node recorded of losses, fences and tests, oldest first.", [], [], _ => async (client, endpoint, _) =>
-    {
-        var reply = await client.History(endpoint, DateTimeOffset.UnixEpoch, StatusCommand.Timeout).ConfigureAwait(false);
-        foreach (var e in reply.Events.Where(e => e.Kind == EventKinds.NodeLost || e.Kind.StartsWith("fence-", StringComparison.Ordinal)))
-            await Console.Out.WriteLineAsync(EventText.Line(e)).ConfigureAwait(false);
-        return ExitCodes.Ok;
-    });
+    private static Command History() => OperatorCommand.Asking(
+        "history", "Show one node's log of lost nodes, fencing and fence tests, oldest first.", [], [],
+        _ => async (client, endpoint, _) =>
+        {
+            var reply = await client.History(endpoint, DateTimeOffset.UnixEpoch, StatusCommand.Timeout)
+                .ConfigureAwait(false);
+            foreach (var e in reply.Events.Where(
+                e => e.Kind == EventKinds.NodeLost || e.Kind.StartsWith("fence-", StringComparison.Ordinal)))
+                await Console.Out.WriteLineAsync(EventText.Line(e)).ConfigureAwait(false);
+            return ExitCodes.Ok;
+        });
 
     private static Argument<string> Target() => new("target") { Description = "The node." };
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -19,12 +20,16 @@ internal static class MaintenanceCommands
     public static Command Maintenance()
     {
         var target = Target();
-        var enable = new Option<bool>("--enable") { Description = "Move the node's guests away, and place nothing there." };
-        var disable = new Option<bool>("--disable") { Description = "End it; its guests come back, but those with failback off." };
-        return Emptying("maintenance", "Empty a node for work on it, and have its guests back later.", target, [enable, disable], parsed =>
+        var enable = new Option<bool>("--enable") { Description = "Drain the node and place no new guests on it." };
+        var disable = new Option<bool>("--disable")
+        {
+            Description = "End maintenance. Guests move back unless their failback is off.",
+        };
+        const string Description = "Drain a node for maintenance, or return it to service.";
+        return Emptying("maintenance", Description, target, [enable, disable], parsed =>
         {
             if (parsed.GetValue(enable) == parsed.GetValue(disable))
-                throw new FormatException("Begin or end the maintenance? Give either --enable or --disable.");
+                throw new FormatException("Specify either --enable or --disable.");
             var node = Words.Node(parsed.GetValue(target)!);
             return (new SetMaintenance(node, parsed.GetValue(enable)), parsed.GetValue(enable) ? node : null);
         });
@@ -33,12 +38,20 @@ internal static class MaintenanceCommands
     public static Command Leave()
     {
         var target = Target();
-        var reboot = new Option<bool>("--reboot") { Description = "It is to come back soon: its guests wait for it, or return to it." };
-        var shutdown = new Option<bool>("--shutdown") { Description = "It stays off: its guests start elsewhere." };
-        return Emptying("leave", "Announce that you are about to reboot a node or switch it off, which this does not do: its guests are frozen, failed over or moved by the shutdown policy.", target, [reboot, shutdown], parsed =>
+        var reboot = new Option<bool>("--reboot")
+        {
+            Description = "Announce a reboot: guests wait for the node, or move back afterwards.",
+        };
+        var shutdown = new Option<bool>("--shutdown")
+        {
+            Description = "Announce a shutdown: guests start on other nodes.",
+        };
+        const string Description = "Announce a node's reboot or shutdown, without performing it. "
+            + "The shutdown policy decides whether its guests freeze, fail over or migrate.";
+        return Emptying("leave", Description, target, [reboot, shutdown], parsed =>
         {
             if (parsed.GetValue(reboot) == parsed.GetValue(shutdown))
-                throw new FormatException("How does it go? Give either --reboot or --shutdown.");
+                throw new FormatException("Specify either --reboot or --shutdown.");
             var node = Words.Node(parsed.GetValue(target)!);
             return (new BeginLeave(node, parsed.GetValue(reboot) ? LeaveKind.Reboot : LeaveKind.Shutdown), node);
         });
@@ -47,19 +60,25 @@ internal static class MaintenanceCommands
     public static Command Stay()
     {
         var target = Target();
-        return OperatorCommand.Giving("stay", "Take back that a node is about to go.", [target], [], parsed => new CancelLeave(Words.Node(parsed.GetValue(target)!)));
+        const string Description = "Cancel an announced reboot or shutdown.";
+        return OperatorCommand.Giving(
+            "stay", Description, [target], [], parsed => new CancelLeave(Words.Node(parsed.GetValue(target)!)));
     }
 
     public static Command Release()
     {
         var target = Target();
-        return OperatorCommand.Giving("release", "End the quarantine of a node that failed too often.", [target], [], parsed => new ReleaseNode(Words.Node(parsed.GetValue(target)!)));
+        const string Description = "Release a node from quarantine after repeated failures.";
+        return OperatorCommand.Giving(
+            "release", Description, [target], [], parsed => new ReleaseNode(Words.Node(parsed.GetValue(target)!)));
     }
 
     public static Command Replace()
     {
         var target = Target();
-        return OperatorCommand.Asking("replace", "Replace the machine of a dead node: new hardware, or the same one after a new installation, takes its name and place. The old one must be off.", [target], [], parsed =>
+        const string Description =
+            "Replace a node with a new or reinstalled machine of the same name. The old machine must be off.";
+        return OperatorCommand.Asking("replace", Description, [target], [], parsed =>
         {
             var made = new ReplaceMachine(Words.Node(parsed.GetValue(target)!));
             return async (client, endpoint, _) =>
@@ -67,8 +86,12 @@ internal static class MaintenanceCommands
                 if (StillServing(await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false), made.Node) is { } refusal)
                     throw new OperatorException(refusal);
                 await OperatorCommand.Give(client, endpoint, made).ConfigureAwait(false);
-                await Console.Out.WriteLineAsync($"On the new machine, type: akkaha setup --join NODE --name {made.Node} (NODE holds /etc/akkaha/authority). Or give it the old one's /etc/akkaha, and start its daemon. It gets its vote and the state by itself. "
-                    + $"Before that, point the fence devices of {made.Node} at the new machine, in the files of all nodes: one that still switches the old machine lets guests run twice.").ConfigureAwait(false);
+                await Console.Out.WriteLineAsync(
+                    $"First point the fence devices of {made.Node} at the new machine, on all nodes. "
+                    + "A device that still controls the old machine lets guests run twice.\n"
+                    + $"Then run on the new machine: akkaha setup --join NODE --name {made.Node} (NODE holds "
+                    + "/etc/akkaha/authority). Or copy the old /etc/akkaha to it and start the daemon. "
+                    + "It receives its vote and the state log automatically.").ConfigureAwait(false);
                 return ExitCodes.Ok;
             };
         });
@@ -79,35 +102,52 @@ internal static class MaintenanceCommands
     {
         var guests = status.Resources.Count(r => r.Node == node && r.Actual is "started" or "starting" or "migrating" or "stopping");
         return guests == 0 || !status.Nodes.Any(n => n.Name == node && n.IsReachable) ? null
-            : FormattableString.Invariant($"{node} runs, with {guests} {(guests == 1 ? "guest" : "guests")}. Move them away first: akkaha maintenance {node} --enable --wait. Then: akkaha fence off {node}, and once more: akkaha node replace {node}");
+            : string.Create(
+                CultureInfo.InvariantCulture,
+                $"{node} is running {guests} {(guests == 1 ? "guest" : "guests")}. "
+                + $"Drain it first: akkaha maintenance {node} --enable --wait. Then run: akkaha fence off {node}, "
+                + $"and repeat: akkaha node replace {node}");
     }
 
     public static Command Policy()
     {
         var policy = new Argument<string>("policy") { Description = "conditional, freeze, failover or migrate." };
-        return OperatorCommand.Giving("shutdown-policy", "What becomes of the guests of a node that is rebooted or shut down.", [policy], [], parsed =>
+        const string Description = "Set what happens to guests on node reboot or shutdown.";
+        return OperatorCommand.Giving("shutdown-policy", Description, [policy], [], parsed =>
             new SetShutdownPolicy(Policy(parsed.GetValue(policy)!)));
     }
 
     public static Command Disarm()
     {
-        var why = new Option<string>("--why") { Description = "Why, for the others.", DefaultValueFactory = _ => "no reason given" };
-        return OperatorCommand.Giving("disarm", "Have HA do nothing, for work on the network: nothing is fenced, started, stopped or moved.", [], [why], parsed =>
+        var why = new Option<string>("--why")
+        {
+            Description = "The reason, shown to other operators.",
+            DefaultValueFactory = _ => "no reason given",
+        };
+        const string Description =
+            "Suspend HA, for example during network maintenance. Nothing is fenced, started, stopped or moved.";
+        return OperatorCommand.Giving("disarm", Description, [], [why], parsed =>
             new SetArmed(false, parsed.GetValue(why)!));
     }
 
-    public static Command Arm() => OperatorCommand.Giving("arm", "Have HA act again.", [], [], _ => new SetArmed(true, ""));
+    public static Command Arm() =>
+        OperatorCommand.Giving("arm", "Resume HA after 'disarm'.", [], [], _ => new SetArmed(true, ""));
 
     public static Command Thaw()
     {
         var id = ResourceCommands.Id();
-        return OperatorCommand.Giving("thaw", "Have a frozen resource run again without its node.", [id], [], parsed => new Thaw(Words.Resource(parsed.GetValue(id)!)));
+        const string Description = "Recover a frozen guest without waiting for its node.";
+        return OperatorCommand.Giving(
+            "thaw", Description, [id], [], parsed => new Thaw(Words.Resource(parsed.GetValue(id)!)));
     }
 
     private static Command Emptying(string name, string description, Argument<string> target, Option[] options, Func<ParseResult, (LogCommand Command, NodeName? Emptied)> make)
     {
-        var wait = new Option<bool>("--wait") { Description = "Return when the node is empty; tells how it goes." };
-        var limit = new Option<int?>("--wait-seconds") { Description = $"The same, and fail when it takes longer; {UsualPatience} with --wait alone." };
+        var wait = new Option<bool>("--wait") { Description = "Show progress until the node is empty." };
+        var limit = new Option<int?>("--wait-seconds")
+        {
+            Description = $"Like --wait, with this timeout. --wait alone allows {UsualPatience} seconds.",
+        };
         return OperatorCommand.Asking(name, description, [target], [.. options, wait, limit], parsed =>
         {
             var (made, emptied) = make(parsed);
@@ -131,7 +171,7 @@ internal static class MaintenanceCommands
                 if (now is not null && now.Reason != last)
                 {
                     var isFirst = IsOccupied(now.Reason) && !IsOccupied(last);
-                    var hint = isFirst ? " ('akkaha explain' says what keeps one)" : "";
+                    var hint = isFirst ? " ('akkaha explain' shows why a guest stays)" : "";
                     Console.Out.WriteLine($"{node}: {last = now.Reason}{hint}");
                 }
 
@@ -148,5 +188,6 @@ internal static class MaintenanceCommands
     private static ShutdownPolicy Policy(string text) =>
         Enum.TryParse<ShutdownPolicy>(text, ignoreCase: true, out var policy) && !char.IsAsciiDigit(text[0])
             ? policy
-            : throw new FormatException($"'{text}' is no shutdown policy: expected conditional, freeze, failover or migrate.");
+            : throw new FormatException(
+                $"Invalid shutdown policy '{text}': expected conditional, freeze, failover or migrate.");
 }

@@ -16,32 +16,57 @@ internal static class QuorumCommands
     /// <summary>Longer than the node takes to ask fence devices and the voters that are left.</summary>
     private static readonly TimeSpan ForceTimeout = TimeSpan.FromSeconds(25);
 
-    public static Command Cluster() => new("cluster", "Begin a cluster that never was complete.")
+    public static Command Cluster() => new("cluster", "Initialize a new cluster while voters are missing.")
     {
-        Order("init", "Bring the cluster into being though not every configured voter is there; only for one that never was.", [], _ => InitCluster.Instance),
+        Order(
+            "init", "Initialize a new cluster without waiting for all configured voters.", [],
+            _ => InitCluster.Instance),
     };
 
-    public static Command Quorum() => new("quorum", "Votes, and what to do when there are too few.") { QuorumStatus(), Expected() };
+    public static Command Quorum() =>
+        new("quorum", "Show the quorum status, or recover from a lost majority.") { QuorumStatus(), Expected() };
 
-    public static Command Voter() => new("voter", "Give and take votes, one at a time.")
+    public static Command Voter() => new("voter", "Add, remove or replace voters, one at a time.")
     {
         Change("add", "Give a node a vote.", VoterChange.Add),
-        Change("remove", "Take a node's vote away.", VoterChange.Remove),
-        Change("replace", "Give the replica that answers on a node now the node's vote; done without being asked for one that came back empty. For a new machine: akkaha node replace.", VoterChange.Replace),
+        Change("remove", "Remove a node's vote.", VoterChange.Remove),
+        Change(
+            "replace",
+            "Transfer a node's vote to its current state log replica. This is automatic for a node that returns with "
+            + "an empty log. For a new machine, use 'akkaha node replace'.",
+            VoterChange.Replace),
     };
 
     private static Command Expected()
     {
-        var votes = new Argument<int>("votes") { Description = "How many votes are expected from now on: all but those left out." };
-        var dead = new Option<string?>("--dead") { Description = "The voters that are left out, separated by commas. Without it the command says which are silent, and changes nothing." };
-        var word = new Option<bool>("--i-know-it-is-off") { Description = "You have seen that all of them are off and stay off; without it a fence device must prove it." };
-        var force = new Option<bool>("--force") { Description = "With --i-know-it-is-off: go on though a fence device reads one of them as on, or a host answers at its address. Only if you have seen that they are off." };
+        var votes = new Argument<int>("votes")
+        {
+            Description = "The number of votes that remain without the excluded voters.",
+        };
+        var dead = new Option<string?>("--dead")
+        {
+            Description =
+                "The voters to exclude, comma-separated. If omitted, list the unreachable voters and change nothing.",
+        };
+        var word = new Option<bool>("--i-know-it-is-off")
+        {
+            Description =
+                "Confirm that all excluded voters are off and stay off. Otherwise a fence device must prove it.",
+        };
+        var force = new Option<bool>("--force")
+        {
+            Description = "With --i-know-it-is-off: continue even if a fence device reports a voter as on, "
+                + "or its address responds. Use only after verifying that they are off.",
+        };
         var disarm = new Option<bool>("--disarm")
         {
-            Description = "The cluster begins disarmed. HA starts and stops nothing until you have given again the commands that the voters here have missed, and typed 'akkaha arm'.",
+            Description = "Start disarmed, so that HA starts and stops nothing. "
+                + "Repeat any commands that the remaining voters missed, then run 'akkaha arm'.",
         };
         return OperatorCommand.Asking(
-            "expected", "DANGEROUS: go on with fewer votes where no majority is left. Begins a new generation; a voter that was left out and runs after all could run VMs twice.",
+            "expected",
+            "DANGEROUS: lower the expected votes after losing the majority. Starts a new generation. "
+            + "Guests can run twice if an excluded voter is still running.",
             [votes], [dead, word, force, disarm], parsed =>
             {
                 var count = parsed.GetValue(votes);
@@ -52,7 +77,12 @@ internal static class QuorumCommands
                         throw new FormatException(WhoIsDead(await client.Quorum(endpoint, StatusCommand.Timeout).ConfigureAwait(false), parsed.GetValue(disarm)));
                     // Before it acts: nobody else can tell them.
                     foreach (var warning in VoteProblems.Unaware(leftOut))
-                        await Console.Error.WriteLineAsync($"If this is accepted, {warning}. 'akkaha status' says so until they have heard of it.").ConfigureAwait(false);
+                    {
+                        await Console.Error.WriteLineAsync(
+                            $"If this is accepted, {warning}. "
+                            + "'akkaha status' shows this warning until they have learned of the change.")
+                            .ConfigureAwait(false);
+                    }
                     var order = new ForceExpected(count, leftOut, parsed.GetValue(word)) { IsForced = parsed.GetValue(force), Disarms = parsed.GetValue(disarm) };
                     await OperatorCommand.Tell(client.Change(endpoint, order, ForceTimeout)).ConfigureAwait(false);
                     return ExitCodes.Ok;
@@ -65,12 +95,14 @@ internal static class QuorumCommands
     {
         var silent = status.Voters.Where(v => !v.IsHeard).Select(v => v.Node.Value).ToList();
         if (silent.Count == 0 && !status.IsQuorate)
-            return $"Nothing was changed: {status.WaitsFor}. 'akkaha status' says what to type next.";
+            return $"Nothing was changed: {status.WaitsFor}. Run 'akkaha status' for the next step.";
         return silent.Count == 0
-            ? "Every voter is heard, so none is to be left out: nothing was changed. 'akkaha voter remove NODE' takes a vote away in good order."
-            : $"Which voters are off, and stay off? Nothing was changed. {string.Join(" and ", silent)} {(silent.Count == 1 ? "is" : "are")} silent. "
-                + (disarms ? "" : "If the voters here were away while the others ran, they lack the commands of that time, and start guests that were removed or stopped: add --disarm then. ")
-                + "Look that the power is off there, then type: "
+            ? "All voters are reachable, so nothing was changed. "
+                + "To remove a vote safely, run 'akkaha voter remove NODE'."
+            : $"Nothing was changed. {string.Join(" and ", silent)} {(silent.Count == 1 ? "is" : "are")} unreachable. "
+                + (disarms ? "" : "Add --disarm if the remaining voters were down while the others ran: "
+                    + "they missed commands, and would start guests that were removed or stopped. ")
+                + "Verify that each unreachable voter is powered off and stays off, then run: "
                 + FormattableString.Invariant($"akkaha quorum expected {status.Voters.Count(v => v.IsHeard)} --dead {string.Join(',', silent)}{(disarms ? " --disarm" : "")}");
     }
 
@@ -98,8 +130,9 @@ internal static class QuorumCommands
 
     private static Command QuorumStatus()
     {
-        var json = new Option<bool>("--json") { Description = "One JSON object instead of a table." };
-        return OperatorCommand.Asking("status", "Who votes, who is heard, how the replicas stand, and what the split-brain resolver makes of it.", [], [json], parsed => async (client, endpoint, _) =>
+        var json = new Option<bool>("--json") { Description = "Print JSON instead of a table." };
+        const string Description = "Show the voters, their replicas and the split-brain resolver's status.";
+        return OperatorCommand.Asking("status", Description, [], [json], parsed => async (client, endpoint, _) =>
         {
             var status = await client.Quorum(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
             if (parsed.GetValue(json))

@@ -20,10 +20,16 @@ internal static class RollingCommand
 
     private static Command Start()
     {
-        var nodes = new Argument<string[]>("nodes") { Description = "In order. Default: all that are not in maintenance." };
-        var run = new Option<string>("--run") { Description = "A name in akkaha.maintenance.commands." };
+        var nodes = new Argument<string[]>("nodes")
+        {
+            Description = "The nodes, in order. Default: all that are not in maintenance.",
+        };
+        var run = new Option<string>("--run")
+        {
+            Description = "The command to run on each node: a name in akkaha.maintenance.commands.",
+        };
         var reboot = new Option<bool>("--reboot") { Description = "Reboot each node, after the command if there is one." };
-        var timeout = new Option<string?>("--timeout") { Description = "The limit for each step. Default: 1h." };
+        var timeout = new Option<string?>("--timeout") { Description = "The timeout for each step. Default: 1h." };
         var detach = new Option<bool>("--detach") { Description = "Return at once instead of showing progress." };
         var downtime = new Option<bool>("--allow-downtime")
         {

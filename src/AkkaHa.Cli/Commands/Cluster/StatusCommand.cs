@@ -15,10 +15,15 @@ internal static class StatusCommand
     public static Command Create()
     {
         var node = new NodeOption();
-        var json = new Option<bool>("--json") { Description = "One JSON object instead of tables." };
-        var check = new Option<bool>("--check") { Description = "One line and an exit code for monitoring: 0 well, 1 to be looked at, 2 guests are down or there is no quorum, 3 not known." };
-        var watch = new Option<bool>("--watch") { Description = "Show it again every two seconds, until interrupted." };
-        var command = new Command("status", "What is wrong, and what to type next: how nodes and guests stand, as one of the nodes knows it.") { json, check, watch };
+        var json = new Option<bool>("--json") { Description = "Print JSON instead of tables." };
+        var check = new Option<bool>("--check")
+        {
+            Description =
+                "Print one line for monitoring. Exit code: 0 OK, 1 warning, 2 guests down or no quorum, 3 unknown.",
+        };
+        var watch = new Option<bool>("--watch") { Description = "Refresh every two seconds until interrupted." };
+        const string Description = "Show nodes, guests, problems and suggested next steps.";
+        var command = new Command("status", Description) { json, check, watch };
         node.AddTo(command);
         command.SetAction((parsed, stop) => CommandRunner.Run(async () =>
         {

@@ -14,32 +14,39 @@ internal static class StorageCommand
 
     private static readonly Option<bool> _json = JsonOption.Create();
 
-    public static Command Create() => new("storage", "Whether every node reaches the storages.") { Status() };
+    public static Command Create() => new("storage", "Check that every node can reach its storages.") { Status() };
 
-    private static Command Status() => OperatorCommand.Asking("status", "How each storage stands on each node. Exit code 1 if a node does not reach one.", [], [_json], parsed => async (client, endpoint, stop) =>
-    {
-        var report = await client.Storages(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
-        if (parsed.GetValue(_json))
+    private static Command Status() => OperatorCommand.Asking(
+        "status", "Show each storage's status on each node. Exit code 1 if one is unreachable.", [], [_json],
+        parsed => async (client, endpoint, stop) =>
         {
-            await JsonOption.Write(Shown.Of(report)).ConfigureAwait(false);
+            var report = await client.Storages(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+            if (parsed.GetValue(_json))
+            {
+                await JsonOption.Write(Shown.Of(report)).ConfigureAwait(false);
+                return report.Silent.IsEmpty && report.Storages.All(s => s.IsAvailable == true)
+                    ? ExitCodes.Ok : ExitCodes.Failed;
+            }
+
+            if (report.Storages.IsEmpty && report.Silent.IsEmpty)
+            {
+                await Console.Out.WriteLineAsync(
+                    "No storage is configured in akkaha.storage. "
+                    + "Nothing is probed, and all disks are assumed to be shared.").ConfigureAwait(false);
+                return ExitCodes.Ok;
+            }
+
+            var table = CommandRunner.Table("storage", "node", "type", "shared", "available", "latency", "used");
+            foreach (var s in report.Storages.OrderBy(s => s.Storage, StringComparer.Ordinal).ThenBy(s => s.Node))
+                table.AddText(
+                    s.Storage, s.Node.Value, s.Type, s.IsShared ? "yes" : "no", Available(s), Latency(s), Used(s));
+            AnsiConsole.Console.Write(table);
+            AnsiConsole.Console.WriteRemarks(
+                report.Storages.Select(s => ($"last error of {s.Storage} on {s.Node}", s.LastError)));
+            foreach (var node in report.Silent)
+                await Console.Out.WriteLineAsync($"{node} does not answer").ConfigureAwait(false);
             return report.Silent.IsEmpty && report.Storages.All(s => s.IsAvailable == true) ? ExitCodes.Ok : ExitCodes.Failed;
-        }
-
-        if (report.Storages.IsEmpty && report.Silent.IsEmpty)
-        {
-            await Console.Out.WriteLineAsync("no storage is named under akkaha.storage: nodes look at none, and every disk is taken for shared").ConfigureAwait(false);
-            return ExitCodes.Ok;
-        }
-
-        var table = CommandRunner.Table("storage", "node", "type", "shared", "available", "latency", "used");
-        foreach (var s in report.Storages.OrderBy(s => s.Storage, StringComparer.Ordinal).ThenBy(s => s.Node))
-            table.AddText(s.Storage, s.Node.Value, s.Type, s.IsShared ? "yes" : "no", Available(s), Latency(s), Used(s));
-        AnsiConsole.Console.Write(table);
-        AnsiConsole.Console.WriteRemarks(report.Storages.Select(s => ($"last error of {s.Storage} on {s.Node}", s.LastError)));
-        foreach (var node in report.Silent)
-            await Console.Out.WriteLineAsync($"{node} does not answer").ConfigureAwait(false);
-        return report.Silent.IsEmpty && report.Storages.All(s => s.IsAvailable == true) ? ExitCodes.Ok : ExitCodes.Failed;
-    });
+        });
 
     private static string Available(StorageStatus status) => status.IsAvailable switch { true => "yes", false => "NO", null => "not probed yet" };
 

@@ -20,26 +20,41 @@ internal static class DrillCommand
 
     private static readonly Option<bool> _json = JsonOption.Create();
 
-    public static Command Create() => new("drill", "Break something on purpose, watch what the cluster does about it, and mend it.") { Run(), Schedule(), Stop(), List(), Show(), Export(), Canary() };
+    public static Command Create() => new("drill", "Test failover by injecting a fault into this cluster.")
+    {
+        Run(), Schedule(), Stop(), List(), Show(), Export(), Canary(),
+    };
 
     private static Command Run()
     {
         var kind = new Argument<string>("kind") { Description = $"{string.Join(", ", Enum.GetValues<DrillKind>().Select(DrillWords.Name))}." };
-        var name = new Argument<string?>("name") { Description = "The node to be broken; for crm the one that the CRM runs on.", Arity = ArgumentArity.ZeroOrOne };
-        var rto = new Option<string>("--rto") { Description = "How long the recovery may take.", DefaultValueFactory = _ => "60s" };
+        var name = new Argument<string?>("name")
+        {
+            Description = "The target node. A crm drill uses the CRM's node.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var rto = new Option<string>("--rto")
+        {
+            Description = "The maximum allowed recovery time.",
+            DefaultValueFactory = _ => "60s",
+        };
         var guests = Guests();
-        var force = new Option<bool>("--force") { Description = "Begin though the cluster could not do without the node. Asks for the node's name." };
-        return OperatorCommand.Asking("run", "Begin a drill, and tell how it goes. It goes on without this command.", [kind, name], [rto, guests, force, _json], parsed =>
+        var force = new Option<bool>("--force")
+        {
+            Description = "Run even if the cluster cannot tolerate losing the node. Prompts for the node's name.",
+        };
+        const string Description = "Run a drill and show its progress. The drill continues if this command exits.";
+        return OperatorCommand.Asking("run", Description, [kind, name], [rto, guests, force, _json], parsed =>
         {
             var what = DrillWords.Kind(parsed.GetValue(kind)!);
             var node = parsed.GetValue(name) is { } given ? Words.Node(given) : (NodeName?)null;
             if (node is null && what != DrillKind.Crm)
-                throw new FormatException($"Which node? Expected: akkaha drill run {DrillWords.Name(what)} NODE");
+                throw new FormatException($"Specify a node: akkaha drill run {DrillWords.Name(what)} NODE");
             var limit = Words.Duration(parsed.GetValue(rto)!, rto.Name);
             return async (client, endpoint, stop) =>
             {
                 var struck = node ?? (await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false)).CrmNode
-                    ?? throw new OperatorException("No CRM leads now; try again in a moment.");
+                    ?? throw new OperatorException("No CRM is active. Try again in a moment.");
                 if (parsed.GetValue(force))
                     Confirm(struck);
                 var begun = await client.Submit(
@@ -53,19 +68,39 @@ internal static class DrillCommand
 
     private static Command Schedule()
     {
-        var kind = new Argument<string?>("kind") { Description = "The kind of drill; without anything, what is scheduled is listed.", Arity = ArgumentArity.ZeroOrOne };
+        var kind = new Argument<string?>("kind")
+        {
+            Description = "The kind of drill. If omitted, list the schedules.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         var name = new Argument<string?>("name") { Description = "The node.", Arity = ArgumentArity.ZeroOrOne };
-        var cron = new Argument<string?>("time") { Description = "When, as minute, hour, day, month and day of the week in UTC: '0 3 1 * *'; off to end it.", Arity = ArgumentArity.ZeroOrOne };
-        var window = new Option<string>("--window") { Description = "How long it may wait until the cluster is well; then it is left out.", DefaultValueFactory = _ => "2h" };
-        var rto = new Option<string>("--rto") { Description = "How long the recovery may take.", DefaultValueFactory = _ => "60s" };
+        var cron = new Argument<string?>("time")
+        {
+            Description = "A cron expression in UTC, such as '0 3 1 * *', or off to remove the schedule.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var window = new Option<string>("--window")
+        {
+            Description = "How long to wait for a healthy cluster before skipping the drill.",
+            DefaultValueFactory = _ => "2h",
+        };
+        var rto = new Option<string>("--rto")
+        {
+            Description = "The maximum allowed recovery time.",
+            DefaultValueFactory = _ => "60s",
+        };
         var guests = Guests();
-        return OperatorCommand.Asking("schedule", "Have a drill done again and again.", [kind, name, cron], [window, rto, guests, _json], parsed =>
+        const string Help = "Schedule a recurring drill, or list the schedules.";
+        return OperatorCommand.Asking("schedule", Help, [kind, name, cron], [window, rto, guests, _json], parsed =>
         {
             LogCommand? made = null;
             if (parsed.GetValue(kind) is { } what)
             {
                 if (parsed.GetValue(name) is not { } node || parsed.GetValue(cron) is not { } time)
-                    throw new FormatException($"When, and which node? Expected: akkaha drill schedule {what} NODE '0 3 1 * *'");
+                {
+                    throw new FormatException(
+                        $"Specify a node and a time: akkaha drill schedule {what} NODE '0 3 1 * *'");
+                }
                 made = time == "off"
                     ? new UnscheduleDrill(DrillWords.Kind(what), Words.Node(node))
                     : new ScheduleDrill(new DrillSchedule(DrillWords.Kind(what), Words.Node(node), time)
@@ -94,7 +129,7 @@ internal static class DrillCommand
                 {
                     table.AddText(
                         DrillWords.Name(s.Kind) + (s.RisksAll ? ", all guests" : ""), s.Node.Value, s.Cron, string.Create(CultureInfo.InvariantCulture, $"{DrillCalendar.Next(s):yyyy-MM-dd HH:mm}"),
-                        s.Skipped is { } why ? $"the last one was left out: {why}" : "");
+                        s.Skipped is { } why ? $"last run skipped: {why}" : "");
                 }
 
                 AnsiConsole.Write(table);
@@ -105,50 +140,70 @@ internal static class DrillCommand
 
     private static Option<string> Guests()
     {
-        var guests = new Option<string>("--guests") { Description = "Which guests are at stake: canaries; or all. The others are moved away live before, and back after.", DefaultValueFactory = _ => "canaries" };
+        var guests = new Option<string>("--guests")
+        {
+            Description = "The guests exposed to the fault: canaries or all. "
+                + "With canaries, other guests migrate away first, and back afterwards.",
+            DefaultValueFactory = _ => "canaries",
+        };
         guests.AcceptOnlyFromAmong("canaries", "all");
         return guests;
     }
 
     private static Command Stop()
     {
-        var why = new Option<string>("--why") { Description = "Why, for the report.", DefaultValueFactory = _ => "an operator ended it" };
-        return OperatorCommand.Giving("stop", "End the open drill: what it has broken is mended at once.", [], [why], parsed => new StopDrill(parsed.GetValue(why)!));
+        var why = new Option<string>("--why")
+        {
+            Description = "The reason, shown in the report.",
+            DefaultValueFactory = _ => "stopped by an operator",
+        };
+        const string Description = "Stop the running drill and undo its fault.";
+        return OperatorCommand.Giving("stop", Description, [], [why], parsed => new StopDrill(parsed.GetValue(why)!));
     }
 
-    private static Command List() => OperatorCommand.Asking("list", "All drills that the cluster remembers, newest first.", [], [_json], parsed => async (client, endpoint, _) =>
-    {
-        var reports = await Reports(client, endpoint).ConfigureAwait(false);
-        if (parsed.GetValue(_json))
+    private static Command List() => OperatorCommand.Asking(
+        "list", "List the stored drills, newest first.", [], [_json], parsed => async (client, endpoint, _) =>
         {
-            await JsonOption.Write(reports).ConfigureAwait(false);
+            var reports = await Reports(client, endpoint).ConfigureAwait(false);
+            if (parsed.GetValue(_json))
+            {
+                await JsonOption.Write(reports).ConfigureAwait(false);
+                return ExitCodes.Ok;
+            }
+
+            var table = CommandRunner.Table("id", "date", "drill", "node", "result", "failover", "rto", "reason");
+            foreach (var r in reports)
+            {
+                table.AddText(
+                    Text(r.Id), string.Create(CultureInfo.InvariantCulture, $"{r.Date.UtcDateTime:yyyy-MM-dd HH:mm}"),
+                    r.Drill, r.Node ?? "", r.Result, Text(r.FailoverSeconds), Text(r.RtoSeconds),
+                    string.Join("; ", r.Issues));
+            }
+
+            if (reports.Count == 0)
+                await Console.Out.WriteLineAsync("No drills yet. Run: akkaha drill run maintenance NODE")
+                    .ConfigureAwait(false);
+            else
+                AnsiConsole.Write(table);
             return ExitCodes.Ok;
-        }
-
-        var table = CommandRunner.Table("id", "date", "drill", "node", "result", "failover", "rto", "reason");
-        foreach (var r in reports)
-        {
-            table.AddText(
-                Text(r.Id), string.Create(CultureInfo.InvariantCulture, $"{r.Date.UtcDateTime:yyyy-MM-dd HH:mm}"), r.Drill, r.Node ?? "", r.Result, Text(r.FailoverSeconds), Text(r.RtoSeconds),
-                string.Join("; ", r.Issues));
-        }
-
-        if (reports.Count == 0)
-            await Console.Out.WriteLineAsync("No drill was done yet. Begin with: akkaha drill run maintenance NODE").ConfigureAwait(false);
-        else
-            AnsiConsole.Write(table);
-        return ExitCodes.Ok;
-    });
+        });
 
     private static Command Show()
     {
-        var id = new Argument<long?>("id") { Description = "The drill, as 'drill list' names it; without it the newest.", Arity = ArgumentArity.ZeroOrOne };
-        return OperatorCommand.Asking("show", "The report of a drill, as Markdown.", [id], [_json], parsed => async (client, endpoint, _) =>
+        var id = new Argument<long?>("id")
+        {
+            Description = "An ID from 'drill list'. Default: the latest drill.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        const string Description = "Print a drill report as Markdown.";
+        return OperatorCommand.Asking("show", Description, [id], [_json], parsed => async (client, endpoint, _) =>
         {
             var wanted = parsed.GetValue(id);
             var reports = await Reports(client, endpoint).ConfigureAwait(false);
             var report = reports.FirstOrDefault(r => wanted is null || r.Id == wanted)
-                ?? throw new FormatException(FormattableString.Invariant($"{(wanted is null ? "No drill was done yet" : $"There is no drill {wanted}")}; 'akkaha drill list' shows those that the cluster remembers."));
+                ?? throw new FormatException(wanted is null
+                    ? "No drills have run yet. See 'akkaha drill run --help'."
+                    : FormattableString.Invariant($"There is no drill {wanted}. See 'akkaha drill list'."));
             await Write(report, parsed.GetValue(_json)).ConfigureAwait(false);
             return ExitCodes.Ok;
         });
@@ -156,8 +211,12 @@ internal static class DrillCommand
 
     private static Command Export()
     {
-        var folder = new Argument<DirectoryInfo>("folder") { Description = "Where the files go; it is made if it is not there." };
-        return OperatorCommand.Asking("export", "Write the reports of all drills to files, as Markdown and as JSON.", [folder], [], parsed => async (client, endpoint, stop) =>
+        var folder = new Argument<DirectoryInfo>("folder")
+        {
+            Description = "The output directory. Created if missing.",
+        };
+        const string Description = "Export all drill reports as Markdown and JSON files.";
+        return OperatorCommand.Asking("export", Description, [folder], [], parsed => async (client, endpoint, stop) =>
         {
             var to = parsed.GetValue(folder)!.FullName;
             var reports = (await Reports(client, endpoint).ConfigureAwait(false)).Where(r => r.Result != "OPEN").ToList();
@@ -177,10 +236,20 @@ internal static class DrillCommand
     private static Command Canary()
     {
         var id = ResourceCommands.Id();
-        var disk = new Option<string>("--disk") { Description = "Where its disk of 1 MiB goes: STORAGE:PATH on a shared storage, as this host sees it, or STORAGE:IMAGE on Ceph. Proxmox names the disk itself: STORAGE:auto.", Required = true };
-        var on = new Option<string?>("--on") { Description = "The node it is configured on: preferred where no rule speaks for another." };
+        var disk = new Option<string>("--disk")
+        {
+            Description = "Where to create its 1 MiB disk: STORAGE:PATH on shared storage as mounted on this host, "
+                + "STORAGE:IMAGE on Ceph, or STORAGE:auto on Proxmox.",
+            Required = true,
+        };
+        var on = new Option<string?>("--on")
+        {
+            Description = "The guest's home node, preferred unless a rule selects another.",
+        };
         var wait = new WaitOption();
-        var command = OperatorCommand.Asking("canary", "Add a tiny guest that does nothing but count on its disk: drills show with it that nothing runs twice.", [id], [disk, on], parsed =>
+        const string Description = "Add a canary: a tiny guest that writes a counter to its disk, "
+            + "so that drills can verify that it never runs twice.";
+        var command = OperatorCommand.Asking("canary", Description, [id], [disk, on], parsed =>
         {
             var (resource, place) = (Words.Resource(parsed.GetValue(id)!), Words.Disk(parsed.GetValue(disk)!));
             NodeName? node = parsed.GetValue(on) is { } name ? Words.Node(name) : null;
@@ -205,9 +274,9 @@ internal static class DrillCommand
 
     private static void Confirm(NodeName node)
     {
-        Console.Error.Write($"This drill may stop guests that nothing takes over. Type the node's name to begin it all the same: ");
+        Console.Error.Write("This drill may stop guests that cannot fail over. Type the node's name to continue: ");
         if (Console.In.ReadLine()?.Trim() != node.Value)
-            throw new FormatException($"That is not '{node}'; the drill is not begun.");
+            throw new FormatException($"The input does not match '{node}'. The drill was not started.");
     }
 
     private static async Task<IReadOnlyList<DrillReport>> Reports(OperatorClient client, NodeEndpoint endpoint) =>

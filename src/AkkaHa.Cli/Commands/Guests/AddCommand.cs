@@ -14,7 +14,7 @@ internal sealed class AddCommand
 {
     private readonly Argument<string?> _guest = new("guest")
     {
-        Description = "vm:N or ct:N, or the name of an existing guest; without it the unmanaged guests are listed.",
+        Description = "vm:N, ct:N or the name of an existing guest. If omitted, list the unmanaged guests.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -25,17 +25,17 @@ internal sealed class AddCommand
 
     private readonly Option<string?> _on = new("--on")
     {
-        Description = "The node it is configured on: preferred where no rule speaks for another.",
+        Description = "The guest's home node, preferred unless a rule selects another.",
     };
 
     private readonly Option<string?> _id = new("--id")
     {
-        Description = "With the name of an existing guest: the id that it gets; without it the next free number.",
+        Description = "The ID for an existing guest that is added by name. Default: the next free number.",
     };
 
     private readonly Option<string?> _driver = new("--driver")
     {
-        Description = "The driver of a new guest; without it the node's akkaha.hypervisor.type.",
+        Description = "The driver of a new guest. Default: the node's akkaha.hypervisor.type.",
     };
 
     private readonly Option<bool> _all = new("--all") { Description = "Add every domain that can fail over." };
@@ -49,7 +49,8 @@ internal sealed class AddCommand
     {
         var add = new AddCommand();
         var command = OperatorCommand.Asking(
-            "add", "Make a guest highly available: an existing one, or a new one with --disk.", [add._guest],
+            "add", "Make a guest highly available. Name an existing guest, or define a new one with --disk.",
+            [add._guest],
             [add._state, add._on, add._id, add._driver, add._all, add._dryRun, add._replicated, add._json], add.Read);
         add._options.AddTo(command);
         add._wait.AddTo(command);
@@ -62,7 +63,7 @@ internal sealed class AddCommand
         if (wanted is null && !isAll)
         {
             return _options.AreGiven(parsed) || driver is not null
-                ? throw new FormatException("Which guest? Give its number: akkaha add vm:100 --disk STORAGE:PATH.")
+                ? throw new FormatException("Specify a guest ID: akkaha add vm:100 --disk STORAGE:PATH.")
                 : (client, endpoint, _) => List(client, endpoint, parsed.GetValue(_json));
         }
 
@@ -133,7 +134,8 @@ internal sealed class AddCommand
         if (report.Nodes.All(node => node.Guests.IsEmpty))
         {
             await Console.Out.WriteLineAsync(
-                "No guest runs that is not HA's already. A new one: akkaha add vm:100 --disk STORAGE:PATH --memory-mib 2048").ConfigureAwait(false);
+                "No unmanaged guests were found. To define a new one: akkaha add vm:100 --disk STORAGE:PATH "
+                + "--memory-mib 2048").ConfigureAwait(false);
         }
         else
         {

@@ -113,7 +113,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         foreach (var node in alsoOn)
             yield return $"Its definition on {node} is removed; a copy stays in that node's data directory.";
         if (!guest.Losses.IsEmpty)
-            yield return $"From its next start on it is without: {string.Join(", ", guest.Losses)}.";
+            yield return $"After its next start it will no longer have: {string.Join(", ", guest.Losses)}.";
         if (guest.IsOff && request.State is null)
             yield return $"It stays off. To start it: akkaha set {command.Definition.Id} --state started";
     }
@@ -147,8 +147,8 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         catch (OperatorException e) when (!IsAll)
         {
             throw new FormatException(
-                "No disk is given: expected --disk STORAGE:PATH once at least, or --from FILE. "
-                + $"Whether the guest runs already could not be asked: {e.Message}",
+                "No disk is given: expected at least one --disk STORAGE:PATH, or --from FILE. "
+                + $"The search for an existing guest failed: {e.Message}",
                 e);
         }
     }
@@ -168,7 +168,8 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
                     : copy.Guest.HasId && copy.Guest.Definition.Id == request.Id);
             if (meant.Count == 0 && known.Resources.Find(each =>
                 each.Definition.Name == wanted || (IsFollowed(each.Definition) && each.Id.ToString() == wanted)) is { } managed)
-                throw new FormatException($"{wanted} is managed already, as {managed.Id}. 'akkaha set' changes it.");
+                throw new FormatException(
+                    $"{wanted} is already managed as {managed.Id}. Use 'akkaha set' to change it.");
             return meant.Count == 0
                 ? throw new FormatException(NotFound(report, wanted, request.Id))
                 : [Choose(meant, taken, report)];
@@ -237,9 +238,12 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
     {
         var file = string.Create(CultureInfo.InvariantCulture, $"/etc/pve/qemu-server/{given?.Number}.conf");
         if (given is { } id && File.Exists(file))
-            return $"Proxmox knows {id}, but no node offers it. It must be no template, and its node needs "
-                + $"hypervisor.type = proxmox. To take it out of Proxmox instead: akkaha import {file}";
+        {
+            return $"{id} exists in Proxmox, but no node reports it. It must not be a template, and its node needs "
+                + $"hypervisor.type = proxmox. To move it out of Proxmox instead: akkaha import {file}";
+        }
         var silent = report.Silent.IsEmpty ? "" : $" {string.Join(", ", report.Silent)} did not answer.";
-        return $"No disk is given, and no guest '{wanted}' runs that is not HA's already.{silent} For a new one say --disk STORAGE:PATH or --from FILE; 'akkaha add' alone lists those that run.";
+        return $"No disk is given, and no unmanaged guest '{wanted}' was found.{silent} For a new guest, "
+            + "specify --disk STORAGE:PATH or --from FILE. Run 'akkaha add' to list the unmanaged guests.";
     }
 }

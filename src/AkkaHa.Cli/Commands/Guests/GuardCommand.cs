@@ -16,7 +16,7 @@ internal static class GuardCommand
     private static readonly TimeSpan ConfirmTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    public static Command Create() => new("guard", "Manage the libvirt hook that prevents unsafe manual starts.")
+    public static Command Create() => new("guard", "Manage the libvirt hook that blocks unsafe manual starts.")
     {
         OnThisHost("install", "Install the start guard on this host, and reload libvirt.", Install),
         OnThisHost("uninstall", "Remove the start guard from this host.", Uninstall),

@@ -9,15 +9,39 @@ internal sealed class HealthOptions
 {
     private readonly Option<string?> _health = new("--health")
     {
-        Description = "How the guest is asked whether it is well: guest-agent (from its next start on), tcp:HOST:PORT, an http or https URL, command:NAME (of akkaha.health.commands), or none. One that hangs is reset, then relocated.",
+        Description = "The health check: guest-agent (after the next start), tcp:HOST:PORT, an http or https URL, "
+            + "command:NAME (from akkaha.health.commands), or none. A hung guest is reset, then relocated.",
     };
 
-    private readonly Option<string?> _interval = new("--health-interval") { Description = "From one check to the next." };
-    private readonly Option<string?> _timeout = new("--health-timeout") { Description = "For one check." };
-    private readonly Option<string?> _grace = new("--health-grace") { Description = "How long it may fail after a start or a reset, until it has passed once." };
-    private readonly Option<int?> _failures = new("--health-failures") { Description = "Failed checks in a row that make it hung." };
-    private readonly Option<int?> _resets = new("--health-resets") { Description = "How often it is reset within the window before it is relocated." };
-    private readonly Option<string?> _window = new("--health-window") { Description = "The time in which resets are counted." };
+    private readonly Option<string?> _interval = new("--health-interval")
+    {
+        Description = "The time between health checks.",
+    };
+
+    private readonly Option<string?> _timeout = new("--health-timeout")
+    {
+        Description = "The timeout of each health check.",
+    };
+
+    private readonly Option<string?> _grace = new("--health-grace")
+    {
+        Description = "How long to ignore failures after a start or reset, until the first check passes.",
+    };
+
+    private readonly Option<int?> _failures = new("--health-failures")
+    {
+        Description = "The number of consecutive failures that mark the guest as hung.",
+    };
+
+    private readonly Option<int?> _resets = new("--health-resets")
+    {
+        Description = "The number of resets within the window before the guest is relocated.",
+    };
+
+    private readonly Option<string?> _window = new("--health-window")
+    {
+        Description = "The period in which resets are counted.",
+    };
 
     public ImmutableList<Option> All => [_health, _interval, _timeout, _grace, _failures, _resets, _window];
 
@@ -28,7 +52,7 @@ internal sealed class HealthOptions
         if (check is null)
         {
             return All.Skip(1).FirstOrDefault(o => parsed.GetResult(o) is { Implicit: false }) is { } stray
-                ? throw new FormatException($"{stray.Name} is given, but the guest has no health check: expected --health with it.")
+                ? throw new FormatException($"{stray.Name} requires --health: the guest has no health check.")
                 : null;
         }
 

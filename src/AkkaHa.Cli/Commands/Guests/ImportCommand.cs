@@ -15,15 +15,24 @@ internal static class ImportCommand
 {
     public static Command Create()
     {
-        var file = new Argument<FileInfo>("file") { Description = "The guest's file, such as /etc/pve/qemu-server/100.conf." };
+        var file = new Argument<FileInfo>("file")
+        {
+            Description = "The guest's configuration file, such as /etc/pve/qemu-server/100.conf.",
+        };
         var storages = new Option<FileInfo>("--storages")
         {
-            Description = "The file with the storages of the Proxmox cluster.",
+            Description = "Proxmox's storage configuration file.",
             DefaultValueFactory = _ => new FileInfo("/etc/pve/storage.cfg"),
         };
-        var ha = new Option<DirectoryInfo?>("--ha") { Description = "The folder with the settings of Proxmox's own HA; without it 'ha' beside the storages' file." };
-        var without = new Option<string[]>("--without") { Description = "Keys of the guest's file to leave out, such as usb0: what the guest can do without." };
-        var id = new Option<string?>("--id") { Description = "The resource it becomes; without it the file's number tells." };
+        var ha = new Option<DirectoryInfo?>("--ha")
+        {
+            Description = "Proxmox's HA configuration directory. Default: 'ha' next to the storage configuration.",
+        };
+        var without = new Option<string[]>("--without") { Description = "Configuration keys to skip, such as usb0." };
+        var id = new Option<string?>("--id")
+        {
+            Description = "The resource ID. Default: the number in the file name.",
+        };
         var state = new Option<string>("--state") { Description = "started, stopped, disabled or ignored.", DefaultValueFactory = _ => "stopped" };
         return OperatorCommand.Asking("import", "Take a stopped guest out of Proxmox. To keep it in Proxmox, use 'akkaha add'.", [file], [storages, ha, without, id, state], parsed =>
         {
@@ -65,7 +74,9 @@ internal static class ImportCommand
         var strange = group.Nodes.Keys.Where(n => !nodes.Contains(n)).ToList();
         if (strange.Count > 0 && strange.Count < group.Nodes.Count)
         {
-            await Console.Out.WriteLineAsync($"group {group.Name}: {string.Join(", ", strange)} is no node of this cluster and is left out.").ConfigureAwait(false);
+            await Console.Out.WriteLineAsync(
+                $"group {group.Name}: skipped nodes that are not in this cluster: {string.Join(", ", strange)}.")
+                .ConfigureAwait(false);
             var left = group.Nodes.RemoveRange(strange);
             group = group with { Nodes = left.ToImmutableSortedDictionary(n => n.Key, n => n.Value - left.Values.Min()) };
         }
@@ -73,7 +84,9 @@ internal static class ImportCommand
         if (there.Find(g => g.Name == group.Name) is not { } known)
             await OperatorCommand.Give(client, endpoint, new PutGroup(group) { AllowOffline = true }).ConfigureAwait(false);
         else if (!known.IsSameAs(group))
-            await Console.Out.WriteLineAsync($"group {group.Name}: it is here already as {known.Describe()} and stays so; there it is {group.Describe()}.").ConfigureAwait(false);
+            await Console.Out.WriteLineAsync(
+                $"group {group.Name}: already exists as {known.Describe()} and is unchanged; "
+                + $"Proxmox has {group.Describe()}.").ConfigureAwait(false);
     }
 
     // A rule grows with each of its guests that is imported.
@@ -83,7 +96,11 @@ internal static class ImportCommand
         var missing = rule.Resources.Except(resources);
         var now = rule with { Resources = rule.Resources.Intersect(resources) };
         if (!missing.IsEmpty)
-            await Console.Out.WriteLineAsync($"rule {rule.Name}: {string.Join(", ", missing)} is no resource here yet; the rule takes it in when it is imported.").ConfigureAwait(false);
+        {
+            await Console.Out.WriteLineAsync(
+                $"rule {rule.Name}: {string.Join(", ", missing)} will be added to the rule when imported.")
+                .ConfigureAwait(false);
+        }
         if (now.Resources.Count < 2 || known?.IsSameAs(now) == true)
             return;
         if (known is not null)
@@ -96,7 +113,7 @@ internal static class ImportCommand
         var number = Path.GetFileNameWithoutExtension(file.Name);
         var resource = id is not null ? ResourceId.Parse(id)
             : int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var vm) && vm > 0 ? ResourceId.Vm(vm)
-            : throw new FormatException($"The name of {file} tells no number: expected --id vm:N.");
+            : throw new FormatException($"The name of {file} is not a VM number: expected --id vm:N.");
         return ProxmoxGuest.Read(
             resource, new Guid(RandomNumberGenerator.GetBytes(16)), ImportFile.Lines(file.FullName), ProxmoxFile.Storages(ImportFile.Lines(storages.FullName)),
             ProxmoxHa.Read(ha), without);

@@ -61,9 +61,9 @@ internal static class MissingDisks
             : "--from FILE";
         return $"""
             WARNING: {guest.Id} cannot start: there is no {path} on {node}.{(near is null ? "" : $" Did you mean {near}?")}
-              name the right disk:  akkaha set {guest.Id} {disks}
-              or make a new one:    qemu-img create -f {missing.Disk.Format.Word()} {path} 32G
-              if it failed by then: akkaha clear {guest.Id}
+              use another disk:  akkaha set {guest.Id} {disks}
+              or create it:      qemu-img create -f {missing.Disk.Format.Word()} {path} 32G
+              then, if in error: akkaha clear {guest.Id}
             """;
     }
 

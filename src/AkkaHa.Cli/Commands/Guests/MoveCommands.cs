@@ -10,16 +10,25 @@ internal static class MoveCommands
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
 
-    public static Command Migrate() => Build("migrate", "Move a guest to another node while it runs; a container is stopped and started there.", MoveKind.Migrate);
+    public static Command Migrate() => Build(
+        "migrate", "Live-migrate a guest to another node. A container is stopped and restarted instead.",
+        MoveKind.Migrate);
 
     public static Command Relocate() => Build("relocate", "Stop a guest, and start it on another node.", MoveKind.Relocate);
 
     private static Command Build(string name, string description, MoveKind kind)
     {
         var id = ResourceCommands.Id();
-        var target = new Argument<string>("node") { Description = "The node that it shall run on." };
-        var wait = new Option<bool>("--wait") { Description = "Return when it runs there; tell how it goes." };
-        var force = new Option<bool>("--force") { Description = "Also where the node has no room by its settings, or is quarantined; rules, storage and copies count all the same." };
+        var target = new Argument<string>("node") { Description = "The target node." };
+        var wait = new Option<bool>("--wait")
+        {
+            Description = "Show progress until the guest runs on the target node.",
+        };
+        var force = new Option<bool>("--force")
+        {
+            Description = "Ignore the node's capacity limit and quarantine. "
+                + "Rules, storage checks and the check for other instances still apply.",
+        };
         return OperatorCommand.Asking(name, description, [id, target], kind == MoveKind.Migrate ? [wait, force] : [wait], parsed =>
         {
             var move = new MoveResource(Words.Resource(parsed.GetValue(id)!), Words.Node(parsed.GetValue(target)!), kind, "an operator asked for it")
@@ -47,21 +56,26 @@ internal static class MoveCommands
                     Console.Out.WriteLine($"{move.Id} {last = now.Actual}{(now.Node is { } at ? $" on {at}" : "")}");
                 return now is null || IsOver(now);
             },
-            $"{move.Id} to come to rest",
+            $"{move.Id} to finish moving",
             stop).ConfigureAwait(false);
         var found = end.Resources.FirstOrDefault(r => r.Id == move.Id);
         if (found is { Actual: "started" } && found.Node == move.Target)
             return ExitCodes.Ok;
         if (found is { Actual: "stopped", Requested: "stopped" or "disabled" })
         {
-            await Console.Out.WriteLineAsync($"{move.Id} is {found.Requested}; it is started on {move.Target} next").ConfigureAwait(false);
+            await Console.Out.WriteLineAsync(
+                $"{move.Id} is {found.Requested}; its next start will be on {move.Target}").ConfigureAwait(false);
             return ExitCodes.Ok;
         }
 
         await Console.Error.WriteLineAsync($"{move.Id} did not move to {move.Target}: it is {found?.Actual ?? "gone"}"
             + $"{(found?.Node is { } at ? $" on {at}" : "")}. {found?.Reason}").ConfigureAwait(false);
         if (found is { Actual: "started", Reason: "" })
-            await Console.Error.WriteLineAsync($"'akkaha events' tells why. If its group prefers {found.Node}, 'akkaha set {move.Id} --failback off' lets it stay away.").ConfigureAwait(false);
+        {
+            await Console.Error.WriteLineAsync(
+                $"Run 'akkaha events' for the reason. If its group prefers {found.Node}, "
+                + $"'akkaha set {move.Id} --failback off' prevents it from moving back.").ConfigureAwait(false);
+        }
         return ExitCodes.Failed;
     }
 

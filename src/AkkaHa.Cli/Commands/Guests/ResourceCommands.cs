@@ -15,7 +15,7 @@ internal static class ResourceCommands
 {
     public const int DefaultMemoryMib = 512;
 
-    public static Command Create() => new("resource", "List the guests that HA cares for, and show all that is set for one.")
+    public static Command Create() => new("resource", "List, show and change managed guests.")
     {
         AddCommand.Create(), Set(), Remove(), Clear(), ResourceQueries.List(), ResourceQueries.Show(),
     };
@@ -25,11 +25,21 @@ internal static class ResourceCommands
         var id = Id();
         var options = new ResourceOptions();
         var state = State(null);
-        var time = new Option<string?>("--for") { Description = "How long 'ignored' lasts before the request before it returns, such as 30m." };
-        var within = new Option<string?>("--within") { Description = "With 'stopped': how long the guest may take to shut down; 0s kills it." };
-        var digest = new Option<string?>("--digest") { Description = "The digest that 'resource show' told: refused if it was changed since." };
+        var time = new Option<string?>("--for")
+        {
+            Description = "With 'ignored': restore the previous state after this time, such as 30m.",
+        };
+        var within = new Option<string?>("--within")
+        {
+            Description = "With 'stopped': the shutdown timeout. 0s kills the guest.",
+        };
+        var digest = new Option<string?>("--digest")
+        {
+            Description = "Refuse the change if the digest from 'resource show' no longer matches.",
+        };
         var wait = new WaitOption();
-        var command = OperatorCommand.Asking("set", "Start or stop a guest, or change what it has and prefers.", [id], [state, time, within, digest], parsed =>
+        const string Description = "Start or stop a guest, or change its configuration.";
+        var command = OperatorCommand.Asking("set", Description, [id], [state, time, within, digest], parsed =>
         {
             var resource = Words.Resource(parsed.GetValue(id)!);
             RequestedState? requested = parsed.GetValue(state) is { } word ? Words.Requested(word) : null;
@@ -38,9 +48,12 @@ internal static class ResourceCommands
             long? seen = parsed.GetValue(digest) is { } text ? Digest(text) : null;
             var isDefined = options.AreGiven(parsed);
             if (requested is null && (until is not null || stopWithin is not null))
-                throw new FormatException("No state is given: expected --state with --for or --within.");
+                throw new FormatException("--for and --within require --state.");
             if (requested is null && !isDefined)
-                throw new FormatException("Nothing is to be set: expected --state or another option; 'akkaha resource set --help' lists them.");
+            {
+                throw new FormatException(
+                    "Nothing to set: expected --state or another option. See 'akkaha resource set --help'.");
+            }
             var change = options.Read(parsed);
             // Tried here, so that a bad word is told before anybody is asked.
             change(new ResourceDefinition(resource, Guid.Empty, "", DefaultMemoryMib, 1, []) { Health = new HealthCheck(HealthKind.GuestAgent, "") });
@@ -78,15 +91,21 @@ internal static class ResourceCommands
     public static Command Remove()
     {
         var id = Id();
-        var purge = new Option<bool>("--purge") { Description = "Take it out of the rules and resources that name it, too." };
-        return OperatorCommand.Giving("remove", "Take a guest out of HA's care; if it runs, it goes on.", [id], [purge], parsed =>
+        var purge = new Option<bool>("--purge")
+        {
+            Description = "Also remove references to it from rules and other guests.",
+        };
+        const string Description = "Stop managing a guest. A running guest keeps running.";
+        return OperatorCommand.Giving("remove", Description, [id], [purge], parsed =>
             new RemoveResource(Words.Resource(parsed.GetValue(id)!)) { Purge = parsed.GetValue(purge) });
     }
 
     public static Command Clear()
     {
         var id = Id();
-        return OperatorCommand.Giving("clear", "Try a guest again that is in error.", [id], [], parsed => new ClearError(Words.Resource(parsed.GetValue(id)!)));
+        const string Description = "Clear a guest's error state and retry.";
+        return OperatorCommand.Giving(
+            "clear", Description, [id], [], parsed => new ClearError(Words.Resource(parsed.GetValue(id)!)));
     }
 
     /// <summary>The resource's argument.</summary>
@@ -101,5 +120,5 @@ internal static class ResourceCommands
 
     private static long Digest(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var digest)
         ? digest
-        : throw new FormatException($"'{text}' is no digest: expected the number that 'akkaha resource show' tells.");
+        : throw new FormatException($"Invalid digest '{text}': expected the number from 'akkaha resource show'.");
 }

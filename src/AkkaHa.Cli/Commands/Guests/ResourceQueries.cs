@@ -11,31 +11,34 @@ internal static class ResourceQueries
 {
     private static readonly Option<bool> _json = JsonOption.Create();
 
-    public static Command List() => OperatorCommand.Asking("list", "All resources.", [], [_json], parsed => async (client, endpoint, _) =>
-    {
-        var reply = await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
-        if (parsed.GetValue(_json))
+    public static Command List() => OperatorCommand.Asking(
+        "list", "List the managed guests.", [], [_json], parsed => async (client, endpoint, _) =>
         {
-            await JsonOption.Write<IReadOnlyList<Client.Resource>>([.. reply.Resources.Select(Guests.Shown)]).ConfigureAwait(false);
+            var reply = await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
+            if (parsed.GetValue(_json))
+            {
+                await JsonOption.Write<IReadOnlyList<Client.Resource>>([.. reply.Resources.Select(Guests.Shown)])
+                    .ConfigureAwait(false);
+                return ExitCodes.Ok;
+            }
+
+            var table = CommandRunner.Table(
+                "resource", "name", "requested", reply.IsStale ? "was" : "actual", "node", "memory", "cpus", "group");
+            foreach (var r in reply.Resources)
+            {
+                table.AddText(r.Id.ToString(), r.Definition.Name, ResourceText.Requested(r), r.Actual.Word(),
+                    r.Owner?.Node.Value ?? "-", FormattableString.Invariant($"{r.Definition.MemoryMib} MiB"),
+                    FormattableString.Invariant($"{r.Definition.Cpus}"), r.Definition.Group?.Value ?? "-");
+            }
+
+            AnsiConsole.Write(table);
             return ExitCodes.Ok;
-        }
-
-        var table = CommandRunner.Table("resource", "name", "requested", reply.IsStale ? "was" : "actual", "node", "memory", "cpus", "group");
-        foreach (var r in reply.Resources)
-        {
-            table.AddText(r.Id.ToString(), r.Definition.Name, ResourceText.Requested(r), r.Actual.Word(),
-                r.Owner?.Node.Value ?? "-", FormattableString.Invariant($"{r.Definition.MemoryMib} MiB"),
-                FormattableString.Invariant($"{r.Definition.Cpus}"), r.Definition.Group?.Value ?? "-");
-        }
-
-        AnsiConsole.Write(table);
-        return ExitCodes.Ok;
-    });
+        });
 
     public static Command Show()
     {
         var id = ResourceCommands.Id();
-        return OperatorCommand.Asking("show", "All that is set for a resource, with its digest.", [id], [_json], parsed =>
+        return OperatorCommand.Asking("show", "Show a guest's configuration and digest.", [id], [_json], parsed =>
         {
             var resource = Words.Resource(parsed.GetValue(id)!);
             return async (client, endpoint, _) =>

@@ -10,8 +10,13 @@ internal sealed class WaitOption
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
 
-    private readonly Option<bool> _wait = new("--wait") { Description = "Return when it is carried out, not when it is committed." };
-    private readonly Option<string> _timeout = new("--wait-timeout") { Description = "How long to wait at most.", DefaultValueFactory = _ => "5m" };
+    private readonly Option<bool> _wait = new("--wait") { Description = "Wait until the change has taken effect." };
+
+    private readonly Option<string> _timeout = new("--wait-timeout")
+    {
+        Description = "The timeout for --wait.",
+        DefaultValueFactory = _ => "5m",
+    };
 
     public void AddTo(Command command)
     {
@@ -37,12 +42,13 @@ internal sealed class WaitOption
         {
             var status = await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
             var resource = status.Resources.FirstOrDefault(r => r.Id == id);
-            var standing = resource is null ? $"{id} is no resource any more" : Progress(resource);
+            var standing = resource is null ? $"{id} is no longer managed" : Progress(resource);
             if (standing != told)
                 await Console.Out.WriteLineAsync(told = standing).ConfigureAwait(false);
             if (resource is { Actual: "error" } && !status.IsStale)
             {
-                await Console.Error.WriteLineAsync($"Once the reason is mended, type: akkaha clear {id}").ConfigureAwait(false);
+                await Console.Error.WriteLineAsync($"Fix the cause, then run: akkaha clear {id}")
+                    .ConfigureAwait(false);
                 return ExitCodes.Failed;
             }
 
@@ -51,7 +57,10 @@ internal sealed class WaitOption
             if (resource.Actual == wanted && !status.IsStale)
                 return ExitCodes.Ok;
             if (clock.GetElapsedTime(began) > limit)
-                throw new OperatorException(FormattableString.Invariant($"{id} is not {wanted} after {limit.TotalSeconds:0} s; the request stands. 'akkaha explain {id}' says what it waits for"));
+            {
+                throw new OperatorException(FormattableString.Invariant(
+                    $"{id} is not {wanted} after {limit.TotalSeconds:0} s; still pending. Run 'akkaha explain {id}'"));
+            }
             await Task.Delay(Pause, clock, stop).ConfigureAwait(false);
         }
     }

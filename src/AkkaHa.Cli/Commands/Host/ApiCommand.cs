@@ -14,24 +14,44 @@ namespace AkkaHa.Cli.Commands;
 /// <summary><c>akkaha api user NAME --role ROLE</c>: who signs in to the API with a password.</summary>
 internal static class ApiCommand
 {
-    public static Command Create() => new("api", "The web page and the HTTP API: who may sign in. The page is at https://NODE:4480/ in a browser, where akkaha.api.listen names that port, as 'akkaha setup' writes it.") { User() };
+    public static Command Create() => new(
+        "api",
+        "Manage the users of the web page and the HTTP API. After 'akkaha setup', the page is at https://NODE:4480/ "
+        + "(akkaha.api.listen).")
+    {
+        User(),
+    };
 
     private static Command User()
     {
-        var name = new Argument<string>("name") { Description = "Who it is." };
-        var role = new Option<string>("--role") { Description = "A viewer only looks, an operator moves and stops guests, an admin may do everything.", DefaultValueFactory = _ => "viewer" };
+        var name = new Argument<string>("name") { Description = "The user name." };
+        var role = new Option<string>("--role")
+        {
+            Description = "A viewer is read-only, an operator can move and stop guests, an admin has full access.",
+            DefaultValueFactory = _ => "viewer",
+        };
         role.AcceptOnlyFromAmong("viewer", "operator", "admin");
         var usual = new SetupFiles("/etc/akkaha").Users;
-        var file = new Option<FileInfo?>("--file") { Description = $"Put the line into this file of users, in the place of an earlier one of the same name; {usual} if none is named.", Arity = ArgumentArity.ZeroOrOne };
-        var command = new Command("user", $"Let somebody sign in to the web page: ask for a password, and print the line for the file of users, which is {usual} after 'akkaha setup' (akkaha.api.users). With --file it is put there, on all nodes.") { name, role, file };
+        var file = new Option<FileInfo?>("--file")
+        {
+            Description = $"Add or replace the user in this file. Without a value: {usual}.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var command = new Command(
+            "user",
+            "Create a user for the web page and the API. Prompts for a password and prints a line for "
+            + $"akkaha.api.users ({usual} after 'akkaha setup'). With --file, saves the user on all nodes.")
+        {
+            name, role, file,
+        };
         command.SetAction((parsed, _) => CommandRunner.Run(async () =>
         {
             var who = parsed.GetValue(name)!;
             if (who.Any(c => char.IsWhiteSpace(c) || c == ':') || who.StartsWith('#'))
-                throw new FormatException($"'{who}' cannot sign in: expected a name without spaces and colons.");
+                throw new FormatException($"Invalid user name '{who}': expected a name without spaces and colons.");
             var password = Console.IsInputRedirected ? Console.In.ReadLine() ?? "" : Terminal.AskSecret("Password:");
-            if (!Console.IsInputRedirected && Terminal.AskSecret("Once more:") != password)
-                throw new FormatException("The two passwords differ.");
+            if (!Console.IsInputRedirected && Terminal.AskSecret("Repeat the password:") != password)
+                throw new FormatException("The passwords do not match.");
             if (password.Length == 0)
                 throw new FormatException("The password is empty.");
             var line = $"{who} {parsed.GetValue(role)} {PasswordHash.Of(password)}";
@@ -41,13 +61,18 @@ internal static class ApiCommand
                 if (await PutOnAllNodes(users, who, line).ConfigureAwait(false) is { } exitCode)
                     return exitCode;
                 SecretFile.Replace(users, WithUser(users, who, line));
-                await Console.Out.WriteLineAsync($"{who} is in {users}, and can sign in at https://NODE:4480/ where akkaha.api.users names this file, as 'akkaha setup' writes it. "
-                    + $"Now copy it to every other node: scp -p {users} NODE:{users}").ConfigureAwait(false);
+                await Console.Out.WriteLineAsync(
+                    $"Saved {who} in {users}. The user can sign in at https://NODE:4480/ if akkaha.api.users names "
+                    + "this file, as it does after 'akkaha setup'. Copy it to every other node: "
+                    + $"scp -p {users} NODE:{users}").ConfigureAwait(false);
                 return ExitCodes.Ok;
             }
 
             await Console.Out.WriteLineAsync(line).ConfigureAwait(false);
-            await Console.Error.WriteLineAsync("Put this line into the file that akkaha.api.users names (after 'akkaha setup': /etc/akkaha/secrets/users), on every node. It counts at once, for the web page (https://NODE:4480/) and for programs.").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync(
+                "Add this line to the akkaha.api.users file on every node (/etc/akkaha/secrets/users after "
+                + "'akkaha setup'). It takes effect immediately for the web page (https://NODE:4480/) and the API.")
+                .ConfigureAwait(false);
             return ExitCodes.Ok;
         }));
         return command;

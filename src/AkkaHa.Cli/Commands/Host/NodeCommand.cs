@@ -15,13 +15,25 @@ internal static class NodeCommand
     /// <param name="runNode">The daemon.</param>
     public static Command Create(Func<FileInfo, CancellationToken, Task<int>> runNode)
     {
-        var config = new Option<FileInfo>("--config") { Description = "The node's HOCON file.", Required = true };
-        var run = new Command("run", "Run this node until it is told to stop; its guests go on.") { config };
+        var config = new Option<FileInfo>("--config")
+        {
+            Description = "The node's configuration file.",
+            Required = true,
+        };
+        const string RunDescription = "Run the node daemon in the foreground. Guests keep running when it stops.";
+        var run = new Command("run", RunDescription) { config };
         run.SetAction((parsed, stop) => CommandRunner.Run(() => runNode(parsed.GetValue(config)!, stop)));
         var looked = ConfigOption.Create();
-        var check = new Command("check", "Read a node's configuration, look at its fence devices and at what it names on this host, and say what is wrong; start and switch nothing.") { looked };
+        const string CheckDescription =
+            "Validate a node's configuration against this host and its fence devices. Changes nothing.";
+        var check = new Command("check", CheckDescription) { looked };
         check.SetAction((parsed, _) => CommandRunner.Run(() => Check(parsed.GetValue(looked)!)));
-        return new Command("node", "Check, add or remove a node, announce its reboot, or replace its machine by a new one; and its daemon.") { run, check, MaintenanceCommands.Leave(), MaintenanceCommands.Stay(), MaintenanceCommands.Release(), MaintenanceCommands.Replace(), RosterCommands.Add(), RosterCommands.Remove() };
+        const string Description = "Run, check, add, remove or replace a node. Also announces reboots and shutdowns.";
+        return new Command("node", Description)
+        {
+            run, check, MaintenanceCommands.Leave(), MaintenanceCommands.Stay(), MaintenanceCommands.Release(),
+            MaintenanceCommands.Replace(), RosterCommands.Add(), RosterCommands.Remove(),
+        };
     }
 
     /// <summary>Says what is wrong with a configuration.</summary>

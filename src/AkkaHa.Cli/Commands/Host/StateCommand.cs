@@ -13,13 +13,19 @@ namespace AkkaHa.Cli.Commands;
 /// <summary><c>akkaha state backup | restore | verify</c>: the state log of one node as a file.</summary>
 internal static class StateCommand
 {
-    public static Command Create() => new("state", "Back up what the cluster knows of its guests and rules, and restore it.") { Backup(), Restore(), Verify() };
+    public static Command Create() =>
+        new("state", "Back up, verify or restore the cluster's state log.") { Backup(), Restore(), Verify() };
 
     private static Command Backup()
     {
         var config = Config();
-        var target = new Argument<string>("file") { Description = "A new file; or a folder, where the file is named after the date and time." };
-        var command = new Command("backup", "Write all guests, rules and votes that the cluster knows to a file, and check it. The node may run; disks of guests are not part of it.") { target, config };
+        var target = new Argument<string>("file")
+        {
+            Description = "A new file, or a directory in which to create a timestamped file.",
+        };
+        const string Description = "Back up the guest definitions, rules and voters, and verify the backup. "
+            + "Works while the node is running. Guest disks are not included.";
+        var command = new Command("backup", Description) { target, config };
         command.SetAction((parsed, _) => CommandRunner.Run(async () =>
         {
             DotNetNeededException.ThrowIfNative();
@@ -39,7 +45,8 @@ internal static class StateCommand
     /// <exception cref="FormatException">The folder is not there. One that is not mounted is not made in its place.</exception>
     internal static string BackupFile(string typed, DateTimeOffset now) =>
         Directory.Exists(typed) ? Path.Combine(typed, string.Create(CultureInfo.InvariantCulture, $"akkaha-{now:yyyyMMdd-HHmmss}.db"))
-        : Path.EndsInDirectorySeparator(typed) ? throw new FormatException($"There is no folder {typed}: make or mount it first.")
+        : Path.EndsInDirectorySeparator(typed)
+            ? throw new FormatException($"The directory {typed} does not exist. Create or mount it first.")
         : typed;
 
     private static Command Restore()
@@ -47,24 +54,36 @@ internal static class StateCommand
         var (file, config) = (File(), Config());
         var lost = new Option<bool>("--all-newer-are-lost")
         {
-            Description = "You know that no voter holds a newer state any more. What was committed after the backup is gone; while others hold it, a node that lost its journal is given its vote and all entries by itself.",
+            Description = "Confirm that no voter has a newer state. Changes made after the backup are lost. "
+                + "If other voters still have them, a node that lost its journal recovers automatically.",
         };
         var disarm = new Option<bool>("--disarm")
         {
-            Description = "A cluster that goes on with the backup begins disarmed. HA starts and stops nothing until you have corrected what has changed since, and typed 'akkaha arm'.",
+            Description = "Start the restored cluster disarmed, so that HA starts and stops nothing. "
+                + "Repeat any changes made since the backup, then run 'akkaha arm'.",
         };
-        var command = new Command("restore", "DANGEROUS: put a backup in the place of the state log of a node that is stopped.") { file, config, lost, disarm };
+        const string Description = "DANGEROUS: replace a stopped node's state log with a backup.";
+        var command = new Command("restore", Description) { file, config, lost, disarm };
         command.SetAction((parsed, _) => CommandRunner.Run(async () =>
         {
             DotNetNeededException.ThrowIfNative();
             if (!parsed.GetValue(lost))
-                throw new FormatException("A restored replica has forgotten what it acknowledged since the backup. If other voters live, remove the journal of this node instead: it is given its vote back. Only if all newer replicas are lost: --all-newer-are-lost.");
+            {
+                throw new FormatException(
+                    "A restore discards everything this replica acknowledged since the backup. "
+                    + "If other voters are intact, remove this node's journal instead: it regains its vote "
+                    + "automatically. Only if all newer replicas are lost, add --all-newer-are-lost.");
+            }
             var settings = SettingsReader.ReadFile(parsed.GetValue(config)!.FullName);
             var mayOthersVote = settings.Voters.Any(voter => voter != settings.Node);
             if (!mayOthersVote && await ForgottenVotersAsync(settings).ConfigureAwait(false) is { Count: > 0 } forgotten)
             {
-                throw new StateException($"Nothing was restored: {string.Join(" and ", forgotten)} had a vote when {settings.Node} last held a lease, and the settings give none. "
-                    + $"{settings.Node} would go on alone beside their cluster, and guests would run twice. Name them under akkaha.nodes with votes = 1. If they live, start the daemon; else restore again.");
+                throw new StateException(
+                    $"Nothing was restored: {string.Join(" and ", forgotten)} had a vote when {settings.Node} last "
+                    + "held a lease, but not in the current configuration. "
+                    + $"{settings.Node} would form a second cluster, and guests would run twice. "
+                    + "Add them to akkaha.nodes with votes = 1. If they are intact, start the daemon; "
+                    + "otherwise restore again.");
             }
 
             var (content, kept) = await StateStore.Restore(
@@ -75,30 +94,39 @@ internal static class StateCommand
             {
                 var others = NewGeneration.OffAfterRestore(settings.Node, [.. configuration.Voters.Keys], settings.Voters);
                 var when = configuration.Voters.Keys.Any(n => n != settings.Node)
-                    ? "a majority of the others gives it one by itself, with all that is newer. Only if all of them are lost, or restored as well"
-                    : "it cannot tell from the backup that it still is the only voter. If other nodes vote, they give it a vote by themselves. Only if none does";
-                await Console.Out.WriteLineAsync($"{settings.Node} has no vote by it: {when}: "
-                    + $"leave {string.Join(" and ", others)} switched off, start {settings.Node} alone and go on with it: "
-                    + $"akkaha quorum expected 1 --dead {string.Join(',', others)}. Keep the others off, or unplugged, until {settings.Node} can be reached from there. "
-                    + "Then start them one at a time, and give each its vote: akkaha voter add NODE").ConfigureAwait(false);
+                    ? "a majority of the other voters restores its vote and the newer entries automatically. "
+                        + "Only if all of them are lost or also restored"
+                    : "the backup cannot prove that it is still the only voter. "
+                        + "If other voters exist, they restore its vote automatically. Only if there are none";
+                await Console.Out.WriteLineAsync(
+                    $"{settings.Node} has no vote after the restore: {when}: leave {string.Join(" and ", others)} "
+                    + $"powered off, start {settings.Node} alone and run: "
+                    + $"akkaha quorum expected 1 --dead {string.Join(',', others)}. "
+                    + $"Keep the others off, or unplugged, until they can reach {settings.Node}. "
+                    + "Then start them one at a time, and run for each: akkaha voter add NODE").ConfigureAwait(false);
             }
             else if (!mayOthersVote)
             {
-                await Console.Out.WriteLineAsync($"{settings.Node} goes on alone: the backup and the settings give no other node a vote. If another node has got one since, guests can run twice. "
-                    + "Then name it under akkaha.nodes with votes = 1, and restore again before you start the daemon.").ConfigureAwait(false);
+                await Console.Out.WriteLineAsync(
+                    $"{settings.Node} continues alone: the backup and the configuration list no other voter. "
+                    + "If a voter was added since, guests can run twice. In that case, add it to akkaha.nodes with "
+                    + "votes = 1, and restore again before you start the daemon.").ConfigureAwait(false);
             }
 
             if (content.State.Resources.Values.Where(resource => resource.IsWanted).Select(resource => resource.Id).ToList() is { Count: > 0 } wanted)
             {
                 var advice = parsed.GetValue(disarm)
-                    ? "It is disarmed at first: 'akkaha remove' those that run on a host that is no node, then 'akkaha arm'."
-                    : $"One that was moved to a host that is no node would run twice. To look first, restore again with --disarm before you start {settings.Node}.";
+                    ? "The cluster starts disarmed. Run 'akkaha remove' for guests that now run outside the cluster, "
+                        + "then 'akkaha arm'."
+                    : "A guest that was moved out of the cluster would run twice. "
+                        + $"To check first, restore again with --disarm before you start {settings.Node}.";
                 await Console.Out.WriteLineAsync(
-                    $"If the cluster goes on with this backup, it starts these guests unless a node runs them, also those that were stopped or removed since: {string.Join(", ", wanted)}. {advice}").ConfigureAwait(false);
+                    "With this backup, the cluster starts these guests unless a node already runs them, even if they "
+                    + $"were stopped or removed since: {string.Join(", ", wanted)}. {advice}").ConfigureAwait(false);
             }
 
             if (kept is not null)
-                await Console.Out.WriteLineAsync($"what was there before is kept as {kept}").ConfigureAwait(false);
+                await Console.Out.WriteLineAsync($"the previous state log is kept as {kept}").ConfigureAwait(false);
             return ExitCodes.Ok;
         }));
         return command;
@@ -116,16 +144,21 @@ internal static class StateCommand
 
     private static Command Verify()
     {
-        var file = new Argument<FileInfo?>("file") { Description = "A backup or journal; the node's own journal if it is not given.", Arity = ArgumentArity.ZeroOrOne };
-        var config = new Option<FileInfo?>("--config") { Description = "The node's HOCON file." };
-        var command = new Command("verify", "Read a state log from the first event to the last, as a start would, and say what it holds.") { file, config };
+        var file = new Argument<FileInfo?>("file")
+        {
+            Description = "A backup or journal. Default: the node's own journal.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var config = new Option<FileInfo?>("--config") { Description = "The node's configuration file." };
+        const string Description = "Verify a state log by replaying it, and print a summary.";
+        var command = new Command("verify", Description) { file, config };
         command.SetAction((parsed, _) => CommandRunner.Run(async () =>
         {
             DotNetNeededException.ThrowIfNative();
             var settings = parsed.GetValue(config) is { } path ? SettingsReader.ReadFile(path.FullName) : null;
             var checkedFile = parsed.GetValue(file)?.FullName ?? (settings is not null
                 ? StateStore.JournalIn(settings.DataDirectory)
-                : throw new FormatException("Which state log? Give a file, or --config FILE."));
+                : throw new FormatException("Specify a state log file, or --config FILE."));
             var content = await StateStore.Verify(checkedFile, settings?.Node ?? new NodeName("backup")).ConfigureAwait(false);
             await Console.Out.WriteLineAsync(content.Describe()).ConfigureAwait(false);
             return ExitCodes.Ok;

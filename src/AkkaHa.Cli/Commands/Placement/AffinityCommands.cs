@@ -12,17 +12,28 @@ internal static class AffinityCommands
 {
     private static readonly Option<bool> _json = JsonOption.Create();
 
-    public static Command Create() => new("affinity", "Keep guests apart, on different nodes, or together on one.") { Add(), Remove(), List() };
+    public static Command Create() =>
+        new("affinity", "Keep guests on different nodes, or together on one.") { Add(), Remove(), List() };
 
     private static Command Add()
     {
         var name = Name();
         var kind = new Argument<string>("kind") { Description = "together or apart." };
-        var resources = new Argument<string[]>("resources") { Description = "The guests, two at least: vm:N or ct:N.", Arity = ArgumentArity.OneOrMore };
-        var soft = new Option<bool>("--soft") { Description = "A preference, given up where it would keep a resource from running." };
-        return OperatorCommand.Giving("add", "Keep guests apart or together from now on; those that run otherwise are moved.", [name, kind, resources], [soft], parsed => new PutAffinity(new AffinityRule(
-            new RuleName(parsed.GetValue(name)!), Kind(parsed.GetValue(kind)!), !parsed.GetValue(soft),
-            [.. parsed.GetValue(resources)!.SelectMany(r => r.Split(',', StringSplitOptions.RemoveEmptyEntries)).Select(Words.Resource)])));
+        var resources = new Argument<string[]>("resources")
+        {
+            Description = "Two or more guests: names, vm:N or ct:N.",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        var soft = new Option<bool>("--soft")
+        {
+            Description = "Ignore the rule when it would prevent a guest from running.",
+        };
+        const string Description = "Add an affinity rule. Guests that violate it are moved.";
+        return OperatorCommand.Giving("add", Description, [name, kind, resources], [soft], parsed =>
+            new PutAffinity(new AffinityRule(
+                new RuleName(parsed.GetValue(name)!), Kind(parsed.GetValue(kind)!), !parsed.GetValue(soft),
+                [.. parsed.GetValue(resources)!.SelectMany(r => r.Split(',', StringSplitOptions.RemoveEmptyEntries))
+                    .Select(Words.Resource)])));
     }
 
     private static Command Remove()
@@ -31,33 +42,37 @@ internal static class AffinityCommands
         return OperatorCommand.Giving("remove", "Remove a rule.", [name], [], parsed => new RemoveAffinity(new RuleName(parsed.GetValue(name)!)));
     }
 
-    private static Command List() => OperatorCommand.Asking("list", "All rules.", [], [_json], parsed => async (client, endpoint, _) =>
-    {
-        var reply = await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
-        if (parsed.GetValue(_json))
+    private static Command List() => OperatorCommand.Asking(
+        "list", "List the affinity rules.", [], [_json], parsed => async (client, endpoint, _) =>
         {
-            await JsonOption.Write(Shown.Rules(reply)).ConfigureAwait(false);
+            var reply = await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
+            if (parsed.GetValue(_json))
+            {
+                await JsonOption.Write(Shown.Rules(reply)).ConfigureAwait(false);
+                return ExitCodes.Ok;
+            }
+
+            var table = CommandRunner.Table("rule", "strict", "kind", "resources");
+            foreach (var rule in reply.Rules)
+            {
+                table.AddText(
+                    rule.Name.Value, rule.Strict ? "strict" : "soft",
+                    rule.Kind == AffinityKind.Together ? "together" : "apart", string.Join(' ', rule.Resources));
+            }
+
+            AnsiConsole.Write(table);
             return ExitCodes.Ok;
-        }
+        });
 
-        var table = CommandRunner.Table("rule", "strict", "kind", "resources");
-        foreach (var rule in reply.Rules)
-        {
-            table.AddText(
-                rule.Name.Value, rule.Strict ? "strict" : "soft", rule.Kind == AffinityKind.Together ? "together" : "apart", string.Join(' ', rule.Resources));
-        }
-
-        AnsiConsole.Write(table);
-        return ExitCodes.Ok;
-    });
-
-    private static Argument<string> Name() => new("name") { Description = "What you call the rule." };
+    private static Argument<string> Name() => new("name") { Description = "The name of the rule." };
 
     private static AffinityKind Kind(string text) => text switch
     {
         // Proxmox calls them positive and negative.
         "together" or "positive" => AffinityKind.Together,
         "apart" or "separate" or "negative" => AffinityKind.Apart,
-        _ => throw new FormatException($"'{text}' is no kind of affinity: expected together or apart after the rule's name, such as: akkaha affinity add web-apart apart vm:100 vm:101"),
+        _ => throw new FormatException(
+            $"Invalid affinity '{text}': expected together or apart after the rule's name, such as: "
+            + "akkaha affinity add web-apart apart vm:100 vm:101"),
     };
 }

@@ -13,12 +13,20 @@ internal static class GroupCommands
 {
     private static readonly Option<bool> _json = JsonOption.Create();
 
-    public static Command Create() => new("group", "Which nodes guests prefer, or are restricted to. Each node of a group has a number; the lowest is preferred.") { Add(), Set(), Remove(), List() };
+    public static Command Create() => new(
+        "group",
+        "Manage node groups. Guests prefer their group's nodes, or are restricted to them. "
+        + "Each node has a priority number; the lowest is preferred.")
+    {
+        Add(), Set(), Remove(), List(),
+    };
 
     private static Command Add()
     {
         var (name, nodes, restricted, failback, force) = Parts();
-        return OperatorCommand.Asking("add", "Make a group of nodes that guests prefer ('akkaha set vm:100 --group NAME'). A guest that runs already moves there by itself only with --failback on.", [name, nodes], [restricted, failback, force], parsed =>
+        const string Description = "Create a node group. Assign guests with 'akkaha set vm:100 --group NAME'. "
+            + "Running guests move to it only with --failback on.";
+        return OperatorCommand.Asking("add", Description, [name, nodes], [restricted, failback, force], parsed =>
         {
             var group = Group(parsed, name, nodes, restricted, failback);
             var command = new PutGroup(group) { MustBeNew = true, AllowOffline = parsed.GetValue(force) };
@@ -41,7 +49,8 @@ internal static class GroupCommands
     private static Command Set()
     {
         var (name, nodes, restricted, failback, force) = Parts();
-        return OperatorCommand.Asking("set", "Change a group; what is not given stays.", [name, nodes], [restricted, failback, force], parsed =>
+        const string Description = "Change a group. Omitted settings are kept.";
+        return OperatorCommand.Asking("set", Description, [name, nodes], [restricted, failback, force], parsed =>
         {
             var given = Group(parsed, name, nodes, restricted, failback);
             return async (client, endpoint, _) =>
@@ -62,37 +71,50 @@ internal static class GroupCommands
     private static Command Remove()
     {
         var name = new Argument<string>("name") { Description = "The group." };
-        return OperatorCommand.Giving("remove", "Remove a group that no resource is in.", [name], [], parsed => new RemoveGroup(new GroupName(parsed.GetValue(name)!)));
+        const string Description = "Remove an unused group.";
+        return OperatorCommand.Giving(
+            "remove", Description, [name], [], parsed => new RemoveGroup(new GroupName(parsed.GetValue(name)!)));
     }
 
-    private static Command List() => OperatorCommand.Asking("list", "All groups. The node with the lowest number is preferred.", [], [_json], parsed => async (client, endpoint, _) =>
-    {
-        var reply = await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
-        if (parsed.GetValue(_json))
+    private static Command List() => OperatorCommand.Asking(
+        "list", "List the groups. The node with the lowest number is preferred.", [], [_json],
+        parsed => async (client, endpoint, _) =>
         {
-            await JsonOption.Write(Shown.Groups(reply)).ConfigureAwait(false);
+            var reply = await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
+            if (parsed.GetValue(_json))
+            {
+                await JsonOption.Write(Shown.Groups(reply)).ConfigureAwait(false);
+                return ExitCodes.Ok;
+            }
+
+            var table = CommandRunner.Table(
+                "group", "nodes (lowest is preferred)", "restricted", "failback", "resources");
+            foreach (var group in reply.Groups)
+            {
+                var members = reply.Resources.Where(r => r.Definition.Group == group.Name)
+                    .Select(r => r.Id.ToString()).ToList();
+                table.AddText(
+                    group.Name.Value,
+                    string.Join(' ', group.Nodes.Select(n => FormattableString.Invariant($"{n.Key}={n.Value}"))),
+                    group.Restricted ? "yes" : "no", group.Failback ? "on" : "off", string.Join(' ', members));
+            }
+
+            AnsiConsole.Write(table);
             return ExitCodes.Ok;
-        }
-
-        var table = CommandRunner.Table("group", "nodes (lowest is preferred)", "restricted", "failback", "resources");
-        foreach (var group in reply.Groups)
-        {
-            var members = reply.Resources.Where(r => r.Definition.Group == group.Name).Select(r => r.Id.ToString()).ToList();
-            table.AddText(
-                group.Name.Value, string.Join(' ', group.Nodes.Select(n => FormattableString.Invariant($"{n.Key}={n.Value}"))),
-                group.Restricted ? "yes" : "no", group.Failback ? "on" : "off", string.Join(' ', members));
-        }
-
-        AnsiConsole.Write(table);
-        return ExitCodes.Ok;
-    });
+        });
 
     private static (Argument<string> Name, Argument<string[]> Nodes, Option<string?> Restricted, Option<string?> Failback, Option<bool> Force) Parts() => (
         new Argument<string>("name") { Description = "The group's name." },
         new Argument<string[]>("nodes") { Description = "Its nodes, NODE or NODE=PRIORITY, such as pve1=1 pve2=2; the lowest number is preferred.", Arity = ArgumentArity.ZeroOrMore },
-        new Option<string?>("--restricted") { Description = "on or off: whether its resources run on no other node." },
-        new Option<string?>("--failback") { Description = "on or off: whether its resources move back to a better node by themselves." },
-        new Option<bool>("--force") { Description = "Take it although none of its nodes is online." });
+        new Option<string?>("--restricted")
+        {
+            Description = "on or off: allow its guests to run only on these nodes.",
+        },
+        new Option<string?>("--failback")
+        {
+            Description = "on or off: move its guests back to a preferred node automatically.",
+        },
+        new Option<bool>("--force") { Description = "Accept the group even if none of its nodes is online." });
 
     private static ResourceGroup Group(
         ParseResult parsed, Argument<string> name, Argument<string[]> nodes, Option<string?> restricted, Option<string?> failback)
@@ -112,5 +134,6 @@ internal static class GroupCommands
         };
     }
 
-    private static string Names(IEnumerable<string> names) => string.Join(", ", names) is { Length: > 0 } text ? text : "none, for there is none yet";
+    private static string Names(IEnumerable<string> names) =>
+        string.Join(", ", names) is { Length: > 0 } text ? text : "(no groups exist)";
 }

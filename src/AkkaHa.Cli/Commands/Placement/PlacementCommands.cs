@@ -15,7 +15,9 @@ internal static class PlacementCommands
     public static Command ExplainCommand()
     {
         var id = ResourceCommands.Id();
-        return OperatorCommand.Asking("explain", "Why a guest does not start, or runs where it does: every node with its reason.", [id], [_json], parsed =>
+        const string Description =
+            "Explain a guest's placement, or why it does not start. Shows a reason for each node.";
+        return OperatorCommand.Asking("explain", Description, [id], [_json], parsed =>
         {
             var resource = Words.Resource(parsed.GetValue(id)!);
             return async (client, endpoint, _) =>
@@ -32,8 +34,14 @@ internal static class PlacementCommands
 
     public static Command PlanCommand()
     {
-        var fail = new Option<string>("--fail") { Description = "The nodes that would fail, with commas.", Required = true };
-        return OperatorCommand.Asking("plan", "What would move where if nodes failed now, and what would not fit. Changes nothing.", [], [fail, _json], parsed =>
+        var fail = new Option<string>("--fail")
+        {
+            Description = "The nodes assumed to fail, comma-separated.",
+            Required = true,
+        };
+        const string Description =
+            "Preview where guests would move if nodes failed. Also shows which would not fit. Changes nothing.";
+        return OperatorCommand.Asking("plan", Description, [], [fail, _json], parsed =>
         {
             var nodes = parsed.GetValue(fail)!.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(Words.Node).ToList();
             return async (client, endpoint, _) =>
@@ -80,7 +88,7 @@ internal static class PlacementCommands
         AnsiConsole.Write(table);
         var stuck = reply.Resources.Count(r => r.To is null);
         Console.Out.WriteLine(!reply.KeepsQuorum
-            ? "The other nodes would have no majority of the votes: nothing would be started, moved or recovered."
+            ? "The remaining nodes would have no majority: nothing would be started, moved or recovered."
             : stuck > 0
                 ? FormattableString.Invariant($"{stuck} of {reply.Resources.Count} resources would not fit.")
                 : FormattableString.Invariant($"All {reply.Resources.Count} resources would run."));

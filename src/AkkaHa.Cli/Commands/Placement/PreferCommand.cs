@@ -15,8 +15,13 @@ internal static class PreferCommand
     public static Command Create()
     {
         var id = ResourceCommands.Id();
-        var target = new Argument<string>("node") { Description = "The node that it shall run on whenever it can; none for no preference." };
-        return OperatorCommand.Asking("prefer", "Let a guest run on one node whenever it can: it moves there now, and comes back after a failure.", [id, target], [], parsed =>
+        var target = new Argument<string>("node")
+        {
+            Description = "The preferred node, or none to remove the preference.",
+        };
+        const string Description =
+            "Set a guest's preferred node. The guest moves there now, and returns after a failure.";
+        return OperatorCommand.Asking("prefer", Description, [id, target], [], parsed =>
         {
             var resource = Words.Resource(parsed.GetValue(id)!);
             NodeName? node = parsed.GetValue(target) is var word && word == Nowhere ? null : Words.Node(word!);
@@ -27,7 +32,10 @@ internal static class PreferCommand
                 if (reply.Groups.FirstOrDefault(g => g.Name == known.Definition.Group) is { Restricted: true } restricted)
                 {
                     var members = node is { } added ? restricted.Nodes.SetItem(added, 1) : restricted.Nodes;
-                    throw new FormatException($"{resource} may run on the nodes of group {restricted.Name} alone. Say there which it prefers: akkaha group set {restricted.Name} {string.Join(' ', members.Keys.Select(n => $"{n}={(n == node ? 1 : 2)}"))} --failback on");
+                    throw new FormatException(
+                        $"{resource} is restricted to group {restricted.Name}. Set the preference in the group: "
+                        + $"akkaha group set {restricted.Name} "
+                        + $"{string.Join(' ', members.Keys.Select(n => $"{n}={(n == node ? 1 : 2)}"))} --failback on");
                 }
 
                 if (node is { } wanted && reply.Groups.All(g => g.Name != Group(wanted).Name))
@@ -51,8 +59,9 @@ internal static class PreferCommand
             var known = await client.Resources(endpoint, id, StatusCommand.Timeout).ConfigureAwait(false);
             var definition = known.Resources[0].Definition;
             await Console.Error.WriteLineAsync(definition.Failback ?? known.Groups.FirstOrDefault(g => g.Name == definition.Group)?.Failback ?? false
-                ? $"{id} goes to {best.Node} now."
-                : $"{id} stays on {here.Node}, and prefers {best.Node} when it is next started. To have it go there now, and after each failure: akkaha set {id} --failback on").ConfigureAwait(false);
+                ? $"{id} moves to {best.Node} now."
+                : $"{id} stays on {here.Node}, and prefers {best.Node} at its next start. "
+                    + $"To move it now and after each failure: akkaha set {id} --failback on").ConfigureAwait(false);
         }
         catch (OperatorException)
         {

@@ -14,7 +14,7 @@ internal static class RebalanceCommand
     {
         var apply = new Option<bool>("--apply") { Description = "Carry out the migrations, and wait for them." };
         var json = JsonOption.Create();
-        const string Description = "Show the live migrations that even out CPU and memory use, within all rules and N+1.";
+        const string Description = "Plan live migrations that balance CPU and memory use. Respects all rules and N+1.";
         return OperatorCommand.Asking("rebalance", Description, [], [apply, json], parsed => async (client, endpoint, stop) =>
         {
             var reply = await client.Rebalance(endpoint, parsed.GetValue(apply), StatusCommand.Timeout).ConfigureAwait(false);

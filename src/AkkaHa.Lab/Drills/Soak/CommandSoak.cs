@@ -79,7 +79,8 @@ internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
     /// <summary>Repairs all, compares, and has every VM run again.</summary>
     private async Task<long> Rest(SoakOperator person, SoakFaults faults, ImmutableList<string>.Builder issues, CancellationToken stop)
     {
-        var status = await Repaired(faults, IsAtRest, "all nodes to be back and every resource to come to rest", stop).ConfigureAwait(false);
+        var status = await Repaired(
+            faults, IsAtRest, "all nodes to be back and every resource to settle", stop).ConfigureAwait(false);
         issues.AddRange(person.Lost(status, await lab.Resources(status.CrmNode!.Value).ConfigureAwait(false)));
         issues.AddRange(status.Resources.Where(r => r.Reason.Contains("split-brain", StringComparison.Ordinal)).Select(r => $"{r.Id}: {r.Reason}"));
         await Question(status, issues, stop).ConfigureAwait(false);
@@ -105,9 +106,9 @@ internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
         issues.AddRange(wrong);
         var written = await CanaryWitness.WrittenOn(lab, stop).ConfigureAwait(false);
         issues.AddRange(status.Resources.Where(r => r is { Actual: "started", Requested: "started" } && !written.Contains(r.Id))
-            .Select(r => $"{r.Id} is said to run on {r.Node}, but nobody writes on its disk"));
+            .Select(r => $"{r.Id} is reported as running on {r.Node}, but its disk is not being written"));
         issues.AddRange(status.Resources.Where(r => r is { Actual: "stopped", Requested: "stopped" } && written.Contains(r.Id))
-            .Select(r => $"{r.Id} is said to be stopped, but somebody writes on its disk"));
+            .Select(r => $"{r.Id} is reported as stopped, but its disk is being written"));
         return conflicts;
     }
 

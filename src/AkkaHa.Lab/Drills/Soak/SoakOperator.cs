@@ -68,7 +68,7 @@ internal sealed class SoakOperator(LabCluster lab, Chance chance)
                 ["request", "of", var id] => status.Resources.FirstOrDefault(r => r.Id.ToString() == id)?.Requested ?? "gone",
                 ["maintenance", "of", var node] => status.Nodes.Any(n => n.Name.Value == node && n.Condition == "maintenance") ? "on" : "off",
                 ["rule", var name] => resources.Rules.Any(r => r.Name.Value == name) ? "there" : "gone",
-                _ => throw new InvalidOperationException($"nobody knows how to look at {subject}"),
+                _ => throw new InvalidOperationException($"unknown subject: {subject}"),
             };
             if (Acknowledged.Compare(subject, found) is { } lost)
                 yield return lost;
