@@ -168,7 +168,7 @@ public sealed class BootstrapActor : ReceiveActor, IWithTimers
             Context.System.EventStream.Publish(new MemberStalled(_node.Nodes[name]));
         var waits = _formation.WaitsFor(Now);
         if (waits != _told && _stay is null)
-            _log.Info("{0} is in no cluster: {1}", _node.Self, _told = waits);
+            _log.Info("{0} has not joined a cluster: {1}", _node.Self, _told = waits);
     }
 
     private void Do(ImmutableList<FormationStep> steps)
@@ -186,13 +186,13 @@ public sealed class BootstrapActor : ReceiveActor, IWithTimers
                         Peer(voter).Tell(new PromiseRequest(_node.Self, _cluster.SelfUniqueAddress.Uid, request.Round, Votes.Version));
                     break;
                 case FormationStep.Form:
-                    Enter(_node.Self, "forms a cluster with the promises of a majority of the votes");
+                    Enter(_node.Self, "is forming a cluster with a majority of the votes");
                     break;
                 case FormationStep.Join join:
-                    Enter(join.Contact, $"joins the cluster that {join.Contact} is in");
+                    Enter(join.Contact, $"is joining the cluster through {join.Contact}");
                     break;
                 case FormationStep.StartOver over:
-                    _log.Warning("{0} {1}; it starts a new one", _node.Self, over.Why);
+                    _log.Warning("{0} {1}; starting a new actor system", _node.Self, over.Why);
                     StartOver();
                     break;
                 default:
@@ -205,7 +205,7 @@ public sealed class BootstrapActor : ReceiveActor, IWithTimers
     {
         _log.Info("{0} {1}", _node.Self, how);
         foreach (var difference in _formation.Differences(Now))
-            _log.Warning("{0}: {1}; akkaha.settings-may-differ lets it join all the same", _node.Self, difference);
+            _log.Warning("{0}: {1}; joining anyway because akkaha.settings-may-differ is on", _node.Self, difference);
         foreach (var difference in _formation.FencingDifferences(Now))
             Context.ActorSelection($"/user/{ActorNames.Events}").Tell(new RecordEvent(EventKinds.FenceTestFailed, _node.Self.Value, difference));
         _stay = new ClusterStay(Now);
@@ -230,7 +230,10 @@ public sealed class BootstrapActor : ReceiveActor, IWithTimers
     /// </summary>
     private void GiveWay(NodeName by)
     {
-        _log.Warning("{0} was removed from its cluster, since {1} has put its actor system in quarantine; it looks for the cluster again", _node.Self, by);
+        _log.Warning(
+            "{0} was removed from the cluster because {1} quarantined its actor system; trying to rejoin",
+            _node.Self,
+            by);
         _cluster.Down(_cluster.SelfAddress);
     }
 
@@ -286,7 +289,7 @@ public sealed class BootstrapActor : ReceiveActor, IWithTimers
         var missing = Votes.Voters.Except(here);
         return new BootstrapStatus(Standing, votes, IsQuorate
             ? ""
-            : $"{VoteProblems.NoQuorum(votes, Votes.Voters.Count)}; not heard: {string.Join(", ", missing)}")
+            : $"{VoteProblems.NoQuorum(votes, Votes.Voters.Count)}; unreachable: {string.Join(", ", missing)}")
         {
             Electorate = Votes,
             Heard = Votes.Voters.Intersect(here),

@@ -108,7 +108,7 @@ internal sealed class ConfigTransaction : UntypedActor
     private void AskCrm<T>(object message, Action<T> next)
     {
         var late = message is Submit
-            ? new CommandRefused("No CRM answered. 'akkaha config show' will tell whether the change was committed.")
+            ? new CommandRefused("No CRM answered. Run 'akkaha config show' to see whether the change was committed.")
             : new CommandRefused("No CRM answered, and nothing was changed. See 'akkaha status'.");
         SetReceiveTimeout(_node.Times.AuthorityTtl + _node.Times.StatusTimeout);
         _crm.Tell(message);

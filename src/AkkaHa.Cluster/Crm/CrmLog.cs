@@ -22,7 +22,7 @@ internal sealed class CrmLog(CrmContext crm, IActorRef replica)
         new CampaignSettings(crm.Node.Self, crm.Node.Voters, crm.Node.Times.AuthorityTtl, crm.Node.Times.ResignAfter),
         crm.Now);
 
-    public static CommandRefused NoCrm { get; } = new("no CRM leads now; try again in a moment");
+    public static CommandRefused NoCrm { get; } = new("no CRM is active; try again in a moment");
 
     public required Action<CommittedEntry> OnCommitted { get; init; }
 
@@ -76,7 +76,7 @@ internal sealed class CrmLog(CrmContext crm, IActorRef replica)
         if (Offer(commands) is { } index)
             ReplyAfter(index, asker, by);
         else
-            asker.Tell(new CommandRefused("the state log accepts no commands now; try again in a moment"));
+            asker.Tell(new CommandRefused("the state log is not accepting commands; try again in a moment"));
     }
 
     public void ReplyAfter(long index, IActorRef asker, string by) => _submissions[index] = (asker, by);
@@ -89,7 +89,7 @@ internal sealed class CrmLog(CrmContext crm, IActorRef replica)
 
     public void Resign(string why)
     {
-        _logger.Warning("{0}: {1}; its node leaves the cluster so that another can lead", _node.Self, why);
+        _logger.Warning("{0}: {1}; leaving the cluster so that another CRM can take over", _node.Self, why);
         var cluster = Akka.Cluster.Cluster.Get(crm.Actor.System);
         cluster.Leave(cluster.SelfAddress);
     }
@@ -183,8 +183,10 @@ internal sealed class CrmLog(CrmContext crm, IActorRef replica)
     private void Lead()
     {
         _campaigns = _campaigns.Led(crm.Now);
-        _logger.Info("{0} leads as CRM of epoch {1} from entry {2} on", _node.Self, Epoch, Committed.AppliedIndex);
-        crm.Record(EventKinds.CrmActive, _node.Self.Value, $"the CRM on {_node.Self} leads in epoch {Epoch}", Epoch);
+        _logger.Info(
+            "{0} is the active CRM in epoch {1}, starting at entry {2}", _node.Self, Epoch, Committed.AppliedIndex);
+        crm.Record(
+            EventKinds.CrmActive, _node.Self.Value, $"the CRM on {_node.Self} is active in epoch {Epoch}", Epoch);
         OnElected();
     }
 
@@ -195,7 +197,8 @@ internal sealed class CrmLog(CrmContext crm, IActorRef replica)
         _campaigns = _campaigns.Deposed(reason, crm.Now);
         // Only the next epoch's no-op settles whether a pending command is committed.
         var unknown = new CommandRefused(
-            "the CRM was deposed, and the command may or may not be committed; check 'akkaha status' before retrying");
+            "the CRM lost leadership, and the command may or may not be committed; "
+            + "check 'akkaha status' before retrying");
         foreach (var submission in _submissions.Values)
             submission.From.Tell(unknown with { MayBeCommitted = true });
         _submissions.Clear();

@@ -25,7 +25,7 @@ internal sealed class DrillEffects(CrmContext crm, CrmLog log, CrmObserver obser
         if (!_isResigning && DrillSteps.MustResign(committed, seen.Epoch))
         {
             _isResigning = true;
-            log.Resign("a drill wants another CRM to lead");
+            log.Resign("a drill requested a CRM failover");
         }
 
         if (_isCounting || CanaryDuties.ToBeRead(committed, seen) is not { IsEmpty: false } canaries)
@@ -33,7 +33,7 @@ internal sealed class DrillEffects(CrmContext crm, CrmLog log, CrmObserver obser
         _isCounting = true;
         if (crm.Node.Canaries is not { } reader)
         {
-            crm.Self.Tell(CanaryDuties.Count(drill, null, $"{crm.Node.Self} reads no disks"));
+            crm.Self.Tell(CanaryDuties.Count(drill, null, $"{crm.Node.Self} cannot read disks"));
             return;
         }
 

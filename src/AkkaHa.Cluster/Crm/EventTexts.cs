@@ -21,65 +21,138 @@ internal static class EventTexts
         return entry.Command switch
         {
             AdmitBoot c when !after.Nodes[c.Report.Session.Node].IsOnline => new RecordEvent(
-                EventKinds.NodeLost, c.Report.Session.Node.Value, $"{c.Report.Session.Boot} is not admitted and says that it runs guests; they are started nowhere else before they have ended there, or it is proven off", epoch),
+                EventKinds.NodeLost,
+                c.Report.Session.Node.Value,
+                $"{c.Report.Session.Boot} is not admitted but reports running guests; "
+                + "they will not start elsewhere until they stop there or the node is proven off",
+                epoch),
             AdmitBoot c => new RecordEvent(EventKinds.NodeAdmitted, c.Report.Session.Node.Value, $"boot {c.Report.Session.Boot} may run guests", epoch),
-            LoseNode c => new RecordEvent(EventKinds.NodeLost, c.Boot.Node.Value, $"{c.Reason}; what it ran waits for a proof that it is off", epoch),
+            LoseNode c => new RecordEvent(
+                EventKinds.NodeLost,
+                c.Boot.Node.Value,
+                $"{c.Reason}; its guests wait for proof that it is off",
+                epoch),
             StartFence c => new RecordEvent(EventKinds.FenceStarted, c.Boot.Node.Value, $"{c.Boot} is being fenced", epoch),
             ProveBoot { Proof: { Kind: ProofKind.EmptyBoot } proof } => new RecordEvent(
-                EventKinds.FenceConfirmed, proof.Boot.Node.Value, $"{proof.Boot} is back and says itself that it runs nothing: it is not fenced any more", epoch),
+                EventKinds.FenceConfirmed,
+                proof.Boot.Node.Value,
+                $"{proof.Boot} is back and reports no running guests; fencing is cancelled",
+                epoch),
             ProveBoot c => new RecordEvent(
                 EventKinds.FenceConfirmed, c.Proof.Boot.Node.Value, $"{c.Proof.Boot} is proven off by {c.Proof.By}", epoch),
             ConfirmStorageFence c => new RecordEvent(
                 EventKinds.FenceConfirmed, c.Id.ToString(), $"Ceph has blocklisted {c.Id} on {c.Boot}", epoch),
-            ApproveFencing c => new RecordEvent(EventKinds.FenceApproved, c.Node.Value, $"{c.Node} may be fenced though many nodes were lost at once", epoch),
+            ApproveFencing c => new RecordEvent(
+                EventKinds.FenceApproved,
+                c.Node.Value,
+                $"fencing of {c.Node} is approved although many nodes were lost at once",
+                epoch),
             JudgeDevice c => new RecordEvent(
                 c.IsBelieved ? EventKinds.FenceTestPassed : EventKinds.FenceTestFailed, c.Node.Value,
-                $"fence device '{c.Device}' is {(c.IsBelieved ? "believed again" : "not believed any more")}: {c.Why}", epoch),
+                $"fence device '{c.Device}' is {(c.IsBelieved ? "trusted again" : "no longer trusted")}: {c.Why}",
+                epoch),
             SwitchPower c => new RecordEvent(EventKinds.PowerOrdered, c.Node.Value, $"{c.Node} is to be switched {(c.On ? "on" : "off")}: {c.Why}", epoch),
             NoticePower c => new RecordEvent(
                 EventKinds.PowerReturned, c.Node.Value,
-                $"{c.Node} was off, and {(c.Device == NoticePower.ByNetwork ? "its host answers on the network" : $"'{c.Device}' reads it on")} now; guests that somebody may have started there wait for its daemon", epoch),
+                $"{c.Node} was off, "
+                + $"but {(c.Device == NoticePower.ByNetwork ? "its host responds" : $"'{c.Device}' reports it as on")}"
+                + " now; guests that may have been started there wait for its daemon",
+                epoch),
             EndPower c => new RecordEvent(EventKinds.PowerEnded, c.Node.Value, c.Result, epoch),
             CondemnNode c => new RecordEvent(
                 EventKinds.NodeCondemned, c.Session.Node.Value,
-                $"{c.Id} cannot be stopped on {c.Session.Node} ({c.Reason}) and its on-stop-failure is fence: its other guests move away, then it is fenced", epoch),
-            PardonNode c => new RecordEvent(EventKinds.NodeCondemned, c.Node.Value, $"{c.Node} is not fenced: the guest that could not be stopped there has ended", epoch),
-            RearmBoot c => new RecordEvent(EventKinds.Armed, c.Session.Node.Value, $"the guests on {c.Session.Node} go by its lease again", epoch),
-            LeaveNode c => new RecordEvent(EventKinds.NodeLeft, c.Report.Session.Node.Value, $"{c.Report.Session.Node} left cleanly: nothing ran there", epoch),
+                $"{c.Id} cannot be stopped on {c.Session.Node} ({c.Reason}) and its on-stop-failure is fence: "
+                + "the node will be evacuated, then fenced",
+                epoch),
+            PardonNode c => new RecordEvent(
+                EventKinds.NodeCondemned,
+                c.Node.Value,
+                $"fencing of {c.Node} is cancelled: the guest that failed to stop has now stopped",
+                epoch),
+            RearmBoot c => new RecordEvent(
+                EventKinds.Armed,
+                c.Session.Node.Value,
+                $"the guests on {c.Session.Node} depend on its lease again",
+                epoch),
+            LeaveNode c => new RecordEvent(
+                EventKinds.NodeLeft,
+                c.Report.Session.Node.Value,
+                $"{c.Report.Session.Node} left cleanly with no running guests",
+                epoch),
             RecordIncident c => new RecordEvent(EventKinds.Incident, c.Subject, c.Text, epoch),
             PlaceStart c => new RecordEvent(EventKinds.ResourcePlaced, c.Id.ToString(), $"{c.Id} is placed on {c.Session.Node}: {c.Why}", epoch),
             ConfirmStart c => new RecordEvent(EventKinds.ResourceStarted, c.Id.ToString(), $"{c.Id} runs on {c.Session.Node}", epoch),
-            RetryError c => new RecordEvent(EventKinds.ResourceRetried, c.Id.ToString(), $"{c.Id} is tried again: what kept it from running can have passed", epoch),
+            RetryError c => new RecordEvent(
+                EventKinds.ResourceRetried,
+                c.Id.ToString(),
+                $"retrying {c.Id}: the cause of the failure may have cleared",
+                epoch),
             EndRequest c => new RecordEvent(
-                EventKinds.RequestEnded, c.Id.ToString(), $"{c.Id} is ignored no more: the time for that is over", epoch),
+                EventKinds.RequestEnded,
+                c.Id.ToString(),
+                $"{c.Id} is no longer ignored: the time limit expired",
+                epoch),
             ReleaseGuest c when after.Resources.TryGetValue(c.Id, out var failed) && failed.Actual == ActualState.Error => new RecordEvent(
                 EventKinds.ResourceError, c.Id.ToString(), $"{c.Id}: {failed.Reason}", epoch),
             ReleaseGuest c => new RecordEvent(
                 EventKinds.ResourceReleased, c.Id.ToString(), $"{c.Id} {Ended(c.Cause)} {c.Session.Node}{Because(c.Reason)}", epoch),
             MoveResource c => new RecordEvent(EventKinds.ResourceMoving, c.Id.ToString(), $"{c.Id} moves to {c.Target}: {c.Why}", epoch),
             MarkPausedSource c => new RecordEvent(
-                EventKinds.ResourceMoving, c.Id.ToString(), c.IsPaused ? $"a migration by hand has paused {c.Id} on {c.Session.Node}" : $"{c.Id} runs on {c.Session.Node} again", epoch),
+                EventKinds.ResourceMoving,
+                c.Id.ToString(),
+                c.IsPaused
+                    ? $"a manual migration paused {c.Id} on {c.Session.Node}"
+                    : $"{c.Id} runs on {c.Session.Node} again",
+                epoch),
             LeaveStorage c => new RecordEvent(
-                EventKinds.StorageFailed, c.Id.ToString(), $"{c.Id} is given up: {after.Resources[c.Id].Reason}; it is killed there and {(c.Target is { } to ? $"started on {to}" : "waits for an operator")}", epoch),
+                EventKinds.StorageFailed,
+                c.Id.ToString(),
+                $"{c.Id} failed: {after.Resources[c.Id].Reason}; "
+                + $"it is killed there and {(c.Target is { } to ? $"started on {to}" : "waits for an operator")}",
+                epoch),
             HandOver c => new RecordEvent(
-                EventKinds.ResourceHandedOver, c.Id.ToString(), $"{c.Id} stands still and is handed over to {after.Resources[c.Id].Migration?.Target.Node}", epoch),
-            AbortMigration c => new RecordEvent(EventKinds.ResourceMoveFailed, c.Id.ToString(), $"the migration of {c.Id} is given up: {c.Reason}", epoch),
-            AdoptGuest c => new RecordEvent(EventKinds.ResourceAdopted, c.Id.ToString(), $"{c.Id} runs on {c.Session.Node}, where HA had not started it, and is adopted there", epoch),
+                EventKinds.ResourceHandedOver,
+                c.Id.ToString(),
+                $"{c.Id} is paused and handed over to {after.Resources[c.Id].Migration?.Target.Node}",
+                epoch),
+            AbortMigration c => new RecordEvent(
+                EventKinds.ResourceMoveFailed,
+                c.Id.ToString(),
+                $"the migration of {c.Id} was aborted: {c.Reason}",
+                epoch),
+            AdoptGuest c => new RecordEvent(
+                EventKinds.ResourceAdopted,
+                c.Id.ToString(),
+                $"{c.Id} was started on {c.Session.Node} outside HA and is adopted there",
+                epoch),
             DeclareSplit c => new RecordEvent(EventKinds.SplitBrain, c.Id.ToString(), after.Resources[c.Id].Reason ?? "", epoch),
             SetMaintenance c => new RecordEvent(
-                EventKinds.NodeMaintenance, c.Node.Value, c.Enable ? $"{c.Node} is in maintenance: its guests are moved away" : $"the maintenance of {c.Node} has ended", epoch),
+                EventKinds.NodeMaintenance,
+                c.Node.Value,
+                c.Enable
+                    ? $"{c.Node} is in maintenance: evacuating its guests"
+                    : $"the maintenance of {c.Node} has ended",
+                epoch),
             BeginLeave c => new RecordEvent(
                 EventKinds.NodeLeaving, c.Node.Value, $"{c.Node} is about to {c.Kind.Word()}; policy {after.Nodes[c.Node].Leaving?.Policy.Word()}", epoch),
-            CancelLeave c => new RecordEvent(EventKinds.NodeLeaving, c.Node.Value, $"{c.Node} stays", epoch),
+            CancelLeave c => new RecordEvent(
+                EventKinds.NodeLeaving, c.Node.Value, $"the shutdown or reboot of {c.Node} was cancelled", epoch),
             ReleaseNode c => new RecordEvent(EventKinds.NodeReleased, c.Node.Value, $"{c.Node} is out of quarantine", epoch),
-            ReplaceMachine c => new RecordEvent(EventKinds.NodeReleased, c.Node.Value, $"another machine may take the place of {c.Node}", epoch),
+            ReplaceMachine c =>
+                new RecordEvent(EventKinds.NodeReleased, c.Node.Value, $"another machine may replace {c.Node}", epoch),
             SetShutdownPolicy c => new RecordEvent(EventKinds.PolicyChanged, "cluster", $"the shutdown policy is {c.Policy.Word()}", epoch),
             SetArmed c => new RecordEvent(EventKinds.Armed, "cluster", c.Armed ? "the cluster is armed" : $"the cluster is disarmed: {c.Why}", epoch),
             BeginRolling or AdvanceRolling or StopRolling => OfRolling(after.Rolling!, epoch),
-            BeginDrill c => new RecordEvent(EventKinds.Drill, c.Node.Value, $"a drill begins: {DrillWords.Name(c.Kind)} of {c.Node}", epoch),
+            BeginDrill c => new RecordEvent(
+                EventKinds.Drill, c.Node.Value, $"drill started: {DrillWords.Name(c.Kind)} of {c.Node}", epoch),
             StepDrill c => OfDrill(c, after.Drills[^1], epoch),
-            SkipDrill c => new RecordEvent(EventKinds.DrillFailed, c.Node.Value, $"a scheduled drill was left out, {DrillWords.Name(c.Kind)} of {c.Node}: {c.Why}", epoch),
-            StopDrill c => new RecordEvent(EventKinds.Drill, after.Drills[^1].Node.Value, $"the drill is to end: {c.Why}", epoch),
+            SkipDrill c => new RecordEvent(
+                EventKinds.DrillFailed,
+                c.Node.Value,
+                $"scheduled drill skipped: {DrillWords.Name(c.Kind)} of {c.Node}: {c.Why}",
+                epoch),
+            StopDrill c =>
+                new RecordEvent(EventKinds.Drill, after.Drills[^1].Node.Value, $"stopping the drill: {c.Why}", epoch),
             Thaw c => new RecordEvent(EventKinds.ResourceThawed, c.Id.ToString(), $"{c.Id} may run again", epoch),
             ParkResource c => new RecordEvent(EventKinds.ResourceError, c.Id.ToString(), c.Reason, epoch),
             _ => after.Incidents.LastOrDefault() is { } incident && incident.Index == entry.Index
@@ -100,9 +173,19 @@ internal static class EventTexts
     /// <summary>What the drill does now, or how it ended; what it only saw has events of its own.</summary>
     private static RecordEvent? OfDrill(StepDrill step, Drill drill, Epoch epoch) =>
         !drill.IsOpen ? drill.HasPassed
-            ? new RecordEvent(EventKinds.Drill, drill.Node.Value, $"the drill has passed: {DrillWords.Name(drill.Kind)} of {drill.Node}", epoch)
-            : new RecordEvent(EventKinds.DrillFailed, drill.Node.Value, $"the drill has not passed: {DrillWords.Name(drill.Kind)} of {drill.Node}: {string.Join("; ", drill.Issues.Append(drill.Interrupted).OfType<string>())}", epoch)
-        : step.Interrupted is { } why ? new RecordEvent(EventKinds.Drill, drill.Node.Value, $"the drill is interrupted: {why}", epoch)
+            ? new RecordEvent(
+                EventKinds.Drill,
+                drill.Node.Value,
+                $"drill passed: {DrillWords.Name(drill.Kind)} of {drill.Node}",
+                epoch)
+            : new RecordEvent(
+                EventKinds.DrillFailed,
+                drill.Node.Value,
+                $"drill failed: {DrillWords.Name(drill.Kind)} of {drill.Node}: "
+                + string.Join("; ", drill.Issues.Append(drill.Interrupted).OfType<string>()),
+                epoch)
+        : step.Interrupted is { } why
+            ? new RecordEvent(EventKinds.Drill, drill.Node.Value, $"drill interrupted: {why}", epoch)
         : step.Moments.FindLast(m => m.Event == EventKinds.Drill) is { } moment ? new RecordEvent(EventKinds.Drill, drill.Node.Value, moment.Text, epoch)
         : null;
 
@@ -111,7 +194,11 @@ internal static class EventTexts
         entry.Command is not LoseNode lost ? [] :
         from resource in after.Resources.Values
         where resource.Migration is { Phase: MigrationPhase.Aborting } && before.Resources[resource.Id].Migration is { Phase: MigrationPhase.Preparing }
-        select new RecordEvent(EventKinds.ResourceMoveFailed, resource.Id.ToString(), $"the migration of {resource.Id} is given up: {lost.Boot.Node} was lost", entry.Epoch);
+        select new RecordEvent(
+            EventKinds.ResourceMoveFailed,
+            resource.Id.ToString(),
+            $"the migration of {resource.Id} was aborted: {lost.Boot.Node} was lost",
+            entry.Epoch);
 
     /// <summary>A host that was reset under its guests, and was back before anybody could declare it lost.</summary>
     private static RecordEvent? Reset(LogEntry entry, ClusterState before)
@@ -121,7 +208,8 @@ internal static class EventTexts
             || node.Admitted == boot)
             return null;
         var guests = before.Resources.Values.Where(r => r.Owner?.Boot == node.Admitted).Select(r => r.Id).ToList();
-        var text = $"{node.Name} has rebooted unexpectedly (power, kernel or watchdog) under {string.Join(", ", guests)}";
+        var text = $"{node.Name} rebooted unexpectedly (power, kernel or watchdog) while running "
+            + string.Join(", ", guests);
         return guests.Count == 0 ? null : new RecordEvent(EventKinds.NodeLost, node.Name.Value, text, entry.Epoch);
     }
 
@@ -143,7 +231,7 @@ internal static class EventTexts
         ReleaseCause.StartFailed => "did not start on",
         ReleaseCause.Stopped => "was stopped on",
         ReleaseCause.Departed => "has left",
-        _ => "has ended on",
+        _ => "exited on",
     };
 
     private static string Because(string? reason) => reason is null ? "" : $": {reason}";

@@ -63,7 +63,7 @@ internal sealed class FenceConfirmations(CrmContext crm, CrmLog log, CrmObserver
     public void OnDeposed()
     {
         foreach (var node in _open.Keys.ToList())
-            Refuse(node, "the CRM was deposed before it could commit the confirmation; repeat the command");
+            Refuse(node, "the CRM lost leadership before it could commit the confirmation; repeat the command");
     }
 
     private LoseNode? LossBy(ConfirmOff request) => log.HasAuthority

@@ -12,37 +12,48 @@ internal static class OperatorTexts
     /// <param name="before">The committed state before it.</param>
     public static string Of(LogCommand command, ClusterState before) => command switch
     {
-        AddResource c => $"{c.Definition.Id} is added, and shall be {c.Requested.Word()}",
-        SetResource c => $"{c.Definition.Id}: {(string.Join(", ", [.. Changes(before.Resources[c.Definition.Id].Definition, c.Definition), .. c.Requested is { } requested ? [$"shall be {requested.Word()}"] : Array.Empty<string>()]) is { Length: > 0 } changes ? changes : "nothing is changed")}",
-        SetRequested c => $"{c.Id} shall be {c.Requested.Word()}{(c.Until is { } until ? FormattableString.Invariant($" until {until:yyyy-MM-dd HH:mm:ss} UTC") : "")}",
-        RemoveResource c => $"{c.Id} is not HA's any more",
-        ClearError c => $"{c.Id} shall be tried again",
-        NoteCopy c => $"{c.Id} is started on or migrated to {c.Session.Node} manually",
-        MoveResource c => $"{c.Id} shall {(c.Kind == MoveKind.Migrate ? "move" : "be stopped and started on")} {(c.Kind == MoveKind.Migrate ? "to " : "")}{c.Target}",
-        PutGroup c => $"group {c.Group.Name} has the nodes {string.Join(", ", c.Group.Nodes.Select(n => FormattableString.Invariant($"{n.Key}={n.Value}")))}{(c.Group.Restricted ? ", and no others" : "")}",
-        RemoveGroup c => $"group {c.Name} is removed",
-        PutAffinity c => $"{string.Join(", ", c.Rule.Resources)} shall run {(c.Rule.Kind == AffinityKind.Together ? "together" : "apart")} ({c.Rule.Name})",
-        RemoveAffinity c => $"rule {c.Name} is removed",
-        SetMaintenance c => $"maintenance of {c.Node} {(c.Enable ? "begins" : "ends")}",
+        AddResource c => $"add {c.Definition.Id} with requested state {c.Requested.Word()}",
+        SetResource c => $"{c.Definition.Id}: {Summary(c, before)}",
+        SetRequested c =>
+            $"set {c.Id} to {c.Requested.Word()}"
+            + (c.Until is { } until ? FormattableString.Invariant($" until {until:yyyy-MM-dd HH:mm:ss} UTC") : ""),
+        RemoveResource c => $"remove {c.Id} from HA",
+        ClearError c => $"clear the error of {c.Id}",
+        NoteCopy c => $"manual start or incoming migration of {c.Id} on {c.Session.Node}",
+        MoveResource c => $"{(c.Kind == MoveKind.Migrate ? "migrate" : "relocate")} {c.Id} to {c.Target}",
+        PutGroup c =>
+            $"set the nodes of group {c.Group.Name} to "
+            + string.Join(", ", c.Group.Nodes.Select(n => FormattableString.Invariant($"{n.Key}={n.Value}")))
+            + (c.Group.Restricted ? " (restricted)" : ""),
+        RemoveGroup c => $"remove group {c.Name}",
+        PutAffinity c =>
+            $"keep {string.Join(", ", c.Rule.Resources)} "
+            + $"{(c.Rule.Kind == AffinityKind.Together ? "together" : "apart")} ({c.Rule.Name})",
+        RemoveAffinity c => $"remove rule {c.Name}",
+        SetMaintenance c => $"{(c.Enable ? "enable" : "disable")} maintenance of {c.Node}",
         BeginRolling c => $"start rolling maintenance of {string.Join(", ", c.Nodes)}"
             + (c.Command.Length > 0 ? $", run '{c.Command}'" : "") + (c.Reboots ? ", reboot" : ""),
         StopRolling => "stop rolling maintenance",
-        BeginLeave c => $"{c.Node} is about to be {(c.Kind == LeaveKind.Reboot ? "rebooted" : "shut down")}",
-        CancelLeave c => $"{c.Node} stays after all",
-        ReleaseNode c => $"{c.Node} may run guests again",
-        ReplaceMachine c => $"another machine may take the place of {c.Node}",
-        ApproveFencing c => $"{c.Node} may be fenced, though many nodes are lost",
-        ProveBoot c => $"{c.Proof.Boot.Node} is confirmed as off{(c.Proof.IsForced ? ", whatever its host and its devices say" : "")}",
-        JudgeDevice c => $"fence device '{c.Device}' shall {(c.IsBelieved ? "" : "not ")}be believed for {c.Node}",
-        SwitchPower c => $"{c.Node} shall be switched {(c.On ? "on" : "off")}",
-        Thaw c => $"{c.Id} shall run without its node",
-        SetShutdownPolicy c => $"the shutdown policy shall be {c.Policy.Word()}",
-        SetArmed c => c.Armed ? "HA shall act again" : $"HA shall do nothing: {c.Why}",
-        BeginDrill c => FormattableString.Invariant($"a drill shall be done with {c.Node}: {DrillWords.Name(c.Kind)}{(c.RisksAll ? ", all guests at stake" : "")}{(c.IsForced ? ", whatever speaks against it" : "")}"),
-        ScheduleDrill c => $"a drill shall be done with {c.Schedule.Node} at '{c.Schedule.Cron}' (UTC): {DrillWords.Name(c.Schedule.Kind)}",
-        UnscheduleDrill c => $"the drill of {c.Node} shall be done no more: {DrillWords.Name(c.Kind)}",
-        StopDrill c => $"the drill shall end: {c.Why}",
-        SetConfiguration c => $"the voters shall be {string.Join(", ", c.Voters.Keys)}",
+        BeginLeave c => $"prepare {c.Node} for {(c.Kind == LeaveKind.Reboot ? "reboot" : "shutdown")}",
+        CancelLeave c => $"cancel the shutdown or reboot of {c.Node}",
+        ReleaseNode c => $"release {c.Node} from quarantine",
+        ReplaceMachine c => $"allow another machine to replace {c.Node}",
+        ApproveFencing c => $"approve fencing of {c.Node} although many nodes are lost",
+        ProveBoot c =>
+            $"confirm {c.Proof.Boot.Node} as off{(c.Proof.IsForced ? ", overriding its host and fence devices" : "")}",
+        JudgeDevice c => $"{(c.IsBelieved ? "trust" : "distrust")} fence device '{c.Device}' for {c.Node}",
+        SwitchPower c => $"power {(c.On ? "on" : "off")} {c.Node}",
+        Thaw c => $"thaw {c.Id} without waiting for its node",
+        SetShutdownPolicy c => $"set the shutdown policy to {c.Policy.Word()}",
+        SetArmed c => c.Armed ? "arm the cluster" : $"disarm the cluster: {c.Why}",
+        BeginDrill c =>
+            $"run a {DrillWords.Name(c.Kind)} drill on {c.Node}{(c.RisksAll ? ", with all guests" : "")}"
+            + (c.IsForced ? ", forced" : ""),
+        ScheduleDrill c =>
+            $"schedule a {DrillWords.Name(c.Schedule.Kind)} drill on {c.Schedule.Node} at '{c.Schedule.Cron}' (UTC)",
+        UnscheduleDrill c => $"unschedule the {DrillWords.Name(c.Kind)} drill on {c.Node}",
+        StopDrill c => $"stop the drill: {c.Why}",
+        SetConfiguration c => $"set the voters to {string.Join(", ", c.Voters.Keys)}",
         _ => command.Describe(),
     };
 
@@ -58,7 +69,7 @@ internal static class OperatorTexts
         if (now.MemoryMib != old.MemoryMib)
             yield return FormattableString.Invariant($"memory {now.MemoryMib} MiB");
         if (now.Cpus != old.Cpus)
-            yield return FormattableString.Invariant($"processors {now.Cpus}");
+            yield return FormattableString.Invariant($"CPUs {now.Cpus}");
         if (!now.Disks.SequenceEqual(old.Disks))
             yield return $"disks {string.Join(", ", now.Disks.Select(disk => $"{disk.Storage}:{disk.Path}"))}";
         if (now.Group != old.Group)
@@ -96,4 +107,12 @@ internal static class OperatorTexts
         ProveBoot c => c.Proof.Boot.Node.Value,
         _ => "cluster",
     };
+
+    private static string Summary(SetResource command, ClusterState before)
+    {
+        var changes = Changes(before.Resources[command.Definition.Id].Definition, command.Definition).ToList();
+        if (command.Requested is { } requested)
+            changes.Add($"state {requested.Word()}");
+        return changes.Count > 0 ? string.Join(", ", changes) : "no changes";
+    }
 }

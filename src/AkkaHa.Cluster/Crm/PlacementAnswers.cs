@@ -38,7 +38,10 @@ internal static class PlacementAnswers
             request.Id, standing, decision.Why, explanation.Rules,
             [
                 .. decision.Candidates.Select(c => new ExplainedNode(
-                    c.Node, c.Refusal ?? (c.Rank.Failed > 0 ? "its start failed there a short time ago: others come first" : ""), c.Rank.Priority < Rank.OutOfGroup ? c.Rank.Priority : null, c.Running, c.FreeMemoryMib,
+                    c.Node,
+                    c.Refusal
+                        ?? (c.Rank.Failed > 0 ? "a start failed there recently, so other nodes are preferred" : ""),
+                    c.Rank.Priority < Rank.OutOfGroup ? c.Rank.Priority : null, c.Running, c.FreeMemoryMib,
                     explanation.Resource.Owner?.Node == c.Node, decision.Chosen?.Node == c.Node)),
             ]);
     }
@@ -48,8 +51,9 @@ internal static class PlacementAnswers
         var unknown = request.Fail.Where(n => !state.KnowsNode(n)).ToList();
         if (unknown.Count > 0 || request.Fail.IsEmpty)
         {
-            return new CommandRefused($"{(unknown.Count > 0 ? $"{string.Join(", ", unknown)} is no node of this cluster" : "no node is named")}; "
-                + $"expected some of {string.Join(", ", state.Nodes.Keys)}.")
+            return new CommandRefused(
+                $"{(unknown.Count > 0 ? $"{string.Join(", ", unknown)} is not a cluster node" : "no node given")}; "
+                + $"expected one or more of {string.Join(", ", state.Nodes.Keys)}.")
             { IsInputWrong = true };
         }
 
@@ -59,5 +63,5 @@ internal static class PlacementAnswers
     }
 
     private static CommandRefused Unknown(ResourceId id) =>
-        new($"{id}: there is no such resource; expected one that 'akkaha resource list' shows.") { IsInputWrong = true };
+        new($"{id}: there is no such resource. See 'akkaha resource list'.") { IsInputWrong = true };
 }

@@ -98,7 +98,8 @@ internal static class StatusReport
     private static IEnumerable<string> FormerHosts(NodeContext context, ClusterState state) =>
         from name in context.Arbiters
         where state.Nodes.GetValueOrDefault(name) is { HostMayBeOn: true } or { Condition: NodeCondition.Lost }
-        select $"{name} ran guests before it became an arbiter, and guests may wait for its answer. If none runs there, say so: akkaha fence confirm {name} --i-know-it-is-off --force";
+        select $"{name} ran guests before it became an arbiter, and guests may be waiting for its report. "
+            + $"If no guest runs there, run: akkaha fence confirm {name} --i-know-it-is-off --force";
 
     /// <summary>Why a started guest is paused.</summary>
     private static string? Still(ResourceRecord resource, ClusterState state, Observations? seen) =>
@@ -135,7 +136,9 @@ internal static class StatusReport
                 + $"only its guests on Ceph can be fenced. If it is dead, {FencePursuit.WayOut(name)}",
             NodeCondition.Lost => fencing.GetValueOrDefault(name, "") is { Length: > 0 } progress ? progress : LostNodes.WaitsFor(record, view.Members.Contains(name)),
             NodeCondition.Offline when record.Power is { Open: true } power =>
-                fencing.GetValueOrDefault(name, "") is { Length: > 0 } switching ? switching : $"is to be switched {(power.IsOn ? "on" : "off")}",
+                fencing.GetValueOrDefault(name, "") is { Length: > 0 } switching
+                    ? switching
+                    : $"power-{(power.IsOn ? "on" : "off")} pending",
             NodeCondition.Offline when record is { IsOnAgain: true, Power.IsOn: true, Identity.Length: > 0 } => "may be on again; its daemon has not come up",
             NodeCondition.Offline when record.Proof is { Kind: ProofKind.CleanLeave } => "left cleanly",
             NodeCondition.Offline when record.Proof is { } proof => $"proven off by {proof.By}{(record.Identity.Length == 0 ? NodeStatus.AwaitsMachine : "")}",

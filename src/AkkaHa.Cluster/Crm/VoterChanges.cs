@@ -49,7 +49,7 @@ internal sealed class VoterChanges(CrmContext crm, CrmLog log, CrmObserver obser
         if (log.Leader?.Configuration is not null)
             log.ReplyAfter(GenesisIndex, asker, by: "");
         else
-            asker.Tell(new CommandRefused(log.Leader?.WaitsFor() ?? "the CRM was deposed"));
+            asker.Tell(new CommandRefused(log.Leader?.WaitsFor() ?? "the CRM lost leadership"));
     }
 
     public void OnChangeVoter(ChangeVoter request, IActorRef asker)
@@ -107,8 +107,9 @@ internal sealed class VoterChanges(CrmContext crm, CrmLog log, CrmObserver obser
         foreach (var (node, wanted) in _newVoters.Where(v => v.Value.Voter.IsLate(crm.Now)).ToList())
         {
             _newVoters.Remove(node);
-            wanted.Asker.Tell(new CommandRefused($"the replica of {node} does not answer. "
-                + "Is its daemon running, and can it write to its akkaha.data-directory?"));
+            wanted.Asker.Tell(new CommandRefused(
+                $"the replica of {node} does not respond. Check that its daemon is running and can write to its "
+                + "akkaha.data-directory."));
         }
 
         if (!log.HasAuthority || crm.Now - _lastUpkeep < UpkeepInterval)

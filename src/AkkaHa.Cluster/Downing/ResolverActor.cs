@@ -100,7 +100,7 @@ public sealed class ResolverActor : ReceiveActor, IWithTimers
 
     private void OnPowerLoss(PowerLossFound found)
     {
-        _log.Warning("{0} answers nothing, and its fence devices read off", found.Reading.Member);
+        _log.Warning("{0} does not respond, and its fence devices report it as off", found.Reading.Member);
         _resolver = _resolver.FoundOff(found.Reading);
         Look();
     }

@@ -24,7 +24,9 @@ public sealed class VoteMajorityProvider : IDowningProvider
         var setup = system.Settings.Setup.Get<NodeSetup>();
         _node = setup.HasValue
             ? setup.Value.Node
-            : throw new ConfigurationException($"{ClassName} needs an actor system that is made with a {nameof(NodeSetup)}: it counts the votes of a node's cluster.");
+            : throw new ConfigurationException(
+                $"{ClassName} needs an actor system created with a {nameof(NodeSetup)}, "
+                + "because it counts the cluster's votes.");
     }
 
     /// <inheritdoc />

@@ -39,7 +39,7 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
         var mayChange = isFresh && node.IsArmed();
         string? problem = null;
         if (mayChange && store is ISharedDefinitions shared)
-            await TryAsync("it cannot be followed", () => ObserveAsync(shared, guest, stop)).ConfigureAwait(false);
+            await TryAsync("changes cannot be tracked", () => ObserveAsync(shared, guest, stop)).ConfigureAwait(false);
         if (mayChange && duty == DefinitionDuty.Keep)
             await TryAsync("it cannot be defined", () => store.DefineAsync(guest.Definition, stop))
                 .ConfigureAwait(false);

@@ -32,7 +32,13 @@ public sealed class AlertActor : ReceiveActor
         {
             _isTelling = false;
             if (told.Problem is { } problem)
-                _log.Error("{0}: nobody was told of {1} {2} ({3}): {4}", _self, told.Event.Kind, told.Event.Subject, told.Event.Text, problem);
+                _log.Error(
+                    "{0}: could not send the alert for {1} {2} ({3}): {4}",
+                    _self,
+                    told.Event.Kind,
+                    told.Event.Subject,
+                    told.Event.Text,
+                    problem);
             Next();
         });
     }
@@ -43,7 +49,12 @@ public sealed class AlertActor : ReceiveActor
         {
             _waiting = _waiting.Dequeue(out var oldest);
             _count--;
-            _log.Error("{0}: too much happens at once; nobody was told of {1} {2} ({3})", _self, oldest.Kind, oldest.Subject, oldest.Text);
+            _log.Error(
+                "{0}: the alert queue is full; dropped the alert for {1} {2} ({3})",
+                _self,
+                oldest.Kind,
+                oldest.Subject,
+                oldest.Text);
         }
 
         _waiting = _waiting.Enqueue(happened);

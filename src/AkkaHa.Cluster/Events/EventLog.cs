@@ -121,7 +121,7 @@ public sealed class EventLog : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<NotWritten>(m =>
         {
             _isWriting = false;
-            _log.Warning("{0}: events could not be kept ({1})", _self, m.Cause.Message);
+            _log.Warning("{0}: events could not be stored ({1})", _self, m.Cause.Message);
             Plan();
         });
     }

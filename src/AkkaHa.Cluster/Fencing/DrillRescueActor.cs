@@ -50,7 +50,10 @@ internal sealed class DrillRescueActor : ReceiveActor, IWithTimers
 
     private void SwitchOn(PowerTask task, Proceed permission)
     {
-        _log.Warning("{0}: a drill had {1} switched off, and no majority is left that could end the drill; {1} is switched on again", _node.Self, task.Node);
+        _log.Warning(
+            "{0}: a drill powered off {1} and cannot finish without quorum; powering {1} on again",
+            _node.Self,
+            task.Node);
         var node = _node;
         var power = Context.ActorOf(Props.Create(() => new PowerActor(node, task)));
         Timers.StartPeriodicTimer("go on", new Step(() => power.Tell(permission)), TimeSpan.Zero, SwitchInterval);

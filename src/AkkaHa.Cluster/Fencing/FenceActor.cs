@@ -70,7 +70,8 @@ public sealed class FenceActor : ReceiveActor, IWithTimers
         Receive<RelayLate>(m =>
         {
             if (m.Number == _relayed?.Number)
-                OnRelayed(new FenceRelayed(m.Number, 0, [new DeviceWord(IsOff: false, IsOn: false, "it does not answer")]));
+                OnRelayed(new FenceRelayed(m.Number, 0, [new DeviceWord(
+                    IsOff: false, IsOn: false, "it does not respond")]));
         });
         Receive<ActorIdentity>(OnAnswer);
         // Where the log does not take a doubt, another level or the test of the devices finds the same.

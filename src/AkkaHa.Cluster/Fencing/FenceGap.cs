@@ -16,6 +16,8 @@ public static class FenceGap
 
     /// <summary>A sentence for people.</summary>
     public static string Text(IReadOnlyCollection<NodeName> nodes) =>
-        $"Nothing proves {string.Join(", ", nodes)} off after a failure: akkaha.fencing names no device for it that can, and no watchdog guards it. Its guests would wait until a person has looked and "
-        + "said so (akkaha fence confirm). Name a fence device, arm a watchdog (akkaha.watchdog.device), or name a device of type manual if that is what you want.";
+        $"Nothing can prove {string.Join(", ", nodes)} off after a failure: akkaha.fencing has no suitable device, "
+        + "and no watchdog is armed. Guests would wait for an operator to run 'akkaha fence confirm'. "
+        + "Configure a fence device or a watchdog (akkaha.watchdog.device), "
+        + "or a device of type manual to accept this.";
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using Akka.Actor;
 using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Cluster.Events;
@@ -182,15 +183,21 @@ public sealed partial class FenceTestActor : ReceiveActor, IWithTimers
         (_tested, var broken, var mended) = _tested.Hear(results.ToDictionary(r => r.Key, r => r.Value.Works));
         foreach (var use in broken)
         {
-            _events.Tell(new RecordEvent(EventKinds.FenceTestFailed, use.Node.Value, FormattableString.Invariant(
-                $"fence device {use.Device} (level {results[use].Level}) would not work if {use.Node} had to be fenced now: {results[use].Detail}")));
+            _events.Tell(new RecordEvent(
+                EventKinds.FenceTestFailed,
+                use.Node.Value,
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"fence device {use.Device} (level {results[use].Level}) failed its test for {use.Node}: "
+                    + $"{results[use].Detail}")));
         }
 
         foreach (var use in mended)
             _events.Tell(new RecordEvent(EventKinds.FenceTestPassed, use.Node.Value, $"fence device {use.Device} works again: {results[use].Detail}"));
         _tested = _tested.Keep(use =>
             _node.FenceLevels.GetValueOrDefault(use.Node, []).Exists(level => level.Exists(d => d.Name == use.Device)));
-        _node.Concerns?.Tested(_tested.Failing.Select(use => $"fence device {use.Device} would not work if {use.Node} had to be fenced now; akkaha fence test {use.Node} says why"));
+        _node.Concerns?.Tested(_tested.Failing.Select(use =>
+            $"fence device {use.Device} failed its test for {use.Node}; for details: akkaha fence test {use.Node}"));
         if (_tested.Again(_node.Times.FenceTestRepeat, isAnyAway: !_away.IsEmpty) is { } soon)
             Timers.StartSingleTimer("again", TestAll.Instance, soon);
     }

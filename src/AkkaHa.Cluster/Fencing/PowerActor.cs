@@ -49,7 +49,9 @@ public sealed class PowerActor : ReceiveActor
         if (use.IsEmpty)
             return;
         ImmutableList<IFenceDevice> devices = [.. use.Select(Device)];
-        Context.Parent.Tell(new FenceProgress(_task.Node, $"{string.Join(Proof.And, use)} switches {_task.Node} {(_task.Request.IsOn ? "on" : "off")}"));
+        Context.Parent.Tell(new FenceProgress(
+            _task.Node,
+            $"{string.Join(Proof.And, use)} is powering {_task.Node} {(_task.Request.IsOn ? "on" : "off")}"));
         Task.WhenAll(devices.Select(d => _task.Request.IsOn ? d.OnAsync(_task.Node, _stopped.Token) : d.OffAsync(_task.Node, _stopped.Token)))
             .PipeTo(Self, Self, outcomes => new Switched(devices, [.. outcomes]), cause => new Broken(cause));
     }

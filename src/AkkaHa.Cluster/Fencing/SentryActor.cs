@@ -20,7 +20,7 @@ public sealed class SentryActor : ReceiveActor
         _node = node;
         Receive<SbdSight.Ordered>(m => events.Tell(new RecordEvent(
             EventKinds.SbdOrdered, node.Self.Value,
-            $"{m.Message.Sender} orders {node.Self} to {m.Message.Command.Word()} by its mailbox on {m.Disk}")));
+            $"{m.Message.Sender} sent {node.Self} the SBD message '{m.Message.Command.Word()}' on {m.Disk}")));
         Receive<SbdSight.Health>(m =>
         {
             var isSound = m.Problems.Count == 0;
@@ -28,8 +28,9 @@ public sealed class SentryActor : ReceiveActor
                 return;
             _isSound = isSound;
             events.Tell(new RecordEvent(EventKinds.SbdDisks, node.Self.Value, isSound
-                ? $"{node.Self} reads all of its SBD disks again"
-                : $"{node.Self} reads only {m.Readable} of its SBD disks{(m.HasMajority ? "" : ", so it cannot be fenced by them")}. {string.Join(" ", m.Problems)}"));
+                ? $"{node.Self} can read all of its SBD disks again"
+                : $"{node.Self} can read only {m.Readable} of its SBD disks"
+                    + $"{(m.HasMajority ? "" : ", so it cannot be fenced by them")}. {string.Join(" ", m.Problems)}"));
         });
     }
 

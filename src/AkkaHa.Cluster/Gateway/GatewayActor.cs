@@ -38,7 +38,7 @@ public sealed class GatewayActor : ReceiveActor
     // An LRM that has just started looks first for what lives here, and nobody waits for that with a status.
     private static readonly TimeSpan LrmPatience = TimeSpan.FromMilliseconds(300);
 
-    private const string NoCrm = "no CRM answers yet; one takes over as soon as it leads the state log";
+    private const string NoCrm = "no CRM is active yet; waiting for the election";
 
     private readonly NodeContext _node;
     private readonly IActorRef _crm;
@@ -149,7 +149,8 @@ public sealed class GatewayActor : ReceiveActor
 
     private void OrderAfter(TimeSpan checks, object order) => Send(
         order, checks + _node.Times.AuthorityTtl + _node.Times.StatusTimeout,
-        "no CRM answered; whether the command is committed is not known. Ask for the status before giving it again.", mayBeCommitted: true);
+        "no CRM answered, and the command may or may not be committed. Check 'akkaha status' before retrying.",
+        mayBeCommitted: true);
 
     private void Ask(object question) => Send(question, _node.Times.StatusTimeout, "no CRM answered; try again in a moment");
 
@@ -161,7 +162,10 @@ public sealed class GatewayActor : ReceiveActor
 
     private void AskBootstrap(IActorRef asker) =>
         _bootstrap.Ask<BootstrapStatus>(BootstrapStatusRequest.Instance, _node.Times.StatusTimeout).PipeTo(
-            Self, Self, status => new Formed(asker, status), _ => new FromMemory(asker, "this node does not answer in time what it waits for", null));
+            Self,
+            Self,
+            status => new Formed(asker, status),
+            _ => new FromMemory(asker, "the status query on this node timed out", null));
 
     private void AskCrm(Formed m)
     {

@@ -21,11 +21,18 @@ internal static class RememberedGuests
             return remembered with
             {
                 Actual = "unknown",
-                Reason = $"it does not run on {self} any more{(guest?.Reason is { } why ? $" ({why.TrimEnd('.')})" : "")}; whether another node runs it is not known here",
+                Reason = $"no longer running on {self}{(guest?.Reason is { } why ? $" ({why.TrimEnd('.')})" : "")}; "
+                    + "it may be running on another node",
             };
         }
 
-        return remembered.Node is null ? remembered : remembered with { Reason = $"{self} remembers this, and does not see it{(remembered.Reason.Length > 0 ? $": {remembered.Reason}" : "")}" };
+        return remembered.Node is null
+            ? remembered
+            : remembered with
+            {
+                Reason = $"last state known to {self}, "
+                    + $"may be outdated{(remembered.Reason.Length > 0 ? $": {remembered.Reason}" : "")}",
+            };
     }
 
     private static string Word(GuestState state) => state switch

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
 using AkkaHa.Cluster.Events;
@@ -98,13 +99,21 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
                 Tell(EventKinds.GuestUnhealthy, $"{_id} on {_node.Self} fails its health check: {answer.Detail}");
                 break;
             case HealthStep.Reset:
-                Tell(EventKinds.GuestReset, FormattableString.Invariant(
-                    $"{_id} on {_node.Self} hangs and is reset ({_health.Resets.Count} of {_check.Resets} within {_check.Window.TotalMinutes:0.#} min): {answer.Detail}"));
+                Tell(
+                    EventKinds.GuestReset,
+                    string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"{_id} on {_node.Self} is hung and is being reset ({_health.Resets.Count} of {_check.Resets} "
+                        + $"within {_check.Window.TotalMinutes:0.#} min): {answer.Detail}"));
                 Context.Parent.Tell(new GuestHangs(_process, GivesUp: false, answer.Detail));
                 break;
             case HealthStep.GiveUp:
-                Tell(EventKinds.GuestHung, FormattableString.Invariant(
-                    $"{_id} on {_node.Self} hangs after {_health.Resets.Count} resets and is given up there: {answer.Detail}"));
+                Tell(
+                    EventKinds.GuestHung,
+                    string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"{_id} on {_node.Self} is still hung after {_health.Resets.Count} resets and is marked as "
+                        + $"failed there: {answer.Detail}"));
                 Context.Parent.Tell(new GuestHangs(_process, GivesUp: true, answer.Detail));
                 break;
             case HealthStep.Postponed:

@@ -78,7 +78,7 @@ public sealed class LeaseActor : ReceiveActor, IWithTimers
             return;
         _node.LeaseGuard.HoldAsync(_holder.Until!.Value, _holder.Configuration!).PipeTo(
             Self, Self, problem => new Held(granted, problem),
-            cause => new Held(granted, $"{_node.Self}: the lease could not be put into force: {cause.Message}"));
+            cause => new Held(granted, $"{_node.Self}: the lease could not be applied: {cause.Message}"));
         (_rounds, var begins) = _rounds.Grant(granted.Number);
         if (begins)
             Begin();
@@ -119,7 +119,10 @@ public sealed class LeaseActor : ReceiveActor, IWithTimers
     private void OnRoundOver(RoundOver over)
     {
         (_rounds, var givenUp, var begins) = _rounds.End(over.Number, _node.BootTime());
-        Answer(givenUp, Epoch.None, $"{_node.Self} gets no lease from a majority of the voters: {_holder.WaitsFor()}.");
+        Answer(
+            givenUp,
+            Epoch.None,
+            $"{_node.Self} cannot get a lease from a majority of the voters: {_holder.WaitsFor()}.");
         if (begins)
             Begin();
     }
@@ -138,7 +141,7 @@ public sealed class LeaseActor : ReceiveActor, IWithTimers
         if (isHeld)
             _log.Info("{0} holds a lease of {1}", _node.Self, _node.Lease.NodeTtl);
         else
-            _log.Warning("{0} holds no lease and starts no guest: {1}", _node.Self, _holder.WaitsFor());
+            _log.Warning("{0} holds no lease and cannot start guests: {1}", _node.Self, _holder.WaitsFor());
         _wasHeld = isHeld;
     }
 }

@@ -41,7 +41,7 @@ public sealed class TakeOverActor : ReceiveActor, IWithTimers
             }
 
             if (_problem != m.Problem)
-                _log.Error("{0} Nothing is told of this node's guests before it can; that is tried again.", m.Problem);
+                _log.Error("{0} Retrying; this node does not report its guests until that succeeds.", m.Problem);
             _problem = m.Problem;
             LookLater();
         });

@@ -79,7 +79,8 @@ internal static class FoundGuests
         [.. storages.Select(s => s.Name)]);
 
     private static string Unsaid(FoundGuest guest, ResourceDefinition placed) =>
-        "Its command line alone does not tell what network cards and firmware to start it with again. Say what it is, and it is taken over as it runs: "
+        "Its command line does not show which NICs and firmware it needs for a restart. To adopt it while it runs, "
+        + "specify its hardware: "
         + FormattableString.Invariant($"akkaha add {(guest.HasId ? placed.Id : "vm:N")} {string.Concat(placed.Disks.Select(d => $"--disk {d.Storage}:{d.Path} "))}--memory-mib {placed.MemoryMib} --cpus {placed.Cpus}")
         + " (--from FILE for all hardware)";
 }

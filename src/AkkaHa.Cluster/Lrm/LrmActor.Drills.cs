@@ -25,12 +25,16 @@ public sealed partial class LrmActor
         void Tell(string? problem)
         {
             if (problem is not null)
-                crm.Tell(new DrillProblem(blow.Drill, $"{_node.Self} could not do its part: {problem}"));
+                crm.Tell(new DrillProblem(blow.Drill, $"{_node.Self} could not inject the fault: {problem}"));
         }
 
-        _log.Warning("{0}: a drill breaks this node now ({1}), for {2} s at most", _node.Self, DrillWords.Name(blow.Kind), (int)blow.Lasts.TotalSeconds);
+        _log.Warning(
+            "{0}: a drill is injecting a fault on this node ({1}) for up to {2} s",
+            _node.Self,
+            DrillWords.Name(blow.Kind),
+            (int)blow.Lasts.TotalSeconds);
         if (_node.Faults is not { } faults)
-            Tell("it knows no faults");
+            Tell("it does not support fault injection");
         else
             Then(blow.Kind == DrillKind.Partition ? faults.PartitionAsync(blow.Lasts) : faults.StandStillAsync(blow.Lasts), Tell, Tell);
     }

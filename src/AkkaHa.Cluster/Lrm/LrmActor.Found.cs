@@ -22,7 +22,7 @@ public sealed partial class LrmActor
     private void OnFindGuests(IActorRef asker) => Then(
         Context.ActorSelection(_node.PathOn(_node.Self, ActorNames.Replica)).Ask<ReplicaStatus>(ReplicaStatusRequest.Instance, _manager.ListPatience),
         replica => FindGuests(asker, replica.Committed),
-        why => _log.Warning("{0}: which guests HA cares for could not be found out: {1}", _node.Self, why));
+        why => _log.Warning("{0}: managed guests could not be listed: {1}", _node.Self, why));
 
     private void FindGuests(IActorRef asker, ClusterState committed)
     {
@@ -51,7 +51,9 @@ public sealed partial class LrmActor
             if (ResourceId.TryParse(id, out var killed) && !_killedUnjoined.Contains(killed))
                 _killedUnjoined = _killedUnjoined.Add(killed);
             Context.ActorSelection($"/user/{ActorNames.Events}").Tell(new RecordEvent(EventKinds.GuestKilled, id,
-                $"{_node.Self} had to kill {id}: it ran there without a lease, before the node had joined. If it ran elsewhere too, both copies have written its disks: check them. If something starts it at boot, such as libvirt's autostart, switch that off."));
+                $"{_node.Self} had to kill {id}: it was running without a lease before the node joined. "
+                + "If it also ran elsewhere, both copies wrote to its disks: check them. "
+                + "Disable anything that starts it at boot, such as libvirt's autostart."));
         }
     }
 

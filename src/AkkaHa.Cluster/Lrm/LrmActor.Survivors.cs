@@ -65,5 +65,5 @@ public sealed partial class LrmActor
     }
 
     private void Fail(string why) => throw new InvalidOperationException(
-        $"{_node.Self}: what runs on this node could not be found out ({why}); nothing is reported before that is known.");
+        $"{_node.Self}: running guests could not be listed ({why}); the node sends no report until that succeeds.");
 }

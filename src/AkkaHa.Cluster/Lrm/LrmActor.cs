@@ -190,7 +190,7 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
     private void OnLeaseRule(string? problem)
     {
         if (problem is not null)
-            _log.Warning("{0}: whether guests here go by the lease could not be changed: {1}", _node.Self, problem);
+            _log.Warning("{0}: lease enforcement for local guests could not be changed: {1}", _node.Self, problem);
         Report();
     }
 
@@ -261,7 +261,11 @@ public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbounded
         void Warn(string? why)
         {
             if (why is not null)
-                _log.Warning("{0}: {1} runs on without owner records beside its disks until its next start: {2}", _node.Self, claim.Definition.Id, why);
+                _log.Warning(
+                    "{0}: {1} keeps running without owner records for its disks until its next start: {2}",
+                    _node.Self,
+                    claim.Definition.Id,
+                    why);
         }
     }
 

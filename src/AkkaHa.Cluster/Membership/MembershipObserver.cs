@@ -144,7 +144,12 @@ public sealed class MembershipObserver : ReceiveActor, IWithTimers
             return;
         var absence = Absence.OfDowned(Now, Sight(name, member), _view.Absences.GetValueOrDefault(name));
         Publish(Without(name) with { Absences = _view.Absences.SetItem(name, absence) });
-        Record(EventKinds.NodeDowned, name, absence.Downed ? $"{name} was downed by the split-brain resolver" : $"{name} was downed to give way to its next incarnation");
+        Record(
+            EventKinds.NodeDowned,
+            name,
+            absence.Downed
+                ? $"{name} was downed by the split-brain resolver"
+                : $"{name} was downed because a new incarnation is joining");
     }
 
     private void Remove(Member member, MemberStatus previous)
@@ -156,7 +161,7 @@ public sealed class MembershipObserver : ReceiveActor, IWithTimers
         var absence = Absence.OfRemoved(Now, Sight(name, member), previous == MemberStatus.Down, _view.Absences.GetValueOrDefault(name));
         _suspected.Remove(name);
         Publish(Without(name) with { Absences = _view.Absences.SetItem(name, absence) });
-        Record(EventKinds.NodeRemoved, name, $"{name} is a member no more");
+        Record(EventKinds.NodeRemoved, name, $"{name} is no longer a member");
     }
 
     private void Unreachable(Member member)
@@ -166,7 +171,7 @@ public sealed class MembershipObserver : ReceiveActor, IWithTimers
         _suspected.TryAdd(name, default);
         _missedSince.TryAdd(name, Now);
         Look();
-        Record(EventKinds.NodeUnreachable, name, $"{name} is not heard any more");
+        Record(EventKinds.NodeUnreachable, name, $"{name} is unreachable");
     }
 
     private void Reachable(Member member)
@@ -176,7 +181,7 @@ public sealed class MembershipObserver : ReceiveActor, IWithTimers
         _suspected.Remove(name);
         _missedSince.Remove(name);
         Look();
-        Record(EventKinds.NodeReachable, name, $"{name} is heard again");
+        Record(EventKinds.NodeReachable, name, $"{name} is reachable again");
     }
 
     private void Look()

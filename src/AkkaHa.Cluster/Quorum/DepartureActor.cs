@@ -76,7 +76,9 @@ public sealed class DepartureActor : ReceiveActor, IWithTimers
         else if (_stopped.IsNeeded && !_isTold)
         {
             _isTold = true;
-            _log.Info("{0}: its daemon stays for up to {1:0} s, until another voter is back: without its vote {2} could renew no lease, and the guests there would end",
+            _log.Info(
+                "{0}: delaying shutdown for up to {1:0} s until another voter is back: without this vote, "
+                + "{2} could not renew leases and guests there could be stopped",
                 _node.Self, _stopped.Patience.TotalSeconds, string.Join(", ", _stopped.Dependents));
         }
     }

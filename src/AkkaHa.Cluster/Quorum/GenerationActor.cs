@@ -64,8 +64,10 @@ public sealed class GenerationActor : ReceiveActor, IWithTimers
         Receive<ReplicaReply>(reply => Feed(new Received(reply)));
         Receive<LookAgain>(_ => Feed(Tick.Instance));
         Receive<GiveUp>(_ => Refuse(_leader is { } leader
-            ? $"the voters that are left did not answer in time: {leader.WaitsFor()}"
-            : $"nothing was changed: {(_left.Silent.Any() ? $"no answer from the fence devices of {string.Join(", ", _left.Silent)}" : "this node does not answer in time")}"));
+            ? $"the remaining voters did not respond in time: {leader.WaitsFor()}"
+            : _left.Silent.Any()
+                ? $"nothing was changed: no answer from the fence devices of {string.Join(", ", _left.Silent)}"
+            : "nothing was changed: this node timed out"));
     }
 
     /// <inheritdoc />
@@ -160,11 +162,17 @@ public sealed class GenerationActor : ReceiveActor, IWithTimers
         var configuration = _replica!.Configuration!;
         var forced = ForcedGeneration.Of(configuration, _command.Dead, Context.System.Scheduler.Now) with { Disarms = _replica.Disarms || _command.Disarms };
         var epoch = new Epoch(NewGeneration.FirstEpoch(_replica.PromisedEpoch, forced.Generation), _node.Self, _node.NewEpochUid());
-        _log.Warning("{0}: an operator begins generation {1} with the votes of {2}; left out: {3}{4}",
-            _node.Self, forced.Generation, string.Join(", ", forced.Voters), string.Join(", ", _command.Dead), _command.OperatorKnowsOff ? " (off by the operator's word)" : "");
+        _log.Warning("{0}: an operator is forcing generation {1} with the votes of {2}; excluded: {3}{4}",
+            _node.Self,
+            forced.Generation,
+            string.Join(", ", forced.Voters),
+            string.Join(", ", _command.Dead),
+            _command.OperatorKnowsOff ? " (confirmed off by the operator)" : "");
         if (forced.Pardons(_node.Self, _replica.Learns))
         {
-            _log.Warning("{0}: its replica has forgotten what it acknowledged, and is all that is left: what was committed since is lost", _node.Self);
+            _log.Warning(
+                "{0}: the only remaining replica has lost acknowledged entries; those changes cannot be recovered",
+                _node.Self);
             Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(new PardonReplica(forced.Generation));
         }
 
@@ -190,7 +198,7 @@ public sealed class GenerationActor : ReceiveActor, IWithTimers
         }
         else if (_leader.Deposed is { } deposed)
         {
-            Refuse($"{deposed.Describe()}; ask for the quorum status before giving the command again");
+            Refuse($"{deposed.Describe()}; check 'akkaha quorum status' before retrying");
         }
     }
 

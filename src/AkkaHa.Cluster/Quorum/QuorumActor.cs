@@ -39,13 +39,18 @@ public sealed class QuorumActor : ReceiveActor
         if (Context.Child(Name).IsNobody())
             Context.ActorOf(Props.Create(() => new GenerationActor(_node, command, asker)), Name);
         else
-            asker.Tell(new CommandRefused($"{_node.Self}: such a command is being carried out already."));
+            asker.Tell(new CommandRefused($"{_node.Self}: another quorum command is already in progress."));
     }
 
     private void Command(IQuorumRequest request)
     {
         var (asker, patience) = (Sender, _node.Times.AuthorityTtl + _node.Times.StatusTimeout);
-        var late = new CommandRefused($"{_node.Self}: no CRM answered; whether the command is committed is not known. Ask for the quorum status before giving it again.") { MayBeCommitted = true };
+        var late = new CommandRefused(
+            $"{_node.Self}: no CRM answered, and the command may or may not be committed. "
+            + "Check 'akkaha quorum status' before retrying.")
+        {
+            MayBeCommitted = true,
+        };
         Context.ActorOf(Props.Create(() => new CrmRequestActor(_crm, request, patience, asker, late)));
     }
 }

@@ -62,10 +62,12 @@ internal sealed class QuorumInquiry : ReceiveActor
             Electorate = electorate,
             IsQuorate = isQuorate,
             Votes = isQuorate ? electorate.VotesOf(heard) : _bootstrap?.Votes ?? 0,
-            WaitsFor = isQuorate ? _voters?.WaitsFor ?? "no CRM answers yet" : _bootstrap?.WaitsFor ?? "this node does not answer in time what it waits for",
-            Resolver = _resolver?.Verdict ?? "the resolver does not answer",
+            WaitsFor = isQuorate
+                ? _voters?.WaitsFor ?? "no CRM is active yet"
+                : _bootstrap?.WaitsFor ?? "the status query on this node timed out",
+            Resolver = _resolver?.Verdict ?? "the resolver does not respond",
             OwnReplica = _replica is null
-                ? "does not answer: it recovers, or its disk does not let it"
+                ? "does not respond: it is recovering, or its disk is failing"
                 : VoteProblems.OwnReplica(_node.Self, electorate.Voters, isQuorate, _replica.Learns?.Describe(), _replica.Configuration is null ? null : _replica.Committed.AppliedIndex),
             Voters = [.. electorate.Voters.Select(n => new VoterStatus(n, heard.Contains(n), _node.Arbiters.Contains(n), _voters?.Replicas.GetValueOrDefault(n) ?? ""))],
         });

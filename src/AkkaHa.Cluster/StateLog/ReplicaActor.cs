@@ -64,7 +64,10 @@ public sealed class ReplicaActor : ReceivePersistentActor
         {
             _isSavingImage = false;
             _askers.Clear();
-            Log.Warning("{0}: the snapshot of the replica could not be saved ({1}); its journal grows on", _node.Self, failed.Cause.Message);
+            Log.Warning(
+                "{0}: the snapshot of the replica could not be saved ({1}); its journal keeps growing",
+                _node.Self,
+                failed.Cause.Message);
         });
         Command<DeleteMessagesFailure>(failed => Log.Warning("{0}: old events of the replica could not be deleted: {1}", _node.Self, failed.Cause.Message));
         Command<DeleteSnapshotsFailure>(failed => Log.Warning("{0}: old snapshots of the replica could not be deleted: {1}", _node.Self, failed.Cause.Message));
@@ -87,7 +90,9 @@ public sealed class ReplicaActor : ReceivePersistentActor
     private void Start()
     {
         if (Replica.IsCutOff(_journal))
-            throw new InvalidOperationException($"{_node.Self}: the journal of the state log begins in the middle: what came before, and the snapshot that stood for it, is lost. Restore a backup, or remove the journal; the node is then given its vote back.");
+            throw new InvalidOperationException(
+                $"{_node.Self}: the state log's journal is incomplete: its first entries and their snapshot are "
+                + "missing. Restore a backup, or remove the journal; the node then gets its vote back.");
         _sinceImage = _journal.Count;
         _replica = Replica.Recover(_node.Self, _node.Log, _journal);
         _journal.Clear();
@@ -151,7 +156,11 @@ public sealed class ReplicaActor : ReceivePersistentActor
         var step = _replica.Reset(request, _node.NewUuid());
         if (step.Persist.IsEmpty)
             return;
-        Log.Warning("{0}: the replica {1} may not vote and begins anew, empty, on the word of the CRM of epoch {2}", _node.Self, _replica.Id, request.Header.Epoch);
+        Log.Warning(
+            "{0}: replica {1} cannot vote and is reset to empty by the CRM of epoch {2}",
+            _node.Self,
+            _replica.Id,
+            request.Header.Epoch);
         Take(step);
     }
 

@@ -44,7 +44,7 @@ public sealed class ReplicaReader : ReceivePersistentActor
     {
         if (Replica.IsCutOff(_journal))
         {
-            _asker.Tell(new ReadReplica(null, "it begins in the middle: what came before, and the snapshot that stood for it, is lost"));
+            _asker.Tell(new ReadReplica(null, "it is incomplete: its first entries and their snapshot are missing"));
             return;
         }
 

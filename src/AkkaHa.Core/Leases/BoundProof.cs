@@ -70,7 +70,8 @@ public sealed record BoundProof(BoundCase Case, Configuration Configuration, Epo
         }
 
         var reasons = Answers.Values.Select(a => a.Reason).OfType<string>().ToList();
-        return FormattableString.Invariant($"{remaining.Count} of {Configuration.Majority} voters count its self-fence bound")
+        return FormattableString.Invariant(
+            $"{remaining.Count} of {Configuration.Majority} voters are timing its self-fence bound")
             + (reasons.Count > 0 ? $": {string.Join("; ", reasons)}" : "");
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -39,18 +40,20 @@ public sealed record Confirmation(BoundCase Case, string By, Configuration Confi
         !committed.Nodes.TryGetValue(name, out var node) || node.Admitted is not { } admitted
             ? committed.NoSuchHost(name)
         : node.Condition == NodeCondition.Online && !committed.IsArmed
-            ? $"{name}: the cluster is disarmed and takes no node for lost, so none can be confirmed as off. Type 'akkaha arm' first."
+            ? $"{name}: cannot confirm a node as off while the cluster is disarmed. Run 'akkaha arm' first."
         : node.Condition == NodeCondition.Online
-            ? $"{name}: it is online. Only a node that is lost can be confirmed as off; a moment after it lost its power it is."
+            ? $"{name}: it is online. Only a lost node can be confirmed as off. If it has just lost power, "
+                + "try again in a moment."
         : admitted.Id != boot
-            ? $"{name}: since you looked it has started again (boot {admitted.Id}, not {boot}). Look at the status, and at the machine, once more."
+            ? $"{name}: it has rebooted in the meantime (boot {admitted.Id}, not {boot}). "
+                + "Check 'akkaha status' and the machine again."
         : null;
 
     /// <summary>Whether the node is proven off already, so that the word changes nothing.</summary>
     public static bool IsNeedless(ClusterState committed, NodeName name) => committed.Nodes[name] is { Condition: NodeCondition.Offline, HostMayBeOn: false };
 
     /// <summary>The later word about a node counts, for who repeats it after a broken connection waits for the answer. This is told to whoever gave the earlier one.</summary>
-    public const string IsRepeated = "another operator says the same; ask for the status";
+    public const string IsRepeated = "another operator is confirming this node; check 'akkaha status'";
 
     /// <summary>Whether the node's fence devices and its host are asked before the word is taken: people confuse machines. Who insists has looked twice.</summary>
     public static bool IsHeldAgainstDevices(ClusterState committed, NodeName name, BootId boot, bool isForced) =>
@@ -58,7 +61,8 @@ public sealed record Confirmation(BoundCase Case, string By, Configuration Confi
 
     /// <summary>What an operator is told whom a device or the host contradicts.</summary>
     public static string Contradicted(NodeName node, string objection) =>
-        $"{objection} Look at the machine itself: is it {node} that has no power? If it is, say it again with --force.";
+        $"{objection} Check on the machine itself that {node} is powered off. "
+        + "If it is, repeat the command with --force.";
 
     /// <summary>How long a fence device may take. One that does not answer in time is as good as broken, which is what the word is for.</summary>
     public static TimeSpan DevicePatience { get; } = TimeSpan.FromSeconds(2);
@@ -91,8 +95,12 @@ public sealed record Confirmation(BoundCase Case, string By, Configuration Confi
 
     /// <summary>Why the word is not taken, as a sentence.</summary>
     public string Doubt => IsContradicted
-        ? FormattableString.Invariant($"{Case.Boot.Node}: a voter may have granted it a lease a moment ago, so it was alive then. Make sure that it is this machine that has no power, and say it again in {Math.Ceiling(LeaseLeft.TotalSeconds):0} s.")
-        : $"{Case.Boot.Node}: no majority of the voters can tell that it holds no lease ({Ignorance()}); try again in a moment.";
+        ? string.Create(
+            CultureInfo.InvariantCulture,
+            $"{Case.Boot.Node}: it may have renewed its lease a moment ago. Make sure that the right machine is "
+            + $"powered off, and try again in {Math.Ceiling(LeaseLeft.TotalSeconds):0} s.")
+        : $"{Case.Boot.Node}: too few voters can confirm that it holds no lease ({Ignorance()}); "
+            + "try again in a moment.";
 
     private TimeSpan LeaseLeft => Answers.Values.Select(a => a.LeaseLeft ?? TimeSpan.Zero).DefaultIfEmpty().Max();
 

@@ -87,13 +87,15 @@ public sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
 
     private string? DoesNotKnow(BoundQuestion question) =>
         Roll is not { } roll ? $"{Node} has no vote now"
-        : roll.Promised != question.Epoch ? $"{Node} has promised epoch {roll.Promised}, and epoch {question.Epoch} asks"
+        : roll.Promised != question.Epoch
+            ? $"{Node} has promised epoch {roll.Promised}, but the request is from epoch {question.Epoch}"
         : roll.Configuration.Version != question.Configuration
-            ? $"{Node} counts under configuration {roll.Configuration.Version}, not under {question.Configuration}"
+            ? $"{Node} uses configuration {roll.Configuration.Version}, not {question.Configuration}"
         : !roll.Nodes.TryGetValue(question.Boot.Node, out var entry) || entry.Boot != question.Boot ? $"the log of {Node} does not admit {question.Boot}"
         : entry.DenialIndex != question.DenialIndex ? FormattableString.Invariant($"the log of {Node} does not hold the denial of {question.Boot} at entry {question.DenialIndex}")
         // By its index alone it could be another denial, in the tail of a deposed CRM, that is cut off again.
-        : question.DenialIndex > roll.CommitIndex ? FormattableString.Invariant($"{Node} does not know entry {question.DenialIndex} as committed yet")
+        : question.DenialIndex > roll.CommitIndex
+            ? FormattableString.Invariant($"{Node} has not seen entry {question.DenialIndex} committed yet")
         : null;
 
     private string? CannotCount(BoundQuestion question, LeaseTerms terms, LeaseSettings settings) =>

@@ -98,7 +98,8 @@ public sealed record LeaseHolder(Boot Boot, TimeSpan NodeTtl)
     public string WaitsFor() => LastAnswers.IsEmpty
         ? "no voter has answered"
         : LastAnswers.Values.All(refusal => refusal == LeaseRefusal.None)
-        ? $"the answers of {string.Join(", ", LastAnswers.Keys)} come too late, as on a network or a host that is overloaded"
+        ? $"responses from {string.Join(", ", LastAnswers.Keys)} arrive too late; "
+            + "the network or a host may be overloaded"
         : string.Join(", ", LastAnswers.Select(a => $"{a.Key} {Word(a.Value)}"));
 
     /// <summary>
@@ -140,7 +141,7 @@ public sealed record LeaseHolder(Boot Boot, TimeSpan NodeTtl)
     {
         LeaseRefusal.None => "grants",
         LeaseRefusal.NoVote => "has no vote yet",
-        LeaseRefusal.NotAdmitted => "knows no admission of this boot",
+        LeaseRefusal.NotAdmitted => "has not admitted this boot",
         LeaseRefusal.Denied => "denies this boot",
         LeaseRefusal.Late => "granted a later request",
         _ => throw new InvariantViolation($"{refusal} is no known answer to a lease request."),

@@ -58,7 +58,7 @@ public sealed record LeaseSettings(TimeSpan Renew, TimeSpan NodeTtl, TimeSpan Ro
     public string? Refuse()
     {
         if (Renew <= TimeSpan.Zero || RoundTimeout <= TimeSpan.Zero)
-            return "renew and round-timeout must be more than nothing";
+            return "renew and round-timeout must be above 0";
         if (NodeTtl < (3 * Renew) + RoundTimeout)
         {
             return FormattableString.Invariant(

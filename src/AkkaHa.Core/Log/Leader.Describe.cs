@@ -1,3 +1,4 @@
+using System.Globalization;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
@@ -10,9 +11,10 @@ public sealed partial class Leader
     public string WaitsFor() => Phase switch
     {
         LeaderPhase.Preparing => WaitsForPromises(),
-        LeaderPhase.Adopting => FormattableString.Invariant($"it fetches the log of {_source!.Header.From} ({Log.LastIndex + 1} of {_source.LastIndex + 1} entries)"),
+        LeaderPhase.Adopting => FormattableString.Invariant(
+            $"fetching the log of {_source!.Header.From} ({Log.LastIndex + 1} of {_source.LastIndex + 1} entries)"),
         LeaderPhase.Confirming => FormattableString.Invariant($"entry {NoOpIndex} is not on a majority yet ({string.Join(", ", _progress.Values.Where(p => p.Match < NoOpIndex).Select(p => p.Voter.Node))} missing)"),
-        LeaderPhase.Leading => "a majority of the voters does not answer it",
+        LeaderPhase.Leading => "no response from a majority of the voters",
         LeaderPhase.Deposed => Deposed!.Describe(),
         _ => throw new InvariantViolation($"{Phase} is no known phase."),
     };
@@ -24,11 +26,15 @@ public sealed partial class Leader
         if (_known is null)
         {
             var empty = _options.ConfiguredVoters.Count(_promises.ContainsKey);
-            parts.Add(FormattableString.Invariant($"{empty} of {_options.ConfiguredVoters.Count} configured voters answered that they are empty; a cluster forms by itself only if all do"));
+            parts.Add(
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{empty} of {_options.ConfiguredVoters.Count} configured voters report an empty state log; "
+                    + $"a cluster forms automatically only if all do"));
             if (_promises.Values.GroupBy(p => p.Header.Replica).FirstOrDefault(g => g.Count() > 1) is { } copies)
                 parts.Add($"{string.Join(" and ", copies.Select(p => p.Header.From))} have the same replica UUID: one is a copy of the other's disk");
             if (empty >= Majorities.Of(_options.ConfiguredVoters.Count))
-                parts.Add("an operator who knows that the others hold no state can give `akkaha cluster init`");
+                parts.Add("if you are sure that the others hold no state, run 'akkaha cluster init'");
         }
         else
         {
@@ -36,10 +42,13 @@ public sealed partial class Leader
             parts.Insert(0, FormattableString.Invariant($"{promised} of {_known.Majority} promises under configuration {_known.Version}"));
             parts.AddRange(_known.Voters.Values.Where(v => _promises.ContainsKey(v.Node) && !HasPromiseOf(v)).Select(v => $"{v.Node} has no vote: {LearnerReason.OtherReplica.Describe()}"));
             if (promised >= _known.Majority && MostRecent() is null)
-                parts.Add($"the voters that promised are empty, and {string.Join(", ", _heard.Keys)} with the genesis did not");
+                parts.Add(
+                    $"the voters that promised have empty logs; no promise from {string.Join(", ", _heard.Keys)}, "
+                    + "where the log is initialized");
         }
         if (_options.Forced is { } forced && forced.Generation <= _known?.Generation)
-            parts.Add(FormattableString.Invariant($"generation {forced.Generation} was to be forced, but generation {_known.Generation} exists already"));
+            parts.Add(FormattableString.Invariant(
+                $"cannot force generation {forced.Generation}: generation {_known.Generation} already exists"));
         if (silent.Length > 0)
             parts.Add($"no answer from {string.Join(", ", silent)}");
         parts.AddRange(_learners.Values.Select(l => $"{l.Node} has no vote: {l.Reason.Describe()}"));

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
@@ -51,18 +52,21 @@ public sealed partial class Leader
     private string? RefuseProposal(ImmutableArray<LogCommand> commands)
     {
         if (Phase != LeaderPhase.Leading)
-            return $"the CRM of epoch {Epoch} does not lead yet: {WaitsFor()}";
+            return $"the CRM of epoch {Epoch} is not active yet: {WaitsFor()}";
         if (commands.IsEmpty)
             return "a proposal needs a command";
         var open = Log.LastIndex - CommitIndex;
         if (open + commands.Length > _options.Settings.MaxUncommittedEntries)
-            return FormattableString.Invariant($"{open} entries wait for a majority already, and {commands.Length} more would pass the limit of {_options.Settings.MaxUncommittedEntries}");
+            return string.Create(
+                CultureInfo.InvariantCulture,
+                $"{open} entries are already waiting for a majority, and {commands.Length} more would exceed the "
+                + $"limit of {_options.Settings.MaxUncommittedEntries}");
         if (commands.Any(c => c is Genesis or NoOp))
             return "genesis and no-op entries are written by the log itself";
         if (commands.OfType<SetConfiguration>().FirstOrDefault() is not { } change)
             return null;
         var current = Log.Configuration!;
-        return commands.Length > 1 ? "a change of the voters is proposed alone"
+        return commands.Length > 1 ? "a voter change must be proposed alone"
             : current.Index > CommitIndex ? FormattableString.Invariant($"the change of the voters at entry {current.Index} is not committed yet, and voters change one at a time")
             : change.Generation != current.Generation ? "a new generation is forced by an operator, not proposed"
             : change.Voters.Values.FirstOrDefault(v => v.Replica == Guid.Empty && current.VoterOn(v.Node) != v) is { } unknown ? $"the replica of {unknown.Node} is not known"
@@ -76,10 +80,14 @@ public sealed partial class Leader
         // The second voter of all can be had only by counting on it.
         var needed = current.Voters.Count == 1 ? 1 : Majorities.Of(change.Voters.Count);
         if (staying < needed)
-            return FormattableString.Invariant($"only {staying} of the voters that stay answer as sound, and {needed} are needed to carry the change");
+            return FormattableString.Invariant(
+                $"only {staying} of the remaining voters are healthy, and {needed} are needed to commit the change");
         var sound = current.Voters.Values.Count(IsSound);
         return sound >= current.Majority ? null
-            : FormattableString.Invariant($"only {sound} of {current.Voters.Count} voters answer as sound, and {current.Majority} are needed to change them");
+            : string.Create(
+                CultureInfo.InvariantCulture,
+                $"only {sound} of {current.Voters.Count} voters are healthy, and {current.Majority} are "
+                + $"needed to change them");
     }
 
     private bool IsSound(Voter voter) =>

@@ -45,8 +45,8 @@ public sealed partial class Leader
     public static string? RefuseGenesis(Leader? leader) => leader switch
     {
         { AwaitsGenesis: true } => null,
-        { Configuration: { } configuration } => $"the cluster has come into being already ({configuration.Describe()})",
-        _ => "no CRM asks the voters now; try again in a moment",
+        { Configuration: { } configuration } => $"the cluster is already initialized ({configuration.Describe()})",
+        _ => "no CRM is running an election; try again in a moment",
     };
 
     /// <summary>Starts a candidate; its first requests ask for promises.</summary>

@@ -18,7 +18,8 @@ public sealed record NewVoter(TimeSpan AskedAt)
     public bool IsLate(TimeSpan now) => now - AskedAt > _patience;
 
     /// <summary>What a second operator is told who gives the same node a vote: the answers of its replica belong to the first.</summary>
-    public static string IsUnderWay(NodeName node) => $"{node} is being given a vote already; 'akkaha quorum status' shows when it has it";
+    public static string IsUnderWay(NodeName node) =>
+        $"{node} is already being added as a voter; run 'akkaha quorum status' to check progress";
 
     /// <summary>Why a replica can get no vote here; null if it can.</summary>
     /// <param name="configuration">The configuration to be changed.</param>

@@ -106,10 +106,10 @@ public static class LearnerReasons
     /// <summary>One phrase for people.</summary>
     public static string Describe(this LearnerReason reason) => reason switch
     {
-        LearnerReason.NotNamed => "the configuration names no voter on its node",
+        LearnerReason.NotNamed => "its node is not a voter in the configuration",
         LearnerReason.OtherReplica => "the configuration names another replica (this one came back empty)",
-        LearnerReason.RolledBack => "its disk gave back an old state",
-        LearnerReason.OlderGeneration => "it is of an older generation, and what was committed there is not what was committed since",
+        LearnerReason.RolledBack => "its disk was rolled back to an old state",
+        LearnerReason.OlderGeneration => "it belongs to an older generation, and its log has diverged",
         _ => throw new InvariantViolation($"{reason} is no known reason to learn only."),
     };
 }

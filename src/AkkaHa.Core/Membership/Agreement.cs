@@ -41,7 +41,8 @@ public sealed record Agreement(ImmutableSortedDictionary<string, string> Values)
     public ImmutableList<string> FencingDifferencesTo(Agreement other, NodeName node) =>
         [.. from own in Values
             where own.Key.StartsWith(FencingKey, StringComparison.Ordinal) && other.Values.TryGetValue(own.Key, out var theirs) && theirs != own.Value
-            select $"{own.Key} is reached at {own.Value} here and at {other.Values[own.Key]} on {node}. If these are not two ways to one device, one of them switches another machine off"];
+            select $"{own.Key} is reached at {own.Value} here and at {other.Values[own.Key]} on {node}. "
+                + "Unless both addresses lead to the same device, one of them powers off the wrong machine"];
 
     /// <summary>
     /// Whose power a node would switch if it switched another one, by what the nodes have told: one file with two addresses exchanged stands against the others. Null where

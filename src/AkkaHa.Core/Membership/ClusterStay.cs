@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace AkkaHa.Core.Membership;
 
 /// <summary>Whether a node that is in a cluster has a reason to leave it and look for another one.</summary>
@@ -12,7 +14,12 @@ public sealed record ClusterStay(TimeSpan QuorateAt, TimeSpan? OutdatedSince = n
     public (ClusterStay Next, string? End) Watch(bool isQuorate, Electorate votes, TimeSpan limit, TimeSpan now) =>
         isQuorate ? (this with { QuorateAt = now }, null)
         : now - QuorateAt < limit ? (this, null)
-        : (this, FormattableString.Invariant($"was for {(int)limit.TotalSeconds} s without a majority of the {votes.Voters.Count} votes; it leaves and looks for a cluster again"));
+        : (
+            this,
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"has had no majority of the {votes.Voters.Count} votes for {(int)limit.TotalSeconds} s; "
+                + $"leaving the cluster to rejoin"));
 
     /// <summary>
     /// Another node tells who votes. A cluster of an older generation has no majority that counts, whatever it counts itself. The news of a new one may reach
@@ -26,6 +33,7 @@ public sealed record ClusterStay(TimeSpan QuorateAt, TimeSpan? OutdatedSince = n
         var since = OutdatedSince ?? now;
         return (this with { OutdatedSince = since }, now - since < OutdatedFor
             ? null
-            : $"is in a cluster of generation {votes.Version.Generation}, and an operator has begun generation {told.Version.Generation}; it leaves and looks for that one");
+            : $"is in a cluster of generation {votes.Version.Generation}, but an operator forced generation "
+                + $"{told.Version.Generation}; leaving to join the new one");
     }
 }

@@ -38,9 +38,10 @@ public static class ConfigurationChange
     /// <param name="configured">The nodes that its settings name.</param>
     public static string? RefuseFor(Configuration current, NodeName node, bool isAdded, bool isRemoved, NodeName self, IEnumerable<NodeName> configured) => (isAdded, current.VoterOn(node)) switch
     {
-        (true, not null) => $"{node} has a vote already",
+        (true, not null) => $"{node} already has a vote",
         (false, null) => $"{node} has no vote: the voters are {string.Join(", ", current.Voters.Keys)}",
-        _ when !isRemoved && !configured.Contains(node) => $"{node} is none of the nodes under akkaha.nodes on {self}; name it there, on every node, first",
+        _ when !isRemoved && !configured.Contains(node) =>
+            $"{node} is not in akkaha.nodes on {self}; add it on every node first",
         _ => null,
     };
 

@@ -229,20 +229,22 @@ public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Confi
         var differences = Differences(now);
         if (!differences.IsEmpty && !MayDiffer)
         {
-            return $"nodes of one cluster must have the same settings: {string.Join("; ", differences)}. "
-                + "Make them the same, or set akkaha.settings-may-differ = on while they are changed node by node";
+            return $"all nodes must have the same settings: {string.Join("; ", differences)}. "
+                + "Make them match, or set akkaha.settings-may-differ = on while you change them node by node";
         }
 
         if (now - StartedAt >= Settings.QuorumTimeout && Agreeing(now).FirstOrDefault(a => a.Standing == FormationStanding.Quorate && a.ToRemember is { } voters && IsOfOldVotes(voters.Version)) is { } newer)
-            return $"{newer.Node} is in a cluster that has left votes out, and this node could not write down yet who votes there. It joins as soon as its akkaha.data-directory can be written";
+            return $"{newer.Node} is in a cluster that has excluded voters, and this node could not save the new "
+                + "voter list. It joins as soon as its akkaha.data-directory is writable";
         var heard = Heard(now);
         var majority = Majorities.Of(Voters.Count);
         var voteless = Voteless(now);
         var silent = Voters.Except(heard).Except(voteless);
         return heard.Count < majority
             ? VoteProblems.NoQuorum(heard.Count, Voters.Count)
-                + (silent.IsEmpty ? "" : $"; no answer from {string.Join(", ", silent)}") + (voteless.IsEmpty ? "" : $"; here, but without a vote: {string.Join(", ", voteless)}")
-            : "a majority of the votes is here; a cluster is being joined or formed";
+                + (silent.IsEmpty ? "" : $"; no answer from {string.Join(", ", silent)}")
+                + (voteless.IsEmpty ? "" : $"; reachable, but without a vote: {string.Join(", ", voteless)}")
+            : "a majority of the voters is reachable; joining or forming a cluster";
     }
 
     /// <summary>What the nodes that are heard have set differently.</summary>
@@ -259,7 +261,8 @@ public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Confi
         if (Settled)
             return (this, []);
         if (Quarantine is { } quarantine && now - quarantine.Since >= Settings.QuorumTimeout)
-            return (this, [new FormationStep.StartOver($"found no cluster since {quarantine.By} has put its actor system in quarantine")]);
+            return (this, [new FormationStep.StartOver(
+                $"found no cluster because {quarantine.By} quarantined its actor system")]);
         var ask = ImmutableList.Create<FormationStep>(new FormationStep.Ask());
         if (Contact(now) is { } contact)
             return (this with { Settled = true }, [new FormationStep.Join(contact)]);

@@ -52,7 +52,11 @@ public sealed record LeftOutVoters
     /// <summary>The voters before any device has answered.</summary>
     /// <param name="levels">How many levels of devices that prove each of them has.</param>
     public static LeftOutVoters Of(IReadOnlyDictionary<NodeName, int> levels) =>
-        new() { Voters = levels.ToImmutableSortedDictionary(l => l.Key, l => new Standing(l.Value, "no fence device of it can prove that it is off", null)) };
+        new()
+        {
+            Voters = levels.ToImmutableSortedDictionary(
+                l => l.Key, l => new Standing(l.Value, "it has no fence device that can prove it off", null)),
+        };
 
     /// <summary>A level of devices has answered.</summary>
     public LeftOutVoters Hear(NodeName node, LevelReading reading)
@@ -76,11 +80,16 @@ public sealed record LeftOutVoters
     {
         var judged = Voters.RemoveRange(Awaited);
         if (judged.Where(v => v.Value.On is not null).ToList() is { Count: > 0 } on)
-            return $"{string.Join("; ", on.Select(v => $"{Name(v.Key)} has power ({v.Value.On})"))}. Guests may run there: switch it off first. If you have seen that it is off all the same: --i-know-it-is-off --force";
+            return $"{string.Join("; ", on.Select(v => $"{Name(v.Key)} has power ({v.Value.On})"))}. "
+                + "Guests may be running there: power it off first. If you have verified that it is off, "
+                + "add --i-know-it-is-off --force";
         return !isWordGiven && judged.Where(v => v.Value.Doubt is not null).ToList() is { Count: > 0 } doubted
-            ? $"{string.Join("; ", doubted.Select(v => $"{Name(v.Key)} is not proven off ({v.Value.Doubt})"))}. Only if you have seen that they are off and stay off: --i-know-it-is-off"
+            ? $"{string.Join("; ", doubted.Select(v => $"{Name(v.Key)} is not proven off ({v.Value.Doubt})"))}. "
+                + "Only if you have verified that they are off and will stay off, add --i-know-it-is-off"
             : null;
     }
 
-    private string Name(NodeName node) => Unknown.Contains(node) ? $"{node}, which does not answer and may have joined the cluster while this node was away," : node.Value;
+    private string Name(NodeName node) => Unknown.Contains(node)
+        ? $"{node}, which is unreachable and may have joined the cluster while this node was away,"
+        : node.Value;
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Membership;
@@ -14,7 +15,7 @@ public static class NewGeneration
 
     /// <summary>Says why no votes may be forced where a node stands; null if they may.</summary>
     public static string? Refuse(FormationStanding standing) =>
-        standing == FormationStanding.Quorate ? "a majority of the votes is here; take voters away with 'akkaha voter remove' instead" : null;
+        standing == FormationStanding.Quorate ? "the cluster has quorum; use 'akkaha voter remove' instead" : null;
 
     /// <summary>
     /// The nodes that must be off before a restored replica goes on alone. Where it had the only vote, those are all that the settings give one: its older log may count
@@ -40,7 +41,8 @@ public static class NewGeneration
         var off = OffAfterRestore(self, [self], configured);
         return votes == 1 && dead.SetEquals(off)
             ? null
-            : $"it had the only vote, and its state log was restored: switch all the others off, then: akkaha quorum expected 1 --dead {string.Join(',', off)}";
+            : "it had the only vote, and its state log was restored: power off all other nodes, then run: "
+                + $"akkaha quorum expected 1 --dead {string.Join(',', off)}";
     }
 
     /// <summary>Says why the expected votes cannot be forced so; null if they can, once every dead voter has a proof or the operator's word.</summary>
@@ -50,17 +52,22 @@ public static class NewGeneration
     public static string? Refuse(Configuration? current, int votes, ImmutableSortedSet<NodeName> dead)
     {
         if (current is null)
-            return "this node knows no voters: its replica of the state log is empty. Give the command to a node that was a voter";
+            return "this node knows no voters: its replica of the state log is empty. "
+                + "Run the command on a node that was a voter";
         if (dead.IsEmpty)
-            return "nobody is named as dead; name every voter that is left out with --dead";
+            return "no dead voters given; list every voter to exclude with --dead";
         if (dead.FirstOrDefault(n => current.VoterOn(n) is null) is { Value.Length: > 0 } stranger)
             return $"{stranger} has no vote: the voters are {string.Join(", ", current.Voters.Keys)}";
         var left = current.Voters.Count - dead.Count;
         if (left == 0)
-            return $"all that was committed since {current.Version} is with {string.Join(", ", dead)}: bring back what has it, or restore a backup of that node's state log on a machine in its place";
+            return $"the entries committed since {current.Version} exist only on {string.Join(", ", dead)}: "
+                + "bring such a node back, or restore a backup of its state log on a replacement machine";
         return left == votes && left > 0
             ? null
-            : FormattableString.Invariant($"of {current.Voters.Count} voters {dead.Count} are named as dead, which leaves {left} votes and not {votes}");
+            : string.Create(
+                CultureInfo.InvariantCulture,
+                $"{dead.Count} of {current.Voters.Count} voters are listed as dead, "
+                + $"which leaves {left} votes, not {votes}");
     }
 
     /// <summary>The hosts of which a log knows nothing: they have no vote in it, and were never admitted.</summary>

@@ -26,5 +26,6 @@ public static class SilentVotes
 
     /// <summary>One sentence about one.</summary>
     public static string Text(NodeName node) =>
-        $"{node} is here, but its replica of the state log answers nothing, so its vote does not count. Most likely the disk of its akkaha.data-directory hangs, is full or broken, or the whole host is overloaded";
+        $"{node} is reachable, but its replica of the state log does not respond, so its vote does not count. "
+        + "Check whether the disk of its akkaha.data-directory is hung, full or broken, or the host is overloaded";
 }

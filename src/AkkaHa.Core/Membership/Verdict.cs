@@ -7,7 +7,7 @@ namespace AkkaHa.Core.Membership;
 public abstract record Verdict(string Why)
 {
     /// <summary>All hear each other, or those that do not are dealt with.</summary>
-    public sealed record Keep() : Verdict("all members hear each other");
+    public sealed record Keep() : Verdict("all members can reach each other");
 
     /// <summary>It is too early, or no set can decide.</summary>
     public sealed record Wait(string Why) : Verdict(Why);

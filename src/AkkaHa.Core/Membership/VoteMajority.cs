@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Membership;
@@ -132,11 +133,11 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
         if (proposal.Version < electorate.Version)
             return $"{Self} knows the newer configuration {electorate.Version}";
         if (!seen.Votes)
-            return $"the replica of {Self} has no vote to give";
+            return $"the replica of {Self} cannot vote";
         if (!proposal.Set.Contains(Self))
-            return $"{Self} would not stay";
+            return $"{Self} would be excluded";
         if (proposal.Set.FirstOrDefault(p => p != Self && !seen.Hears.Contains(p)) is { Node.Value.Length: > 0 } silent)
-            return $"{Self} does not hear {silent}";
+            return $"{Self} cannot reach {silent}";
         if (now - StartedAt < Settings.ConfirmationTtl)
             return $"the resolver of {Self} has just started and may be bound by what it confirmed before";
         return Bound is { } bound && now < bound.Until && !bound.Set.SetEquals(proposal.Set)
@@ -156,8 +157,11 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
         var withSelf = ConnectedSet.Best(settled, cut, IsVoter, seen.Crm, Self);
         if (withSelf.Count < settled.Count && withSelf.Votes(electorate) < electorate.Majority)
         {
-            return new Verdict.Leave(FormattableString.Invariant(
-                $"{Self} hears {Names(withSelf)} at most, which is {withSelf.Votes(electorate)} of {electorate.Voters.Count} votes, and {electorate.Majority} are needed"));
+            return new Verdict.Leave(
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{Self} can reach at most {Names(withSelf)}, which is {withSelf.Votes(electorate)} of "
+                    + $"{electorate.Voters.Count} votes, and {electorate.Majority} are needed"));
         }
 
         var best = ConnectedSet.Best(settled, cut, HasVote, seen.Crm, hosts: seen.Hosts);
@@ -168,9 +172,11 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
         if (others.IsEmpty)
             return new Verdict.Keep();
         var votes = best.Where(HasVote).ToImmutableSortedSet().Votes(electorate);
-        var why = FormattableString.Invariant(
-            $"{Names(best)} hear each other and have {votes} of {electorate.Voters.Count} votes; cut links: {Links.Describe(LinkCondition.Cut, now)}")
-            + (off.IsEmpty ? "" : $"; the fence devices of {Names(off)} read off");
+        var why = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{Names(best)} can reach each other and have {votes} of {electorate.Voters.Count} votes; cut links: "
+            + $"{Links.Describe(LinkCondition.Cut, now)}")
+            + (off.IsEmpty ? "" : $"; the fence devices of {Names(off)} report power off");
         if (votes < electorate.Majority)
             return new Verdict.Wait(FormattableString.Invariant($"{why}; {electorate.Majority} votes are needed"));
         return best.Min == Self ? new Verdict.Propose(best, others, why) : new Verdict.Follow(why);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Membership;
@@ -15,8 +16,9 @@ public static class VoteProblems
     public static IEnumerable<string> Of(ImmutableSortedSet<NodeName> voters, ImmutableSortedSet<NodeName> configured, ImmutableSortedSet<NodeName> heard)
     {
         foreach (var unnamed in voters.Except(configured))
-            yield return $"{unnamed} has a vote, and the settings here name no such voter. A node without a vote in its own settings never becomes CRM. "
-                + $"Name it under akkaha.nodes with votes = 1 on every node and restart the daemons, or take its vote away: akkaha voter remove {unnamed}";
+            yield return $"{unnamed} has a vote but is not configured as a voter here. "
+                + "A node without a vote in its own settings never becomes CRM. Add it to akkaha.nodes with votes = 1 "
+                + $"on every node and restart the daemons, or remove its vote: akkaha voter remove {unnamed}";
         if (voters.IsEmpty || configured.Count < 2)
             yield break;
         var here = voters.Intersect(heard);
@@ -35,8 +37,11 @@ public static class VoteProblems
     /// <param name="leftOut">The voters.</param>
     public static IEnumerable<string> Unaware(ImmutableSortedSet<NodeName> leftOut) => leftOut.IsEmpty
         ? []
-        : [$"{string.Join(" and ", leftOut)} {(leftOut.Count == 1 ? "does" : "do")}{NotKnown}{(leftOut.Count == 1 ? "its vote is" : "their votes are")} gone: keep {(leftOut.Count == 1 ? "it" : "them")} off, or unplugged, until "
-            + "this cluster can be reached from there. Cut off from it, nodes with a majority of the old votes would start what runs here a second time"];
+        : [
+            $"{string.Join(" and ", leftOut)} {(leftOut.Count == 1 ? "does" : "do")}{NotKnown}"
+            + $"{(leftOut.Count == 1 ? "its vote is" : "their votes are")} gone: "
+            + $"keep {(leftOut.Count == 1 ? "it" : "them")} off or unplugged until the network to this cluster works. "
+            + "Isolated nodes with a majority of the old votes would start this cluster's guests a second time"];
 
     /// <summary>What an operator can do with a node whose state log was restored, where nobody has a vote to give it back.</summary>
     /// <param name="self">The node.</param>
@@ -45,12 +50,14 @@ public static class VoteProblems
     private static string AfterRestore(NodeName self, ImmutableSortedSet<NodeName> voters, ImmutableSortedSet<NodeName> configured)
     {
         var others = NewGeneration.OffAfterRestore(self, voters, configured);
-        return $"{self} has no vote, since its state log was restored or has lost what it had written. "
+        return $"{self} has no vote because its state log was restored or has lost entries. "
             + (voters.SetEquals([self])
                 ? "No other node has one, so "
-                : $"If {string.Join(" or ", others)} still has the newest one, start that: the vote comes back by itself. If it was restored everywhere, ")
-            + "switch all the others off, and go on from this node alone: "
-            + $"akkaha quorum expected 1 --dead {string.Join(',', others)}; then start them again, and akkaha voter add each of them";
+                : $"If {string.Join(" or ", others)} still has the newest state log, start that node and the vote "
+                    + "returns automatically. If the log was restored everywhere, ")
+            + "power off all other nodes and continue from this one: "
+            + $"akkaha quorum expected 1 --dead {string.Join(',', others)}; "
+            + "then start them again and run 'akkaha voter add' for each";
     }
 
     /// <summary>What an operator can do where no majority of the votes is left.</summary>
@@ -75,24 +82,31 @@ public static class VoteProblems
     /// <param name="problem">Why the replica has no vote to give; null where it has.</param>
     /// <param name="committed">Up to which entry it knows the log as committed; null while that is empty.</param>
     public static string OwnReplica(NodeName self, ImmutableSortedSet<NodeName> voters, bool isQuorate, string? problem, long? committed) =>
-        !voters.Contains(self) ? $"has no vote: the voters are {string.Join(", ", voters)}{(isQuorate ? $"; akkaha voter add {self} gives it one" : "")}"
+        !voters.Contains(self)
+            ? $"has no vote: the voters are {string.Join(", ", voters)}"
+                + (isQuorate ? $"; to add it, run: akkaha voter add {self}" : "")
         : problem is not null ? $"has no vote: {problem}"
         : committed is null ? "is empty"
-        : FormattableString.Invariant($"is sound, committed up to {committed}");
+        : FormattableString.Invariant($"is healthy, committed up to {committed}");
 
     private static string WayOut(ImmutableSortedSet<NodeName> voters, ImmutableSortedSet<NodeName> here, ImmutableSortedSet<NodeName> voteless)
     {
         var silent = voters.Except(here);
         if (silent.IsEmpty)
-            return "all that have a vote are here: wait until they have formed a cluster";
+            return "all voters are reachable: wait for them to form a cluster";
         if (!here.IsEmpty && !voteless.IsEmpty && silent.Except(voteless) is { IsEmpty: false } away)
         {
-            return FormattableString.Invariant(
-                $"bring {string.Join(" or ", away)} back: {string.Join(" and ", voteless)} then votes again by itself; only if {string.Join(" and ", away)} stays off for good: switch {string.Join(" and ", voteless)} off, too, then: akkaha quorum expected {here.Count} --dead {string.Join(',', silent)}");
+            return string.Create(
+                CultureInfo.InvariantCulture,
+                $"bring {string.Join(" or ", away)} back, and {string.Join(" and ", voteless)} will vote again "
+                + $"automatically; only if {string.Join(" and ", away)} stays off permanently, "
+                + $"also power off {string.Join(" and ", voteless)}, then run: "
+                + $"akkaha quorum expected {here.Count} --dead {string.Join(',', silent)}");
         }
 
         return here.IsEmpty
-            ? $"the votes are those of {string.Join(", ", silent)}, from where nothing is heard: bring that back, or the network to it. It may be quorate there, and guests run"
+            ? $"all voters ({string.Join(", ", silent)}) are unreachable: bring them back or repair the network. "
+                + "They may still have quorum and run guests"
             : FormattableString.Invariant($"bring {string.Join(" or ", silent)} back; only if they are off and stay off (add --disarm if they ran without this node): akkaha quorum expected {here.Count} --dead {string.Join(',', silent)}");
     }
 }

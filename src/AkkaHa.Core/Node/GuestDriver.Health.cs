@@ -41,7 +41,7 @@ public sealed partial record GuestDriver
         : IsDisarmed ? Guard(null)
         : givesUp ? GiveUp(reason)
         : !Resets ? GiveUp($"{reason}; the hypervisor cannot reset it")
-        : Do(new GuestEffect.Warn($"{Id} hangs and is reset: {reason}")).Then(g => g.Ask<string?>(
+        : Do(new GuestEffect.Warn($"{Id} is hung and is being reset: {reason}")).Then(g => g.Ask<string?>(
             new GuestEffect.Reset(),
             (g, problem) => problem is null ? (g with { IsStartingUp = true }).Done(g.Process, GuestState.Running, null) : g.GiveUp($"{reason}; {problem}"),
             (g, why) => g.GiveUp($"{reason}; {why}")));
@@ -64,7 +64,10 @@ public sealed partial record GuestDriver
     }
 
     private GuestStep EndStill(Standstill standstill, bool isHandedOver) => Kill(
-        (g, _) => g.Done(null, isHandedOver ? GuestState.Departed : GuestState.Stopped, $"{Id} {Standstills.Ended(standstill)} on {Node}; what was left of it is ended"),
+        (g, _) => g.Done(
+            null,
+            isHandedOver ? GuestState.Departed : GuestState.Stopped,
+            $"{Id} {Standstills.Ended(standstill)} on {Node}; the leftover instance was removed"),
         (g, left) => g.Done(g.Process, isHandedOver ? GuestState.Departed : GuestState.StopFailed, left));
 
     /// <summary>A start has left a copy that nobody lets run. It was no guest to anybody, so its end is no news; the next look finds it again if it is still there.</summary>

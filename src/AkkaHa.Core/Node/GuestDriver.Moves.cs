@@ -43,13 +43,14 @@ public sealed partial record GuestDriver
 
     private GuestStep Receive(Order.Receive order) => Stand switch
     {
-        GuestState.Running or GuestState.AtSwitchOver => Stay($"{Id} lives on {Node} already and is not received"),
+        GuestState.Running or GuestState.AtSwitchOver =>
+            Stay($"{Id} cannot be received: it already has an instance on {Node}"),
         GuestState.Incoming => EndCopy(g => g.Prepare(order)),
         _ => Prepare(order),
     };
 
     private GuestStep Prepare(Order.Receive order) => !Receives
-        ? Done(null, GuestState.Failed, $"the VM host of {Node} does not receive guests")
+        ? Done(null, GuestState.Failed, $"the hypervisor on {Node} does not support incoming migration")
         : Ask<IncomingOutcome>(
             new GuestEffect.Prepare(order.Definition, order.Token),
             (g, incoming) =>
@@ -66,7 +67,7 @@ public sealed partial record GuestDriver
             (g, why) => g.CleanUp(why));
 
     private GuestStep Send(Order.Send order) => Stand != GuestState.Running || !Migrates
-        ? Stay(Migrates ? null : $"the hypervisor of {Node} does not migrate")
+        ? Stay(Migrates ? null : $"the hypervisor on {Node} does not support live migration")
         : (this with { Sent = 0, Tuning = null, MayBeSent = true }).Ask<MigrationOutcome>(
             new GuestEffect.Send(order.Address, order.ReceivedAs),
             (g, outcome) => outcome.Stage == MigrationStage.AtSwitchOver
@@ -121,12 +122,12 @@ public sealed partial record GuestDriver
             new GuestEffect.Look(),
             (g, guest) => guest switch
             {
-                null => g.Done(null, GuestState.Failed, $"the copy of {Id} that waited on {Node} is gone"),
+                null => g.Done(null, GuestState.Failed, $"the incoming copy of {Id} on {Node} is gone"),
                 _ when g.IsCalledBack => g.Stay(),
                 { State: RunState.Arrived or RunState.Paused or RunState.Running } =>
                     g.Ask<StartOutcome>(new GuestEffect.Continue(order.Definition, order.Token), (g, outcome) => g.Started(outcome), (g, why) => g.StartBrokeOff(why)),
                 { State: RunState.Incoming or RunState.Unknown } when looks > 0 => g.Again(g => g.LetArrivedRun(order, looks - 1)),
-                _ => g.CleanUp($"{Id} did not arrive whole on {Node}."),
+                _ => g.CleanUp($"{Id} was not transferred completely to {Node}."),
             },
             (g, _) => g.Again(g => g.LetArrivedRun(order, looks - 1)));
 }

@@ -92,7 +92,10 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
             // Nobody here has ordered it: that was the end of the node's lease.
             Cause = exit.Reason == GuestExitReason.Killed ? FailureCause.SelfFence : FailureCause.Guest,
         };
-        return next.LookAfter().Then(g => g.Do(new GuestEffect.Warn($"{Id} ended: {exit.Detail}"))).Then(g => exit.Reason == GuestExitReason.Killed ? g.Do(WasKilled(exit.Detail)) : g.Do()).Then(g => g.Tell(g.Stand, exit.Detail, exit.Reason));
+        return next.LookAfter()
+            .Then(g => g.Do(new GuestEffect.Warn($"{Id} exited: {exit.Detail}")))
+            .Then(g => exit.Reason == GuestExitReason.Killed ? g.Do(WasKilled(exit.Detail)) : g.Do())
+            .Then(g => g.Tell(g.Stand, exit.Detail, exit.Reason));
     }
 
     private GuestStep Proceed()
@@ -128,7 +131,7 @@ public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     private GuestStep Start(Order.Start order) => Stand switch
     {
         GuestState.Stopped or GuestState.Failed or GuestState.Departed when order.IsConfirmation =>
-            (this with { EndedBefore = order.Token }).Stay($"{Id} ended on {Node} before it was confirmed there"),
+            (this with { EndedBefore = order.Token }).Stay($"{Id} exited on {Node} before it was confirmed there"),
         GuestState.Running => Stay(),
         GuestState.AtSwitchOver when Process is not null => RunOn(null),
         GuestState.Incoming => EndCopy(g => g.Spawn(order)),

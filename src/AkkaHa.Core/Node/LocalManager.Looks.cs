@@ -80,8 +80,10 @@ public sealed partial record LocalManager
         foreach (var survivor in survivors.Where(s => s.Stand != GuestState.Stopped))
         {
             step = step.Then(m => survivor.Guest is { Id: { } id } guest
-                ? m.Adopt(id, guest, survivor.Stand, $"{id} still lives here ({survivor.Stand}) and is adopted")
-                : m.Do(new LocalEffect.Say($"the guest {survivor.Guest.Name} ({survivor.Guest.Uuid}) is no resource of HA and is left alone", IsWarning: true)));
+                ? m.Adopt(id, guest, survivor.Stand, $"{id} is still present ({survivor.Stand}) and is adopted")
+                : m.Do(new LocalEffect.Say(
+                    $"the guest {survivor.Guest.Name} ({survivor.Guest.Uuid}) is not managed by HA and is left alone",
+                    IsWarning: true)));
         }
 
         return step.Then(m => m.Do(new LocalEffect.Report()));
@@ -106,7 +108,8 @@ public sealed partial record LocalManager
 
     /// <summary>The hypervisor could not tell what runs.</summary>
     public LocalStep LookFailed(string why) => (this with { IsLooking = false })
-        .Do(new LocalEffect.Say($"what runs on this node could not be found out ({why}); the CRM's question stays open", IsWarning: true));
+        .Do(new LocalEffect.Say(
+            $"running guests could not be listed ({why}); the CRM's query is still pending", IsWarning: true));
 
     /// <summary>The hypervisor has told what runs.</summary>
     /// <param name="guests">What lives here.</param>
@@ -132,7 +135,11 @@ public sealed partial record LocalManager
         if (Presumed.Contains(id) && guest.State != RunState.Unknown)
         {
             return guest is { IsWaiting: true, IsUnbegun: false }
-                ? Adopt(id, guest, GuestState.Incoming, $"the hypervisor answers again: the copy of {id} does not run, it waits for the guest")
+                ? Adopt(
+                    id,
+                    guest,
+                    GuestState.Incoming,
+                    $"the hypervisor responds again: the copy of {id} is waiting for an incoming migration")
                 : (this with { Presumed = Presumed.Remove(id) }).See(id, guest);
         }
 
@@ -161,7 +168,7 @@ public sealed partial record LocalManager
         if (guest.State == RunState.Stopped || EndedWhileLooking.Contains(guest.ProcessId) || (guest.IsWaiting && Arriving.Contains(id)))
             return Do();
         return guest.IsWaiting
-            ? Adopt(id, guest, GuestState.Incoming, $"a copy of {id} waits here that HA has not ordered")
+            ? Adopt(id, guest, GuestState.Incoming, $"found an incoming copy of {id} that HA did not create")
             : Adopt(id, guest, GuestState.Running, $"{id} runs here and was not started by HA");
     }
 
@@ -191,7 +198,8 @@ public sealed partial record LocalManager
 
     /// <summary>Whether a guest lives here could not be told.</summary>
     public LocalStep SearchFailed(LocalEffect.Search search, string why) => (this with { Searching = Searching.Remove(search.Wanted.Id) })
-        .Do(new LocalEffect.Say($"whether {search.Wanted.Id} runs here could not be found out ({why}); the CRM asks again", IsWarning: true));
+        .Do(new LocalEffect.Say(
+            $"could not determine whether {search.Wanted.Id} runs here ({why}); the CRM will retry", IsWarning: true));
 
     /// <summary>The hypervisor was asked for one guest.</summary>
     /// <param name="search">What was asked.</param>
@@ -214,7 +222,12 @@ public sealed partial record LocalManager
     }
 
     private LocalStep AdoptStranger(ResourceId id, RunningGuest guest) =>
-        Adopt(id, guest, guest.IsWaiting ? GuestState.Incoming : GuestState.Running, $"{id} lives here though nothing told of it at first; it is adopted", isNews: true);
+        Adopt(
+            id,
+            guest,
+            guest.IsWaiting ? GuestState.Incoming : GuestState.Running,
+            $"{id} was missed by the first scan and is adopted",
+            isNews: true);
 
     /// <summary>Takes in what nobody has ordered. A copy that may come to life at any moment binds the resource: it is started nowhere else before that is settled.</summary>
     private LocalStep Adopt(ResourceId id, RunningGuest guest, GuestState stand, string why, bool isNews = false)

@@ -86,7 +86,8 @@ public sealed partial record LocalManager(Session Session)
         {
             // A void order is no failure: the CRM of the higher epoch gives it again, if it still stands.
             if (promised > order.Epoch)
-                return next.Do(new LocalEffect.Say($"the order of epoch {order.Epoch} for {id} is void, since epoch {promised} was promised"));
+                return next.Do(new LocalEffect.Say(
+                    $"ignoring the order of epoch {order.Epoch} for {id}: epoch {promised} was promised"));
             var claimed = order is Order.Start { ClaimsDisks: true } confirmed ? confirmed.Definition : (order as Order.Resume)?.RunsAs;
             return claimed is not null && Guests.GetValueOrDefault(id) is { State: GuestState.Running }
                 ? next.Do(new LocalEffect.CarryOut(order), new LocalEffect.Claim(claimed, token))
@@ -102,7 +103,9 @@ public sealed partial record LocalManager(Session Session)
         // Nothing was begun here, so it can be tried elsewhere; what needs something that lives here is asked for again.
         if (uuid is { } known && Guests.GetValueOrDefault(id) is not { IsReleased: false })
             next = next.With(new GuestReport(id, known, GuestState.Failed, token, problem) { Cause = FailureCause.Dependency });
-        return next.Do(new LocalEffect.Say($"the order for {id} is not carried out: {problem}", IsWarning: true), new LocalEffect.Report());
+        return next.Do(
+            new LocalEffect.Say($"the order for {id} was not executed: {problem}", IsWarning: true),
+            new LocalEffect.Report());
     }
 
     /// <summary>A guest stands otherwise than before. Whatever was asked about it, a copy that waits for a guest goes on waiting, and a source that a migration by hand has paused stays so.</summary>

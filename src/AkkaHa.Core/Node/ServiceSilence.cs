@@ -41,8 +41,11 @@ public sealed record HungService<T>(T Service, WatchedService Kind, TimeSpan Sil
     /// <summary>The sentence for people.</summary>
     /// <param name="node">Its node.</param>
     /// <param name="name">What tells it apart from others of its kind.</param>
-    public string Describe(NodeName node, string name) => FormattableString.Invariant($"{node}: {Word} ({name}) has taken no message for {Silence.TotalSeconds:0} s and hangs; ")
-        + (EndsAll ? "the services of this node are started anew, its guests live on" : "its orders wait; restart the daemon of this node if that goes on");
+    public string Describe(NodeName node, string name) => FormattableString.Invariant(
+        $"{node}: {Word} ({name}) is hung and has processed no message for {Silence.TotalSeconds:0} s; ")
+        + (EndsAll
+            ? "restarting this node's services; its guests keep running"
+            : "its orders are delayed; restart this node's daemon if this persists");
 
     private string Word => Kind switch
     {

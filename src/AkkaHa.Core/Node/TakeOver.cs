@@ -37,7 +37,9 @@ public sealed record TakeOver(NodeName Home)
     /// <param name="home">The node where it runs; null where none is named, or the guest is not to be added.</param>
     /// <param name="configured">All nodes.</param>
     public static string? Refusal(NodeName? home, IEnumerable<NodeName> configured) =>
-        home is { } node && configured.Contains(node) ? null : "only a guest that is added can be taken over, from a node that is named";
+        home is { } node && configured.Contains(node)
+            ? null
+            : "a guest can be taken over only when it is added, and only from a configured node";
 
     private bool IsGivenUp { get; init; }
 
@@ -47,7 +49,10 @@ public sealed record TakeOver(NodeName Home)
     public TakeOverStep Held(HandOverOutcome outcome) =>
         // It has let go of the guest after all, and nobody else would start it after a reboot.
         IsGivenUp ? outcome.WasAutomatic ? Do(new TakeOverEffect.Ask(HandOverStep.GiveBack), new TakeOverEffect.End()) : Do(new TakeOverEffect.End())
-        : outcome.Problem is { } problem ? Do(new TakeOverEffect.Refuse($"its hypervisor on {Home} does not let go of it: {problem}"), new TakeOverEffect.End())
+        : outcome.Problem is { } problem
+            ? Do(
+                new TakeOverEffect.Refuse($"the hypervisor on {Home} did not release it: {problem}"),
+                new TakeOverEffect.End())
         : (this with { WasAutomatic = outcome.WasAutomatic }).Do(new TakeOverEffect.Add());
 
     /// <summary>The hypervisor does not answer in time. A late answer is still waited for, and undone.</summary>

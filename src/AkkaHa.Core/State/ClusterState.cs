@@ -76,7 +76,9 @@ public sealed record ClusterState : IStateSnapshot
 
     /// <summary>The refusal of a command that names a node which <see cref="Nodes"/> lacks.</summary>
     internal string NoSuchHost(NodeName name) =>
-        $"{name}: {(Configuration?.Voters.ContainsKey(name) == true ? "it only votes: it is an arbiter, or was never admitted" : "it is no node of this cluster, or was never admitted")}; expected one of {string.Join(", ", Nodes.Keys)}.";
+        $"{name}: "
+        + $"{(Configuration?.Voters.ContainsKey(name) == true ? "it is an arbiter" : "it is not a cluster node")}, "
+        + $"or was never admitted; expected one of {string.Join(", ", Nodes.Keys)}.";
 
     /// <summary>Whether HA acts.</summary>
     public bool IsArmed => DisarmedSince is null;

@@ -17,39 +17,72 @@ namespace AkkaHa.Simulation.Commands;
 /// <summary><c>akkaha simulate</c>: whole clusters in one process, in virtual time, broken on purpose.</summary>
 internal static class SimulateCommand
 {
-    private static readonly Option<string?> _seeds = new("--seeds") { Description = "Which seeds, A..B." };
-    private static readonly Option<long?> _seed = new("--seed") { Description = "One seed." };
-    private static readonly Option<int?> _nodes = new("--nodes") { Description = "How many nodes; each seed draws its own if it is not given." };
-    private static readonly Option<int?> _vms = new("--vms") { Description = "How many VMs; each seed draws its own if it is not given." };
+    private static readonly Option<string?> _seeds = new("--seeds") { Description = "Range of seeds to run, A..B." };
+    private static readonly Option<long?> _seed = new("--seed") { Description = "Run a single seed." };
+    private static readonly Option<int?> _nodes = new("--nodes")
+    {
+        Description = "Number of nodes. Default: chosen by the seed.",
+    };
+    private static readonly Option<int?> _vms = new("--vms")
+    {
+        Description = "Number of VMs. Default: chosen by the seed.",
+    };
     private static readonly Option<double?> _hours = new("--hours") { Description = "Simulated hours of faults for each seed." };
-    private static readonly Option<double?> _minutes = new("--minutes") { Description = "The same in minutes; 5 if neither is given." };
+    private static readonly Option<double?> _minutes = new("--minutes")
+    {
+        Description = "Simulated minutes of faults for each seed. Default: 5.",
+    };
     private static readonly Option<string?> _faults = new("--faults") { Description = $"Kinds of faults, separated by commas: {string.Join(", ", Enum.GetValues<FaultKind>().Select(Name))}." };
-    private static readonly Option<int?> _jobs = new("--jobs") { Description = "How many seeds at a time; as many as there are processors if it is not given." };
-    private static readonly Option<bool> _trace = new("--trace") { Description = "Print what happens; with --seed or --replay." };
-    private static readonly Option<bool> _log = new("--log") { Description = "With --trace: also what the actors log." };
-    private static readonly Option<bool> _json = new("--json") { Description = "The summary as one JSON object." };
+    private static readonly Option<int?> _jobs = new("--jobs")
+    {
+        Description = "Seeds to run in parallel. Default: the number of CPUs.",
+    };
+    private static readonly Option<bool> _trace = new("--trace")
+    {
+        Description = "Print a trace. Requires --seed or --replay.",
+    };
+    private static readonly Option<bool> _log = new("--log") { Description = "Include the actors' logs in --trace." };
+    private static readonly Option<bool> _json = new("--json") { Description = "Print the summary as JSON." };
     private static readonly Option<FileInfo?> _replay = new("--replay") { Description = "Run a saved plan again." };
-    private static readonly Option<DirectoryInfo?> _save = new("--save") { Description = "Where the plans of failing seeds are saved; this folder if it is not given." };
+    private static readonly Option<DirectoryInfo?> _save = new("--save")
+    {
+        Description = "Directory for the plans of failing seeds. Default: the current directory.",
+    };
     private static readonly Option<FileInfo?> _falseAlarms = new("--false-alarms")
     {
-        Description = "Measure how often a node that only stands still, or loses frames, is taken for dead with the settings of this file.",
+        Description = "Measure how often this file's settings mistake a stall or packet loss for a node failure.",
     };
 
-    private static readonly Option<FileInfo?> _config = new("--config") { Description = "The HOCON file of a live cluster's node; with --drill." };
-    private static readonly Option<FileInfo?> _state = new("--state") { Description = "A backup of its state log (akkaha state backup); the node's own journal if it is not given." };
+    private static readonly Option<FileInfo?> _config = new("--config")
+    {
+        Description = "Configuration file of a node of a live cluster, for --drill.",
+    };
+    private static readonly Option<FileInfo?> _state = new("--state")
+    {
+        Description = "State log backup (akkaha state backup), for --drill. Default: the node's journal.",
+    };
     private static readonly Option<string[]?> _drill = new("--drill")
     {
-        Description = $"Try on a copy of the live cluster what a fault would do: {string.Join(", ", PlannedDrill.Faults.Keys)}, and the node. Changes nothing.",
+        Description = "Simulate a fault on a copy of the live cluster. "
+            + $"Give the fault ({string.Join(", ", PlannedDrill.Faults.Keys)}) and the node. Changes nothing.",
         Arity = new ArgumentArity(1, 2),
         AllowMultipleArgumentsPerToken = true,
     };
 
-    private static readonly Option<int> _shrink = new("--shrink") { Description = "How many runs a failing seed may be shrunk with.", DefaultValueFactory = _ => 60 };
-    private static readonly Option<int> _stopAfter = new("--stop-after") { Description = "Stop after so many violations.", DefaultValueFactory = _ => 1 };
+    private static readonly Option<int> _shrink = new("--shrink")
+    {
+        Description = "Maximum number of runs for shrinking a failing seed.",
+        DefaultValueFactory = _ => 60,
+    };
+    private static readonly Option<int> _stopAfter = new("--stop-after")
+    {
+        Description = "Stop after this many violations.",
+        DefaultValueFactory = _ => 1,
+    };
 
     private static readonly Argument<FileInfo[]> _scenarios = new("scenarios")
     {
-        Description = "Scenario files: a small cluster, what happens to it, and where everything must stand at the end.",
+        Description = "Scenario files: a small cluster, a list of steps, and the expected final state.",
         Arity = ArgumentArity.ZeroOrMore,
     };
 
@@ -100,7 +133,8 @@ internal static class SimulateCommand
             return SimulateScenarios.Run(scenarios, parsed.GetValue(_seed) ?? 1, parsed.GetValue(_trace), parsed.GetValue(_log), parsed.GetValue(_json), stop);
         if (parsed.GetValue(_drill) is { Length: > 0 } drill)
         {
-            var config = parsed.GetValue(_config) ?? throw new FormatException("Which cluster? Give the file of one of its nodes: --config FILE.");
+            var config = parsed.GetValue(_config)
+                ?? throw new FormatException("--drill needs the configuration file of a node: --config FILE.");
             return SimulateDrill.Run(config, parsed.GetValue(_state), drill, parsed.GetValue(_seed) ?? 1, parsed.GetValue(_json));
         }
 

@@ -22,7 +22,9 @@ internal static class SimulateDrill
     public static int Run(FileInfo config, FileInfo? state, string[] drill, long seed, bool isJson)
     {
         if (drill is not [var word, var name])
-            throw new FormatException($"--drill is '{string.Join(' ', drill)}'; expected what happens and to which node, for example: --drill power-off pve1");
+            throw new FormatException(
+                $"--drill is '{string.Join(' ', drill)}'; expected a fault and a node, for example: "
+                + "--drill power-off pve1");
         if (!PlannedDrill.Faults.TryGetValue(word, out var fault))
             throw new FormatException($"--drill has '{word}'; expected one of {string.Join(", ", PlannedDrill.Faults.Keys)}.");
         var settings = SettingsReader.ReadFile(config.FullName);

@@ -49,15 +49,17 @@ public static class PlannedDrill
     {
         var settings = SettingsReader.ReadFile(configuration);
         if (!settings.Nodes.ContainsKey(node))
-            throw new FormatException($"{node} is no node of {configuration}; expected one of {string.Join(", ", settings.Nodes.Keys)}.");
+            throw new FormatException(
+                $"{node} is not a node of {configuration}; expected one of {string.Join(", ", settings.Nodes.Keys)}.");
         if (content.State.Configuration is null)
-            throw new FormatException("The state log is of no cluster yet.");
+            throw new FormatException("The state log does not contain a cluster yet.");
         var world = StateCopy.Make(settings, SettingsReader.Parse(configuration), content, seed);
         var client = new OperatorClient(world);
         var other = world.Machines.Keys.First(n => n != node && world.Machine(n).IsOn);
         if (!world.RunUntil(() => client.Status(other) is { IsStale: false } status && status.Resources.All(r => r.Actual is not ("starting" or "recovery" or "fence")), SettledWithin)
             && world.Oracles.Violation is null)
-            throw new FormatException($"The copy does not come to rest: {client.Status(other)?.WaitsFor}");
+            throw new FormatException(
+                $"The simulated copy of the cluster did not settle: {client.Status(other)?.WaitsFor}");
 
         // The new daemons first have to see each other's storage heartbeats.
         world.RunFor(TimeSpan.FromSeconds(10));

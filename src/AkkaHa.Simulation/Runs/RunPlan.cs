@@ -108,7 +108,7 @@ public sealed record RunPlan
         }
         catch (JsonException e)
         {
-            throw new FormatException($"This is no replay file of a simulation: {e.Message}", e);
+            throw new FormatException($"Not a simulation replay file: {e.Message}", e);
         }
     }
 }

@@ -20,7 +20,8 @@ internal sealed class ScenarioFields
         _fields = fields;
         _where = where;
         if (known is not null && fields?.Keys.FirstOrDefault(k => !known.Contains(k)) is { } other)
-            throw new FormatException($"{Prefix}'{other}' is no key that is known here; expected one of {string.Join(", ", known)}");
+            throw new FormatException(
+                $"{Prefix}'{other}' is not a known key; expected one of {string.Join(", ", known)}");
     }
 
     public IEnumerable<string> Keys => _fields is null ? [] : _fields.Keys;
@@ -62,7 +63,9 @@ internal sealed class ScenarioFields
     public NodeName NodeOf(string text, ImmutableSortedSet<NodeName> nodes)
     {
         var name = new NodeName(text);
-        return nodes.Contains(name) ? name : throw new FormatException($"{Prefix}{text} is none of its nodes ({string.Join(", ", nodes)})");
+        return nodes.Contains(name)
+            ? name
+            : throw new FormatException($"{Prefix}{text} is not one of its nodes ({string.Join(", ", nodes)})");
     }
 
     public ImmutableList<string> Texts(string key) => [.. List(key).Select(v => Of(key, v, i => i.GetString()) ?? throw new FormatException($"{Prefix}'{key}' holds a null"))];

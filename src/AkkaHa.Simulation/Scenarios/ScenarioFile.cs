@@ -23,7 +23,7 @@ internal static class ScenarioFile
         }
         catch (Exception e) when (e is HoconException or HoconParserException or FormatException or ArgumentException)
         {
-            throw new FormatException($"{source} is no scenario: {e.Message.TrimEnd('.')}.", e);
+            throw new FormatException($"{source} is not a valid scenario: {e.Message.TrimEnd('.')}.", e);
         }
     }
 
@@ -35,11 +35,11 @@ internal static class ScenarioFile
         if (names.IsEmpty)
             throw new FormatException("it has no 'nodes'");
         if (names.Count < nodes.Count)
-            throw new FormatException("two of its nodes have one name");
+            throw new FormatException("two nodes have the same name");
         var expect = new ScenarioFields(root.Object("expect") ?? throw new FormatException("'expect' is missing"), "expect", "resources", "nodes", "fenced");
         var resources = root.Objects("resources").Select(r => Resource(r, names)).ToImmutableList();
         if (resources.GroupBy(r => r.Id).FirstOrDefault(g => g.Count() > 1) is { } twice)
-            throw new FormatException($"{twice.Key} is there twice");
+            throw new FormatException($"{twice.Key} is listed twice");
         return new Scenario(root.Text("name") ?? "scenario")
         {
             Nodes = nodes,
@@ -129,7 +129,9 @@ internal static class ScenarioFile
 
     private static string Condition(string node, string? condition) => condition is "online" or "offline" or "maintenance" or "quarantined"
         ? condition
-        : throw new FormatException($"expect, {node}: '{condition}' is no state of a node; expected online, offline, maintenance or quarantined");
+        : throw new FormatException(
+            $"expect, {node}: '{condition}' is not a node state; expected online, offline, "
+            + "maintenance or quarantined");
 
     private static IEnumerable<KeyValuePair<string, HoconField>> Keyed(ScenarioFields from, string key) => from.Object(key) is { } fields ? fields : [];
 }

@@ -48,10 +48,12 @@ internal static class ScenarioWords
 
     private static string? NodeProblem(string node, Func<string, bool> isNode) => isNode(node) ? null : $"there is no node {node}";
 
-    private static string? IdProblem(string id) => ResourceId.TryParse(id, out _) ? null : $"'{id}' is no resource; expected vm:N or ct:N";
+    private static string? IdProblem(string id) =>
+        ResourceId.TryParse(id, out _) ? null : $"'{id}' is not a resource id; expected vm:N or ct:N";
 
-    private static string? TimeProblem(string time) => Time(time) is null ? $"'{time}' is no time; expected seconds, such as 20s" : null;
+    private static string? TimeProblem(string time) =>
+        Time(time) is null ? $"'{time}' is not a duration; expected seconds, such as 20s" : null;
 
     private static string? StateProblem(string state) =>
-        Parse<RequestedState>(state) is null ? $"'{state}' is no state; expected {AnyOf<RequestedState>()}" : null;
+        Parse<RequestedState>(state) is null ? $"'{state}' is not a state; expected {AnyOf<RequestedState>()}" : null;
 }

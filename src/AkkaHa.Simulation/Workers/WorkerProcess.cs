@@ -41,7 +41,8 @@ internal sealed class WorkerProcess : IDisposable
 
         return _process.StandardOutput.ReadLine() is { } line
             ? JsonSerializer.Deserialize<TAnswer>(line, Worker.Format)!
-            : throw new InvalidOperationException($"A process of the simulation has ended in the middle of its work: {JsonSerializer.Serialize(work, Worker.Format)}");
+            : throw new InvalidOperationException(
+                $"A simulation worker exited unexpectedly: {JsonSerializer.Serialize(work, Worker.Format)}");
     }
 
     /// <summary>Ends it, whatever it does.</summary>

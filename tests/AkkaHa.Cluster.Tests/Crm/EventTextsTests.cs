@@ -16,13 +16,13 @@ public sealed class EventTextsTests
         var lost = new LogEntry(7, TestNode.Token(7).Epoch, new LoseNode(Target.Boot, "it is not heard"));
 
         Assert.Equal(
-            [(EventKinds.NodeLost, "pve2", "it is not heard; what it ran waits for a proof that it is off"), (EventKinds.ResourceMoveFailed, "vm:100", "the migration of vm:100 is given up: pve2 was lost")],
+            [(EventKinds.NodeLost, "pve2", "it is not heard; its guests wait for proof that it is off"), (EventKinds.ResourceMoveFailed, "vm:100", "the migration of vm:100 was aborted: pve2 was lost")],
             EventTexts.Of(lost, Moving(MigrationPhase.Preparing), Moving(MigrationPhase.Aborting)).Select(e => (e.Kind, e.Subject, e.Text)));
         Assert.Single(EventTexts.Of(lost, Moving(MigrationPhase.Aborting), Moving(MigrationPhase.Aborting)));
     }
 
     [Theory]
-    [InlineData(50, "vm:100 was away for 50 s when it was recovered last, and is promised 30 s")]
+    [InlineData(50, "vm:100 was down for 50 s in its last recovery; its RTO is 30 s")]
     [InlineData(20, null)]
     public void A_recovery_that_takes_longer_than_promised_is_told(int seconds, string? text)
     {

@@ -25,7 +25,7 @@ public sealed class StatusReportTests
         var seen = new Observations { Now = TimeSpan.Zero, LeadingSince = TimeSpan.Zero, Members = [boots[0].Node, boots[1].Node], Reports = ImmutableSortedDictionary<NodeName, NodeReport>.Empty.Add(boots[0].Node, report) };
         var blockers = Explain.Of(state.With(added), seen, PlacementSettings.Default, added.Id)!.Blockers;
 
-        const string Wait = "waits for pve2 to say whether it runs there";
+        const string Wait = "waits for pve2 to report whether it runs there";
         Assert.Equal([Wait], StatusReport.Remarks(added, state, seen, blockers));
         Assert.Equal(["crashed", Wait], StatusReport.Remarks(added with { Reason = "crashed" }, state, seen, blockers));
     }

@@ -52,7 +52,7 @@ public sealed class FenceTestActorTests : ActorTests
 
         var told = _events.ExpectMsg<RecordEvent>();
         Assert.Equal((EventKinds.FenceTestFailed, "pve2"), (told.Kind, told.Subject));
-        Assert.Contains("fence device dead (level 2) would not work", told.Text, StringComparison.Ordinal);
+        Assert.Contains("fence device dead (level 2) failed its test", told.Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class FenceTestActorTests : ActorTests
         var node = context with { Concerns = concerns, Times = context.Times with { FenceTestRepeat = TimeSpan.FromMilliseconds(1) } };
         var events = _events.Ref;
         var actor = Sys.ActorOf(Props.Create(() => new FenceTestActor(node, events)));
-        Await(() => concerns.Now is [var concern] && concern.StartsWith("fence device bmc would not work", StringComparison.Ordinal));
+        Await(() => concerns.Now is [var concern] && concern.StartsWith("fence device bmc failed its test", StringComparison.Ordinal));
         device.ReadAgain = PowerState.On;
 
         await actor.Ask<FenceTestReport>(new FenceTestRequest(TestNode.Pve2, null), Patience);
@@ -125,7 +125,7 @@ public sealed class FenceTestActorTests : ActorTests
         var result = Assert.Single((await actor.Ask<FenceTestReport>(new FenceTestRequest(null, null), Patience)).Results);
 
         Assert.False(result.Works);
-        Assert.Contains("switches pve1, not pve2", result.Detail, StringComparison.Ordinal);
+        Assert.Contains("controls pve1, not pve2", result.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -151,7 +151,7 @@ public sealed class FenceTestActorTests : ActorTests
         var result = Assert.Single((await Sys.ActorOf(Props.Create(() => new FenceTestActor(node, events))).Ask<FenceTestReport>(new FenceTestRequest(null, null), Patience)).Results);
 
         Assert.False(result.Works);
-        Assert.Contains("it looks at another machine", result.Detail, StringComparison.Ordinal);
+        Assert.Contains("the device controls another machine", result.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -67,7 +67,7 @@ public sealed class FencingSupervisorTests : ActorTests
     {
         Pursue([[new FakeFenceDevice("dead", _calls) { Verdict = FenceVerdict.Failed }]]);
 
-        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("make sure that pve2 has no power, then say so: akkaha fence confirm pve2 --i-know-it-is-off", StringComparison.Ordinal), Patience);
+        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("make sure that pve2 is powered off, then run: akkaha fence confirm pve2 --i-know-it-is-off", StringComparison.Ordinal), Patience);
         Await(() => _calls.Count(c => c == "dead off") >= 3);
     }
 

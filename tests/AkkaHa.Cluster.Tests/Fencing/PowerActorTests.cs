@@ -38,7 +38,7 @@ public sealed class PowerActorTests : ActorTests
         var result = Switch(on: true, [[Device("bmc", FenceVerdict.Failed)], [new FakeFenceDevice("ssh", _calls) { ProvesOff = false }]]);
 
         Assert.Equal(3, _calls.Count(c => c == "bmc on"));
-        Assert.Contains("pve2 could not be switched on; switch it by hand. ssh: Verified bmc: Failed", result, StringComparison.Ordinal);
+        Assert.Contains("pve2 could not be powered on. Do it manually. ssh: Verified bmc: Failed", result, StringComparison.Ordinal);
     }
 
     private FakeFenceDevice Device(string name, FenceVerdict verdict = FenceVerdict.Verified) => new(name, _calls) { Verdict = verdict };

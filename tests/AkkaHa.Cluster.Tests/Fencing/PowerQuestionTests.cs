@@ -28,7 +28,7 @@ public sealed class PowerQuestionTests : ActorTests
     {
         _host.Answers = true;
 
-        Assert.EndsWith("a host answers at its address, so it is on.", Ask(Device("bmc", PowerState.Off)).Objection, StringComparison.Ordinal);
+        Assert.EndsWith("a host responds at its address, so it is on.", Ask(Device("bmc", PowerState.Off)).Objection, StringComparison.Ordinal);
     }
 
     private FakeFenceDevice Device(string name, PowerState state) => new(name, _calls) { ReadAgain = state };

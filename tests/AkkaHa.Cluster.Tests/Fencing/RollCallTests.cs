@@ -36,7 +36,7 @@ public sealed class RollCallTests : ActorTests
     public void While_another_node_is_silent_the_proof_waits_and_nothing_is_switched_again()
     {
         Pursue(new FakeFenceDevice("bmc2", _calls), new FakeFenceDevice("bmc3", _calls) { ReadAgain = PowerState.On });
-        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 fell silent in that moment", StringComparison.Ordinal), Patience);
+        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 just became unreachable", StringComparison.Ordinal), Patience);
         Await(() => _calls.Count(c => c == "bmc3 status") > 1);
         Assert.Equal(1, _calls.Count(c => c == "bmc2 off"));
 
@@ -58,7 +58,7 @@ public sealed class RollCallTests : ActorTests
     {
         var bmc3 = new FakeFenceDevice("bmc3", _calls) { ReadAgain = PowerState.On };
         Pursue(new FakeFenceDevice("bmc2", _calls), bmc3, _order with { Witnesses = [TestNode.Pve1], Lost = [_pve3] });
-        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 does not answer either", StringComparison.Ordinal), Patience);
+        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 is also unreachable", StringComparison.Ordinal), Patience);
 
         bmc3.ReadAgain = PowerState.Off;
         Assert.Equal("bmc2", AwaitProof());
@@ -69,7 +69,7 @@ public sealed class RollCallTests : ActorTests
     {
         var (bmc3, plug3) = (new FakeFenceDevice("bmc3", _calls) { ReadAgain = PowerState.On }, new FakeFenceDevice("plug3", _calls));
         Pursue(new FakeFenceDevice("bmc2", _calls), [[bmc3], [plug3]], _order with { Witnesses = [TestNode.Pve1], Offline = [_pve3] });
-        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 does not answer either", StringComparison.Ordinal), Patience);
+        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 is also unreachable", StringComparison.Ordinal), Patience);
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class RollCallTests : ActorTests
     {
         var (bmc2, bmc3) = (new FakeFenceDevice("bmc2", _calls), new FakeFenceDevice("bmc3", _calls) { ReadAgain = PowerState.On });
         Pursue(bmc2, bmc3, _order with { Witnesses = [TestNode.Pve1], Offline = [_pve3] });
-        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 does not answer either", StringComparison.Ordinal), Patience);
+        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 is also unreachable", StringComparison.Ordinal), Patience);
 
         // Both were on: it may have looked at either.
         _owners.NoteOn(TestNode.Pve2, bmc2, Away(PowerState.On));
@@ -91,7 +91,7 @@ public sealed class RollCallTests : ActorTests
     public void What_reads_off_may_be_a_node_that_was_never_admitted()
     {
         Pursue(new FakeFenceDevice("bmc2", _calls), new FakeFenceDevice("bmc3", _calls) { ReadAgain = PowerState.On }, _order with { Witnesses = [TestNode.Pve1] });
-        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 does not answer either", StringComparison.Ordinal), Patience);
+        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 is also unreachable", StringComparison.Ordinal), Patience);
     }
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class RollCallTests : ActorTests
     {
         var plug3 = new FakeFenceDevice("plug3", _calls) { Means = "agent fence_apc_snmp" };
         Pursue(new FakeFenceDevice("bmc2", _calls) { Means = "agent fence_idrac" }, plug3, _order with { Witnesses = [TestNode.Pve1], Lost = [_pve3] });
-        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 does not answer either", StringComparison.Ordinal), Patience);
+        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 is also unreachable", StringComparison.Ordinal), Patience);
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed class RollCallTests : ActorTests
         var (bmc2, bmc3) = (new FakeFenceDevice("bmc2", _calls), new FakeFenceDevice("bmc3", _calls) { ReadAgain = PowerState.On });
         _owners.NoteOn(TestNode.Pve2, bmc2, Away(PowerState.Off));
         Pursue(bmc2, bmc3, _order with { Witnesses = [TestNode.Pve1], Offline = [_pve3] });
-        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 does not answer either", StringComparison.Ordinal), Patience);
+        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 is also unreachable", StringComparison.Ordinal), Patience);
     }
 
     private static AwayReadings Away(PowerState bmc3) =>
@@ -119,7 +119,7 @@ public sealed class RollCallTests : ActorTests
     public void A_device_that_is_not_believed_switches_nothing_and_tells_nothing_of_others()
     {
         Pursue(new FakeFenceDevice("bmc2", _calls), new FakeFenceDevice("bmc3", _calls), _order, (TestNode.Pve2, "bmc2"));
-        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("'bmc2' has read pve2 as off while it was alive", StringComparison.Ordinal), Patience);
+        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("'bmc2' reported pve2 as off while it was running", StringComparison.Ordinal), Patience);
         Assert.Empty(_calls);
     }
 
@@ -138,10 +138,10 @@ public sealed class RollCallTests : ActorTests
         var crossed = new FakeFenceDevice("bmc2", _calls) { Uuid = SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465132")! };
         _owners.Know(TestNode.Pve2, SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465199")!);
         _owners.Know(_pve3, crossed.Uuid!);
-        Assert.Contains("switches pve3, not pve2", _owners.Note(TestNode.Pve2, crossed, crossed.Uuid), StringComparison.Ordinal);
+        Assert.Contains("controls pve3, not pve2", _owners.Note(TestNode.Pve2, crossed, crossed.Uuid), StringComparison.Ordinal);
 
         Pursue(crossed, new FakeFenceDevice("bmc3", _calls));
-        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("switches pve3, not pve2", StringComparison.Ordinal), Patience);
+        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("controls pve3, not pve2", StringComparison.Ordinal), Patience);
         Assert.Empty(_calls);
     }
 
@@ -188,7 +188,7 @@ public sealed class RollCallTests : ActorTests
         Assert.Equal(["plug2"], Answered(off).Devices);
         Assert.Equal(["plug2", "bmc2"], Answered(off, on).Devices);
 
-        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("read again, on", StringComparison.Ordinal), Patience);
+        _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("on a second check, on", StringComparison.Ordinal), Patience);
     }
 
     private IActorRef Relay()

@@ -22,7 +22,7 @@ public sealed class RememberedGuestsTests
         var told = Told(_here, GuestState.Failed, "the lease ended");
 
         Assert.Equal("unknown", told.Actual);
-        Assert.StartsWith("it does not run on pve1 any more (the lease ended); whether another node runs it", told.Reason, StringComparison.Ordinal);
+        Assert.StartsWith("no longer running on pve1 (the lease ended); whether another node runs it", told.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -30,12 +30,12 @@ public sealed class RememberedGuestsTests
     {
         var told = Told(_here with { Node = TestNode.Pve2 }, null);
 
-        Assert.Equal(("started", TestNode.Pve2, "pve1 remembers this, and does not see it"), (told.Actual, told.Node, told.Reason));
+        Assert.Equal(("started", TestNode.Pve2, "last state known to pve1, may be outdated"), (told.Actual, told.Node, told.Reason));
     }
 
     [Fact]
     public void Where_the_manager_does_not_answer_all_of_it_is_old() =>
-        Assert.Contains("remembers this", RememberedGuests.Tell(_here, TestNode.Pve1, null).Reason, StringComparison.Ordinal);
+        Assert.Contains("last state known to", RememberedGuests.Tell(_here, TestNode.Pve1, null).Reason, StringComparison.Ordinal);
 
     private static ResourceStatus Told(ResourceStatus remembered, GuestState? state, string? reason = null)
     {

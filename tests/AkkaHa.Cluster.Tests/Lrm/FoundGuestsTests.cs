@@ -25,8 +25,8 @@ public sealed class FoundGuestsTests
     }
 
     [Theory]
-    [InlineData("/srv/1.raw", "lies on the storage own, which no other node reaches")]
-    [InlineData("/mnt/vm2/1.raw", "lies on no storage that this node's file names (nfs, fast, own)")]
+    [InlineData("/srv/1.raw", "is on storage own, which is not shared")]
+    [InlineData("/mnt/vm2/1.raw", "is not on a storage configured on this node (nfs, fast, own)")]
     public void One_whose_disk_no_other_node_reaches_is_not(string path, string reason) =>
         Assert.Contains(reason, FoundGuests.Judge(Found(path), _storages).Obstacle, StringComparison.Ordinal);
 

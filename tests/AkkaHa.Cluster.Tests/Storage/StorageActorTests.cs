@@ -29,13 +29,13 @@ public sealed class StorageActorTests : ActorTests
 
         _nfs.Fails = true;
         Seen("nfs", s => s is { IsUp: false, HasFailed: false });
-        Event(EventKinds.StorageDown, "pve1 does not reach the storage nfs");
+        Event(EventKinds.StorageDown, "pve1 cannot access storage nfs");
         Seen("nfs", s => s is { IsUp: false, HasFailed: true });
-        Event(EventKinds.StorageDown, "what runs on it is given up");
+        Event(EventKinds.StorageDown, "applying each affected guest's on-storage-failure policy");
 
         _nfs.Fails = false;
         Seen("nfs", s => s is { IsUp: true, HasFailed: false });
-        Event(EventKinds.StorageUp, "pve1 reaches the storage nfs again");
+        Event(EventKinds.StorageUp, "pve1 can access storage nfs again");
     }
 
     [Fact]

@@ -41,7 +41,7 @@ public sealed class ServiceWatchTests : ActorTests
 
         var told = _events.ExpectMsg<RecordEvent>();
         Assert.Equal(EventKinds.ServiceStuck, told.Kind);
-        Assert.Contains("pve1: the LRM (manager) has taken no message for 20 s", told.Text, StringComparison.Ordinal);
+        Assert.Contains("pve1: the LRM (manager) is hung and has processed no message for 20 s", told.Text, StringComparison.Ordinal);
         Assert.Equal([told.Text], _told);
     }
 
@@ -51,7 +51,7 @@ public sealed class ServiceWatchTests : ActorTests
         _guest.Tell("hang");
         Pass(_limit * 2, _lrm);
 
-        Assert.Contains("a resource actor (vm-100) has taken no message for 20 s", _events.ExpectMsg<RecordEvent>().Text, StringComparison.Ordinal);
+        Assert.Contains("a resource actor (vm-100) is hung and has processed no message for 20 s", _events.ExpectMsg<RecordEvent>().Text, StringComparison.Ordinal);
         Assert.Empty(_told);
     }
 

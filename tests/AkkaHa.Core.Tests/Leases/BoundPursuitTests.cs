@@ -19,7 +19,7 @@ public sealed class BoundPursuitTests
     [Fact]
     public void A_majority_whose_clocks_have_passed_the_bound_proves_the_boot_dead()
     {
-        Assert.Equal(["pve3: 0 of 2 voters count its self-fence bound", "asks about pve3"], Pursue(1, _pve3));
+        Assert.Equal(["pve3: 0 of 2 voters are timing its self-fence bound", "asks about pve3"], Pursue(1, _pve3));
         Assert.Equal([], Pursue(1.1, _pve3));
         Assert.Equal([], Answer(1, left: 7));
         Assert.Equal([], Answer(2, left: 4));
@@ -37,7 +37,7 @@ public sealed class BoundPursuitTests
         Answer(1, left: 0);
         _epoch = _epoch with { Number = 6 };
 
-        Assert.Equal(["pve3: 0 of 2 voters count its self-fence bound", "asks about pve3"], Pursue(1.1, _pve3));
+        Assert.Equal(["pve3: 0 of 2 voters are timing its self-fence bound", "asks about pve3"], Pursue(1.1, _pve3));
         Assert.Equal([], Answer(2, left: 0));
         Assert.NotEmpty(Answer(3, left: 0));
     }

@@ -33,8 +33,8 @@ public class ConfirmationTests
         var heard = _word.Hear(From(1, TimeSpan.Zero)).Hear(From(2, TimeSpan.Zero)).Hear(From(3, Seconds(3.2)));
         Assert.False(heard.IsBelieved);
         Assert.True(heard.IsContradicted);
-        Assert.Contains("it was alive then", heard.Doubt, StringComparison.Ordinal);
-        Assert.Contains("say it again in 4 s", heard.Doubt, StringComparison.Ordinal);
+        Assert.Contains("may have renewed its lease", heard.Doubt, StringComparison.Ordinal);
+        Assert.Contains("try again in 4 s", heard.Doubt, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -64,12 +64,12 @@ public class ConfirmationTests
         Assert.Contains("akkaha arm", Confirmation.Refusal(cluster.State with { DisarmedSince = 1 }, Cluster.Node(3), seen), StringComparison.Ordinal);
         cluster.Lose(3);
         Assert.Null(Confirmation.Refusal(cluster.State, Cluster.Node(3), seen));
-        Assert.Contains("no node of this cluster", Confirmation.Refusal(cluster.State, Cluster.Node(7), seen), StringComparison.Ordinal);
+        Assert.Contains("not a cluster node", Confirmation.Refusal(cluster.State, Cluster.Node(7), seen), StringComparison.Ordinal);
 
         cluster.PowerOn(Cluster.Node(3));
         cluster.Run();
         cluster.Lose(3);
-        Assert.Contains("it has started again", Confirmation.Refusal(cluster.State, Cluster.Node(3), seen), StringComparison.Ordinal);
+        Assert.Contains("it has rebooted", Confirmation.Refusal(cluster.State, Cluster.Node(3), seen), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -27,7 +27,7 @@ public class LeaderTests
     {
         Propose(4);
         Propose(1);
-        Assert.Contains("pve1 refuses the proposal: 4 entries wait for a majority already, and 1 more would pass the limit of 4", _said);
+        Assert.Contains("pve1 refuses the proposal: 4 entries are already waiting for a majority, and 1 more would exceed the limit of 4", _said);
 
         _world.Settle();
         Propose(1);

@@ -12,7 +12,7 @@ public sealed class ClusterStayTests
         var stay = new ClusterStay(Second(0)).Watch(isQuorate: true, Votes(1), _limit, Second(5)).Next;
 
         Assert.Null(stay.Watch(isQuorate: false, Votes(1), _limit, Second(14)).End);
-        Assert.Equal("was for 10 s without a majority of the 3 votes; it leaves and looks for a cluster again", stay.Watch(isQuorate: false, Votes(1), _limit, Second(15)).End);
+        Assert.Equal("has had no majority of the 3 votes for 10 s; leaving the cluster to rejoin", stay.Watch(isQuorate: false, Votes(1), _limit, Second(15)).End);
     }
 
     [Fact]
@@ -23,7 +23,7 @@ public sealed class ClusterStayTests
 
         Assert.Null(stay.Hear(Votes(2), Votes(2), Second(9)).Next.Hear(Votes(3), Votes(2), Second(10)).End);
         Assert.Equal(
-            "is in a cluster of generation 1, and an operator has begun generation 2; it leaves and looks for that one", stay.Hear(Votes(2), Votes(1), Second(6)).End);
+            "is in a cluster of generation 1, but an operator forced generation 2; leaving to join the new one", stay.Hear(Votes(2), Votes(1), Second(6)).End);
     }
 
     private static Electorate Votes(long generation) => new(new ConfigurationVersion(generation, 0), [new("pve1"), new("pve2"), new("pve3")]);

@@ -7,8 +7,8 @@ namespace AkkaHa.Core.Tests.Membership;
 public class ConfigurationChangeTests
 {
     [Theory]
-    [InlineData("pve4", true, false, "pve4 is none of the nodes under akkaha.nodes on pve1; name it there, on every node, first")]
-    [InlineData("pve3", false, false, "pve3 is none of the nodes under akkaha.nodes on pve1; name it there, on every node, first")]
+    [InlineData("pve4", true, false, "pve4 is not in akkaha.nodes on pve1; add it on every node first")]
+    [InlineData("pve3", false, false, "pve3 is not in akkaha.nodes on pve1; add it on every node first")]
     [InlineData("pve3", false, true, null)]
     public void A_node_that_the_settings_do_not_name_can_lose_its_vote_and_nothing_else(string node, bool isAdded, bool isRemoved, string? refusal) => Assert.Equal(
         refusal, ConfigurationChange.RefuseFor(Voters.Configuration("pve1", "pve2", "pve3"), new(node), isAdded, isRemoved, new("pve1"), [new("pve1"), new("pve2")]));

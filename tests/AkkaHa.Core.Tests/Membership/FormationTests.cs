@@ -153,7 +153,7 @@ public class FormationTests
         var node = (Node(_pve2) with { StartedAt = _now }).Heard(quorate, later);
 
         Assert.DoesNotContain(node.Tick(later).Steps, step => step is FormationStep.Join);
-        Assert.Contains("as soon as its akkaha.data-directory can be written", node.WaitsFor(later), StringComparison.Ordinal);
+        Assert.Contains("as soon as its akkaha.data-directory is writable", node.WaitsFor(later), StringComparison.Ordinal);
         Assert.Equal(new FormationStep.Join(_pve1), Assert.Single(node.Remembering(new ConfigurationVersion(2, 40)).Tick(later).Steps));
     }
 

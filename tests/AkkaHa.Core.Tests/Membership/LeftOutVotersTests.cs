@@ -51,7 +51,7 @@ public sealed class LeftOutVotersTests
     {
         Assert.Contains("pve2 is not proven off (the BMC does not answer)", Asked(1, _mute).Refusal(isWordGiven: false), StringComparison.Ordinal);
         Assert.Null(Asked(1, _mute).Refusal(isWordGiven: true));
-        Assert.Contains("no fence device of it can prove", Asked(0).Refusal(isWordGiven: false), StringComparison.Ordinal);
+        Assert.Contains("no fence device that can prove", Asked(0).Refusal(isWordGiven: false), StringComparison.Ordinal);
     }
 
     [Fact]

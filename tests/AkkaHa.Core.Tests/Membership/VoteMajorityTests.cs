@@ -324,9 +324,9 @@ public class VoteMajorityTests
         (voter, var late) = voter.Proposed(Propose(three, two, three), Sees(one, three), now + TimeSpan.FromSeconds(3.1));
         Assert.Null(late.Refusal);
         var later = now + TimeSpan.FromSeconds(60);
-        Assert.Equal("n2 does not hear n1", voter.Proposed(Propose(one, one, two), Sees(three), later).Answer.Refusal);
-        Assert.Equal("n2 would not stay", voter.Proposed(Propose(one, one, three), Sees(one, three), later).Answer.Refusal);
-        Assert.Equal("the replica of n2 has no vote to give", voter.Proposed(Propose(one, one, two), Sees(one) with { Votes = false }, later).Answer.Refusal);
+        Assert.Equal("n2 cannot reach n1", voter.Proposed(Propose(one, one, two), Sees(three), later).Answer.Refusal);
+        Assert.Equal("n2 would be excluded", voter.Proposed(Propose(one, one, three), Sees(one, three), later).Answer.Refusal);
+        Assert.Equal("the replica of n2 cannot vote", voter.Proposed(Propose(one, one, two), Sees(one) with { Votes = false }, later).Answer.Refusal);
         var newer = Sees(one) with { Electorate = new Electorate(new ConfigurationVersion(2, 9), [one.Node, two.Node]) };
         Assert.Equal("n2 knows the newer configuration g2/9", voter.Proposed(Propose(one, one, two), newer, later).Answer.Refusal);
         var restarted = new VoteMajority(two, ResolverSettings.Default, later);

@@ -23,8 +23,8 @@ public class VoteProblemsTests
     [Fact]
     public void A_voter_that_the_settings_do_not_name_any_more_is_told_with_the_way_out() =>
         Assert.Equal(
-            "pve3 has a vote, and the settings here name no such voter. A node without a vote in its own settings never becomes CRM. "
-                + "Name it under akkaha.nodes with votes = 1 on every node and restart the daemons, or take its vote away: akkaha voter remove pve3",
+            "pve3 has a vote but is not configured as a voter here. A node without a vote in its own settings never becomes CRM. "
+                + "Add it to akkaha.nodes with votes = 1 on every node and restart the daemons, or remove its vote: akkaha voter remove pve3",
             VoteProblems.Of(_three, Nodes("pve1", "pve2"), Nodes("pve1", "pve2")).First());
 
     [Fact]
@@ -37,12 +37,12 @@ public class VoteProblemsTests
 
     [Fact]
     public void A_log_that_was_restored_everywhere_leads_to_the_next_command() =>
-        Assert.Contains("switch all the others off, and go on from this node alone: akkaha quorum expected 1 --dead pve2,pve3", VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: true, _three, [], [], _three), StringComparison.Ordinal);
+        Assert.Contains("power off all other nodes and continue from this one: akkaha quorum expected 1 --dead pve2,pve3", VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: true, _three, [], [], _three), StringComparison.Ordinal);
 
     [Fact]
     public void The_restored_log_of_the_only_voter_leads_to_the_same_command() =>
         Assert.Contains(
-            "No other node has one, so switch all the others off, and go on from this node alone: akkaha quorum expected 1 --dead pve2,pve3",
+            "No other node has one, so power off all other nodes and continue from this one: akkaha quorum expected 1 --dead pve2,pve3",
             VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: true, Nodes("pve1"), [], Nodes("pve1"), _three), StringComparison.Ordinal);
 
     [Fact]
@@ -58,9 +58,9 @@ public class VoteProblemsTests
         Assert.Equal(
             "bring pve2 or pve3 back; only if they are off and stay off (add --disarm if they ran without this node): akkaha quorum expected 1 --dead pve2,pve3",
             VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: false, _three, Nodes("pve1"), [], _three));
-        Assert.StartsWith("bring pve3 back: pve2 then votes again by itself; only if pve3 stays off for good", VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: false, _three, Nodes("pve1"), Nodes("pve2"), _three), StringComparison.Ordinal);
-        Assert.Equal("all that have a vote are here: wait until they have formed a cluster", VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: false, _three, _three, [], _three));
-        Assert.StartsWith("the votes are those of pve1, from where nothing is heard", VoteProblems.WayOut(new NodeName("pve2"), isRolledBack: false, Nodes("pve1"), [], [], _three), StringComparison.Ordinal);
+        Assert.StartsWith("bring pve3 back, and pve2 will vote again automatically; only if pve3 stays off permanently", VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: false, _three, Nodes("pve1"), Nodes("pve2"), _three), StringComparison.Ordinal);
+        Assert.Equal("all voters are reachable: wait for them to form a cluster", VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: false, _three, _three, [], _three));
+        Assert.StartsWith("all voters (pve1) are unreachable", VoteProblems.WayOut(new NodeName("pve2"), isRolledBack: false, Nodes("pve1"), [], [], _three), StringComparison.Ordinal);
     }
 
     private static ImmutableSortedSet<NodeName> Nodes(params string[] names) => [.. names.Select(n => new NodeName(n))];

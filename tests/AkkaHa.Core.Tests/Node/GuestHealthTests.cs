@@ -107,9 +107,9 @@ public sealed class GuestHealthTests
     }
 
     [Theory]
-    [InlineData(HealthKind.Tcp, "10.0.0.5", "no HOST:PORT")]
-    [InlineData(HealthKind.Http, "10.0.0.5/health", "no http or https URL")]
-    [InlineData(HealthKind.Command, "", "names no command")]
+    [InlineData(HealthKind.Tcp, "10.0.0.5", "not HOST:PORT")]
+    [InlineData(HealthKind.Http, "10.0.0.5/health", "not an http or https URL")]
+    [InlineData(HealthKind.Command, "", "needs the name of a command")]
     [InlineData(HealthKind.GuestAgent, "x", "takes no target")]
     public void A_check_that_cannot_be_is_refused(HealthKind kind, string target, string problem) =>
         Assert.Contains(problem, new HealthCheck(kind, target).Problem, StringComparison.Ordinal);

@@ -17,8 +17,8 @@ public sealed class ServiceSilenceTests
         Assert.Equal([], LookUntil(16));
         Assert.Equal(
         [
-            "pve1: the replica of the state log (replica) has taken no message for 20 s and hangs; the services of this node are started anew, its guests live on",
-            "pve1: the LRM (manager) has taken no message for 20 s and hangs; the services of this node are started anew, its guests live on",
+            "pve1: the replica of the state log (replica) is hung and has processed no message for 20 s; restarting this node's services; its guests keep running",
+            "pve1: the LRM (manager) is hung and has processed no message for 20 s; restarting this node's services; its guests keep running",
         ], LookUntil(20));
     }
 
@@ -28,8 +28,8 @@ public sealed class ServiceSilenceTests
         Answer("vm-100", WatchedService.Resource, 0);
         Answer("pve2-7", WatchedService.Fencing, 2);
 
-        Assert.Equal(["pve1: a resource actor (vm-100) has taken no message for 20 s and hangs; its orders wait; restart the daemon of this node if that goes on"], LookUntil(20));
-        Assert.Equal(["pve1: a fencing actor (pve2-7) has taken no message for 22 s and hangs; its orders wait; restart the daemon of this node if that goes on"], LookUntil(40));
+        Assert.Equal(["pve1: a resource actor (vm-100) is hung and has processed no message for 20 s; its orders are delayed; restart this node's daemon if this persists"], LookUntil(20));
+        Assert.Equal(["pve1: a fencing actor (pve2-7) is hung and has processed no message for 22 s; its orders are delayed; restart this node's daemon if this persists"], LookUntil(40));
     }
 
     [Fact]

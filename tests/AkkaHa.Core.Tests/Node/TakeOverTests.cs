@@ -37,7 +37,7 @@ public sealed class TakeOverTests
 
     [Fact]
     public void A_guest_whose_hypervisor_keeps_it_is_not_added() =>
-        Assert.Equal([new TakeOverEffect.Refuse("its hypervisor on pve1 does not let go of it: it is locked"), new TakeOverEffect.End()], _begun.Held(new HandOverOutcome("it is locked")).Effects);
+        Assert.Equal([new TakeOverEffect.Refuse("the hypervisor on pve1 did not release it: it is locked"), new TakeOverEffect.End()], _begun.Held(new HandOverOutcome("it is locked")).Effects);
 
     private static ImmutableList<TakeOverEffect> AskAndEnd(HandOverStep step) => [new TakeOverEffect.Ask(step), new TakeOverEffect.End()];
 }

@@ -14,13 +14,13 @@ public class RuleCommandTests
         cluster.Give(new PutGroup(Cluster.Group("web", (1, 1))));
         cluster.Give(new SetResource(cluster[1].Definition with { Group = new GroupName("web") }));
 
-        Refused(cluster, new PutGroup(Cluster.Group("db", (9, 1))), "pve9 is no node of this cluster; expected some of pve1, pve2, pve3");
-        Refused(cluster, new PutGroup(Cluster.Group("db")), "one node at least");
-        Refused(cluster, new PutGroup(Cluster.Group("web", (2, 1))) { MustBeNew = true }, "there is a group of that name");
+        Refused(cluster, new PutGroup(Cluster.Group("db", (9, 1))), "pve9 is not a cluster node; expected one or more of pve1, pve2, pve3");
+        Refused(cluster, new PutGroup(Cluster.Group("db")), "at least one node");
+        Refused(cluster, new PutGroup(Cluster.Group("web", (2, 1))) { MustBeNew = true }, "the group already exists");
         Refused(cluster, new RemoveGroup(new GroupName("web")), "in use by vm:1");
         Refused(cluster, new RemoveGroup(new GroupName("db")), "there is no group db; expected one of web");
-        Refused(cluster, new PutAffinity(Cluster.Rule("r", AffinityKind.Apart, true, 1)), "two resources at least");
-        Refused(cluster, new PutAffinity(Cluster.Rule("r", AffinityKind.Apart, true, 1, 9)), "vm:9 is no resource");
+        Refused(cluster, new PutAffinity(Cluster.Rule("r", AffinityKind.Apart, true, 1)), "at least two resources");
+        Refused(cluster, new PutAffinity(Cluster.Rule("r", AffinityKind.Apart, true, 1, 9)), "there is no resource vm:9");
         Refused(cluster, new RemoveAffinity(new RuleName("r")), "no such affinity rule");
         Refused(cluster, new SetResource(cluster[2].Definition with { Group = new GroupName("db") }), "there is no group db; expected one of web");
         Refused(cluster, new SetRequested(Cluster.Vm(9), RequestedState.Started), "no such resource");
@@ -36,7 +36,7 @@ public class RuleCommandTests
         Refused(cluster, new PutGroup(Cluster.Group("db", (3, 1))), "none of its nodes (pve3) is online");
         cluster.Give(new PutGroup(Cluster.Group("db", (3, 1))) { AllowOffline = true });
         cluster.Add(1, Cluster.Definition(1) with { Group = new GroupName("db") });
-        Assert.Contains(RuleProblems.Of(cluster.State), p => p.StartsWith("group db has no live node", StringComparison.Ordinal));
+        Assert.Contains(RuleProblems.Of(cluster.State), p => p.StartsWith("group db has no online node", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -64,7 +64,7 @@ public class RuleCommandTests
         cluster.Give(new PutAffinity(Cluster.Rule("tie", AffinityKind.Together, true, 1, 2)));
         cluster.Give(new PutAffinity(Cluster.Rule("tie2", AffinityKind.Together, true, 2, 3)));
 
-        Refused(cluster, new PutAffinity(Cluster.Rule("split", AffinityKind.Apart, true, 1, 3)), "split keeps vm:1 and vm:3 apart, which other rules tie together");
+        Refused(cluster, new PutAffinity(Cluster.Rule("split", AffinityKind.Apart, true, 1, 3)), "split keeps vm:1 and vm:3 apart, but other rules keep them together");
         cluster.Give(new PutAffinity(Cluster.Rule("soft", AffinityKind.Apart, false, 1, 3)));
         cluster.Add(5);
         Refused(cluster, new PutAffinity(Cluster.Rule("many", AffinityKind.Apart, true, 1, 4, 5, 2)), "apart");
@@ -102,7 +102,7 @@ public class RuleCommandTests
     {
         var cluster = new Cluster(3).Add(1).Add(2).Add(3, Cluster.Definition(3) with { After = [Cluster.Vm(1)] }).Run();
         cluster.Give(new PutAffinity(Cluster.Rule("pair", AffinityKind.Apart, true, 1, 2)));
-        Refused(cluster, new RemoveResource(Cluster.Vm(1)), "the affinity rule pair names it");
+        Refused(cluster, new RemoveResource(Cluster.Vm(1)), "the affinity rule pair refers to it");
 
         cluster.Give(new RemoveResource(Cluster.Vm(1)) { Purge = true });
 
@@ -117,8 +117,8 @@ public class RuleCommandTests
         var digest = cluster[1].ChangedIndex;
         cluster.Give(new SetResource(cluster[1].Definition with { MemoryMib = 128 }) { Digest = digest });
 
-        Refused(cluster, new SetResource(cluster[1].Definition with { MemoryMib = 256 }) { Digest = digest }, "it was changed meanwhile; expected the digest");
-        Refused(cluster, new SetRequested(Cluster.Vm(1), RequestedState.Stopped) { Digest = digest }, "it was changed meanwhile");
+        Refused(cluster, new SetResource(cluster[1].Definition with { MemoryMib = 256 }) { Digest = digest }, "it was changed in the meantime (its digest is");
+        Refused(cluster, new SetRequested(Cluster.Vm(1), RequestedState.Stopped) { Digest = digest }, "it was changed in the meantime");
         Assert.Equal(128, cluster[1].Definition.MemoryMib);
     }
 

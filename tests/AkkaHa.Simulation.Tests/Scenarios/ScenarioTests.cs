@@ -40,7 +40,7 @@ public sealed class ScenarioTests(ITestOutputHelper output)
     [InlineData("no scenario at all }", "")]
     [InlineData("nodes = [{ name = node1, power = maybe }], expect {}", "'power' is 'maybe'; expected on or off")]
     [InlineData("nodes = [{ name = node1 }]", "'expect' is missing")]
-    [InlineData("nodes = [{ name = node1 }], afinity = [], expect {}", "'afinity' is no key that is known here")]
+    [InlineData("nodes = [{ name = node1 }], afinity = [], expect {}", "'afinity' is not a known key")]
     [InlineData("nodes = [{ name = node1 }], steps = [[\"powr node1 on\"]], expect {}", "step 1 has the command 'powr node1 on'")]
     [InlineData("nodes = [{ name = node1 }], steps = [[\"power node2 on\"]], expect {}", "there is no node node2")]
     [InlineData("nodes = [{ name = node1 }], resources = [{ id = \"vm:1\", node = node1, state = running }], expect {}", "'state' is 'running'; expected started")]

@@ -114,7 +114,7 @@ public sealed class RestoredOnlyVoterTests(ITestOutputHelper output)
 
         world.RunFor(TimeSpan.FromSeconds(90));
         Assert.Equal([101, 102, 200], Guests(world).Select(guest => guest.Id.Number).Order());
-        Await(world, () => client.Status(_n1)!.Problems.Any(problem => problem.Contains("n2 runs vm:200, which the state log does not know", StringComparison.Ordinal)));
+        Await(world, () => client.Status(_n1)!.Problems.Any(problem => problem.Contains("n2 runs vm:200, unknown to the state log", StringComparison.Ordinal)));
     }
 
     [SimulatedFact]

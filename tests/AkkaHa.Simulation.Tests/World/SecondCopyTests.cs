@@ -29,7 +29,7 @@ public sealed class SecondCopyTests
         var other = SuspendedCopy(cluster);
         cluster.World.RunFor(TimeSpan.FromSeconds(30));
         var isNamed = cluster.World.RunUntil(
-            () => cluster.Client.Status(other.Name)?.Problems.Exists(text => text.StartsWith($"the second copy of vm:101 on {other.Name} has not ended", StringComparison.Ordinal)) == true, TimeSpan.FromSeconds(5));
+            () => cluster.Client.Status(other.Name)?.Problems.Exists(text => text.StartsWith($"the second copy of vm:101 on {other.Name} has not stopped", StringComparison.Ordinal)) == true, TimeSpan.FromSeconds(5));
 
         cluster.World.Misbehave(OneGuestCluster.Vm, new GuestBehaviour());
 
@@ -148,7 +148,7 @@ public sealed class SecondCopyTests
         cluster.Client.Submit(cluster.Home.Name, new RemoveResource(OneGuestCluster.Vm), why => refusal = why);
 
         cluster.World.RunFor(TimeSpan.FromSeconds(5));
-        Assert.StartsWith($"vm:101 keeps its disks for now: it is ignored, so somebody may have started it on {cluster.Other}", refusal, StringComparison.Ordinal);
+        Assert.StartsWith($"vm:101 keeps its disks for now: it is ignored, so it may have been started on {cluster.Other}", refusal, StringComparison.Ordinal);
     }
 
     private static Machine SuspendedCopy(OneGuestCluster cluster, NodeName? on = null)

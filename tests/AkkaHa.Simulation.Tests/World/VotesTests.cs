@@ -24,7 +24,7 @@ public sealed class VotesTests(ITestOutputHelper output)
 
         Await(world, () => Quorum(world, _n1) is { Electorate.Version.Index: > 0 } q && q.Voters.All(v => v.IsHeard && v.Replica.Contains("match", StringComparison.Ordinal)), "every voter is sound");
 
-        Assert.StartsWith("is sound", Quorum(world, lost).OwnReplica, StringComparison.Ordinal);
+        Assert.StartsWith("is healthy", Quorum(world, lost).OwnReplica, StringComparison.Ordinal);
     }
 
     [SimulatedFact]
@@ -43,10 +43,10 @@ public sealed class VotesTests(ITestOutputHelper output)
 
         Assert.IsType<CommandAccepted>(Call(world, _n1, InitCluster.Instance));
         Await(world, () => Status(world, _n2) is { IsStale: false }, "a CRM leads");
-        Assert.Contains("has come into being already", Assert.IsType<CommandRefused>(Call(world, _n2, InitCluster.Instance)).Reason, StringComparison.Ordinal);
+        Assert.Contains("is already initialized", Assert.IsType<CommandRefused>(Call(world, _n2, InitCluster.Instance)).Reason, StringComparison.Ordinal);
 
         world.Machine(_n3).PowerOn();
-        Await(world, () => Quorum(world, _n3).OwnReplica.StartsWith("is sound", StringComparison.Ordinal), "the node that was missing has its vote");
+        Await(world, () => Quorum(world, _n3).OwnReplica.StartsWith("is healthy", StringComparison.Ordinal), "the node that was missing has its vote");
     }
 
     [SimulatedFact]
@@ -58,10 +58,10 @@ public sealed class VotesTests(ITestOutputHelper output)
         Assert.IsType<CommandAccepted>(Call(world, _n1, new ChangeVoter(VoterChange.Remove, other)));
         Await(world, () => Quorum(world, _n1).Electorate.Voters.Count == 2, "two voters are left");
         Assert.Contains($"{other} has no vote", Assert.IsType<CommandRefused>(Call(world, _n1, new ChangeVoter(VoterChange.Remove, other))).Reason, StringComparison.Ordinal);
-        Assert.Contains("is none of the nodes", Assert.IsType<CommandRefused>(Call(world, _n1, new ChangeVoter(VoterChange.Add, new NodeName("n9")))).Reason, StringComparison.Ordinal);
+        Assert.Contains("is not in akkaha.nodes", Assert.IsType<CommandRefused>(Call(world, _n1, new ChangeVoter(VoterChange.Add, new NodeName("n9")))).Reason, StringComparison.Ordinal);
 
         Assert.IsType<CommandAccepted>(Call(world, other, new ChangeVoter(VoterChange.Add, other)));
-        Await(world, () => Quorum(world, other) is { Electorate.Voters.Count: 3 } q && q.OwnReplica.StartsWith("is sound", StringComparison.Ordinal), "three voters are there again");
+        Await(world, () => Quorum(world, other) is { Electorate.Voters.Count: 3 } q && q.OwnReplica.StartsWith("is healthy", StringComparison.Ordinal), "three voters are there again");
         Assert.Contains("the voters would stay the same", Assert.IsType<CommandRefused>(Call(world, _n1, new ChangeVoter(VoterChange.Replace, other))).Reason, StringComparison.Ordinal);
     }
 
@@ -70,14 +70,14 @@ public sealed class VotesTests(ITestOutputHelper output)
     {
         var world = Formed();
         var refusedWhileQuorate = Assert.IsType<CommandRefused>(Call(world, _n1, new ForceExpected(2, [_n3], true)));
-        Assert.Contains("a majority of the votes is here", refusedWhileQuorate.Reason, StringComparison.Ordinal);
+        Assert.Contains("the cluster has quorum", refusedWhileQuorate.Reason, StringComparison.Ordinal);
         world.Machine(_n2).CutMains();
         world.Machine(_n3).CutMains();
         Await(world, () => Quorum(world, _n1) is { IsQuorate: false }, "n1 has no quorum");
         // Within seconds n1 leaves what is left of the cluster, and a command that still waits for a silent host would end with it.
         world.RunFor(TimeSpan.FromSeconds(10));
 
-        Assert.Contains("leaves 1 votes and not 2", Refused(new ForceExpected(2, [_n2, _n3], true)), StringComparison.Ordinal);
+        Assert.Contains("leaves 1 votes, not 2", Refused(new ForceExpected(2, [_n2, _n3], true)), StringComparison.Ordinal);
         Assert.Contains("n9 has no vote", Refused(new ForceExpected(1, [_n2, new NodeName("n9")], true)), StringComparison.Ordinal);
         Assert.Contains("n2 is not proven off", Refused(new ForceExpected(1, [_n2, _n3], false)), StringComparison.Ordinal);
         Assert.IsType<CommandAccepted>(Call(world, _n1, new ForceExpected(1, [_n2, _n3], true)));
@@ -93,7 +93,7 @@ public sealed class VotesTests(ITestOutputHelper output)
         Assert.StartsWith("has no vote", joined.OwnReplica, StringComparison.Ordinal);
         Assert.IsType<CommandAccepted>(Call(world, _n2, new ChangeVoter(VoterChange.Add, _n2)));
         Assert.IsType<CommandAccepted>(Call(world, _n2, new ChangeVoter(VoterChange.Add, _n3)));
-        Await(world, () => Quorum(world, _n3) is { Electorate.Voters.Count: 3 } q && q.OwnReplica.StartsWith("is sound", StringComparison.Ordinal), "all three vote again");
+        Await(world, () => Quorum(world, _n3) is { Electorate.Voters.Count: 3 } q && q.OwnReplica.StartsWith("is healthy", StringComparison.Ordinal), "all three vote again");
 
         string Refused(ForceExpected command) => Assert.IsType<CommandRefused>(Call(world, _n1, command)).Reason;
     }
@@ -113,7 +113,7 @@ public sealed class VotesTests(ITestOutputHelper output)
         // A command that still waits for a silent host would end when n1 leaves what is left of the cluster.
         world.RunFor(TimeSpan.FromSeconds(15));
 
-        Assert.Contains("n3, which does not answer", Assert.IsType<CommandRefused>(Call(world, _n1, new ForceExpected(1, [_n2], true))).Reason, StringComparison.Ordinal);
+        Assert.Contains("n3, which is unreachable", Assert.IsType<CommandRefused>(Call(world, _n1, new ForceExpected(1, [_n2], true))).Reason, StringComparison.Ordinal);
         world.Links.Mend(_n1, _n3);
         Assert.IsType<CommandAccepted>(Call(world, _n1, new ForceExpected(1, [_n2], true)));
     }

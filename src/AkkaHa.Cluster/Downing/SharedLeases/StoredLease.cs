@@ -56,7 +56,12 @@ internal abstract class StoredLease : Lease
             if (isAcquired && answer.TryGive(true, () => Begin(hold)))
                 return;
             // What was held before does not stand in the store any more.
-            Lose(CurrentHold(), isAcquired ? new LeaseTimeoutException($"The lease '{Settings.LeaseName}' was acquired anew too late and is given back.") : null);
+            Lose(
+                CurrentHold(),
+                isAcquired
+                    ? new LeaseTimeoutException(
+                        $"The lease '{Settings.LeaseName}' was reacquired too late and is being released.")
+                    : null);
             if (isAcquired)
                 GiveBackLate(hold);
             else
@@ -77,7 +82,7 @@ internal abstract class StoredLease : Lease
         }
 
         // Queued even without a hold: an acquisition may be on its way, and is to be over when this has been answered.
-        var answer = new LeaseAnswer(this, "given back");
+        var answer = new LeaseAnswer(this, "released");
         answer.Run(() =>
         {
             var late = TakeHold();
@@ -151,7 +156,8 @@ internal abstract class StoredLease : Lease
         }
 
         Lose(hold, new LeaseTimeoutException(
-            $"The lease '{Settings.LeaseName}' of {Settings.OwnerName} could not be renewed for {_reliance} and has ended{(hold.LastFailure is { } failure ? $": {failure.Message}" : ".")}"));
+            $"The lease '{Settings.LeaseName}' of {Settings.OwnerName} could not be renewed for {_reliance} and has "
+            + $"expired{(hold.LastFailure is { } failure ? $": {failure.Message}" : ".")}"));
     }
 
     private void Renew(Hold hold)

@@ -64,7 +64,9 @@ public static class Copies
         let copy = seen.ReportOf(state.Nodes[session.Node])?.Of(resource.Id)
         where copy is not { IsReleased: true }
         let why = copy is { State: GuestState.StopFailed, Reason: { } reason } ? $" ({reason.TrimEnd('.')})" : ""
-        select $"the second copy of {resource.Id} on {session.Node} has not ended yet and may write its disks{why}. If that lasts, end it there by hand, or switch the node off: akkaha fence off {session.Node}";
+        select $"the second copy of {resource.Id} on {session.Node} has not stopped yet and may write to its "
+            + $"disks{why}. If this persists, kill it manually, or power off the node: "
+            + $"akkaha fence off {session.Node}";
 
     /// <summary>A disarmed cluster ends no copy. It tells of them all the same: that is when people start guests by hand.</summary>
     internal static IEnumerable<RecordIncident> WhileDisarmed(ClusterState state, Observations seen) =>

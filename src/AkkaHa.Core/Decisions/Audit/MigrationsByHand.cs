@@ -41,8 +41,10 @@ public static class MigrationsByHand
         let target = Reports(state, seen).FirstOrDefault(other => other.Of(guest.Id) is { State: GuestState.Running, IsStill: false })
         where target is not null || guest.Standstill == Standstill.Leaving
         select target is not null
-            ? $"{guest.Id} was migrated by hand and runs on {target.Session.Node}. Do not resume its paused copy on {source}: destroy that, and HA adopts the guest where it runs"
-            : $"a migration by hand has paused {guest.Id} on {source}, and no node says that it runs it. Resume it only if it has never run on the host that it was sent to";
+            ? $"{guest.Id} was migrated manually and runs on {target.Session.Node}. "
+                + $"Do not resume its paused copy on {source}. Destroy that copy, and HA adopts the running guest"
+            : $"a manual migration paused {guest.Id} on {source}, and no node reports it as running. "
+                + "Resume it only if it never ran on the target host";
 
     private static IEnumerable<NodeReport> Reports(ClusterState state, Observations seen) =>
         state.Nodes.Values.Where(node => node.IsOnline).Select(seen.ReportOf).OfType<NodeReport>();

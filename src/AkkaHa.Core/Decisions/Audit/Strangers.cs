@@ -23,8 +23,9 @@ public static class Strangers
             ImmutableList<ResourceId> known = [.. Living(report).Where(state.Resources.ContainsKey)];
             if (!known.IsEmpty && ClusterStateMachine.Refusal(state, new AdmitBoot(report)) is { } refusal)
             {
-                yield return $"{report.Session.Node} says that it runs {string.Join(", ", known)}, and is not admitted. Nothing starts what lives there on another node. "
-                    + $"Stop it there by hand, with the hypervisor's own tools. Why the node is not admitted: {refusal}";
+                yield return $"{report.Session.Node} is not admitted but is running {string.Join(", ", known)}. "
+                    + "These guests will not start on another node. Stop them with the hypervisor's tools. "
+                    + $"Admission was refused: {refusal}";
             }
         }
 
@@ -35,8 +36,9 @@ public static class Strangers
         {
             if (Living(report).Where(id => !state.Resources.ContainsKey(id)).ToList() is [var first, ..] unknown)
             {
-                yield return $"{report.Session.Node} runs {string.Join(", ", unknown)}, which the state log does not know, as after the restore of an older backup. "
-                    + $"Give its disks to no other guest: add it again (akkaha add {first}), or stop it there by hand";
+                yield return $"{report.Session.Node} runs {string.Join(", ", unknown)}, unknown to the state log (for "
+                    + "example, after restoring an older backup). Do not reuse the disks. "
+                    + $"Add the guest again (akkaha add {first}), or stop it manually";
             }
         }
     }

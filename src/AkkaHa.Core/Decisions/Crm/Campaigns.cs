@@ -59,7 +59,10 @@ public sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
         ImmutableList<CampaignStep> steps = [new CampaignStep.AskReplica()];
         if (ShouldResign(leader?.Configuration ?? Known, heard, now))
         {
-            steps = steps.Insert(0, new CampaignStep.Resign(FormattableString.Invariant($"this CRM had no majority of the votes for {Settings.ResignAfter.TotalSeconds:0} s")));
+            steps = steps.Insert(
+                0,
+                new CampaignStep.Resign(FormattableString.Invariant(
+                    $"this CRM had no quorum for {Settings.ResignAfter.TotalSeconds:0} s")));
             return (Led(now), steps);
         }
 
@@ -86,7 +89,9 @@ public sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
     /// <param name="leader">The epoch that it leads or campaigns for; null for none.</param>
     /// <param name="now">The monotonic time.</param>
     public string WaitsFor(Leader? leader, TimeSpan now) =>
-        leader is null ? "the CRM waits to hear a majority of the votes and its own replica of the state log" : HasAuthority(leader, now) ? "" : leader.WaitsFor();
+        leader is null ? "the CRM is waiting for quorum and for its own replica of the state log"
+        : HasAuthority(leader, now) ? ""
+        : leader.WaitsFor();
 
     /// <summary>Whether a CRM may answer for the cluster, take commands and carry out what is committed: a majority follows it (S2, S5).</summary>
     /// <param name="leader">The epoch that it leads or campaigns for; null for none.</param>

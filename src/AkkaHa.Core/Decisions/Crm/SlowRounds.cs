@@ -74,8 +74,8 @@ public sealed record SlowRounds(TimeSpan StopTimeout)
     {
         var guest = state.Nodes.TryGetValue(node, out var record) ? seen.ReportOf(record)?.Of(resource.Id) : null;
         var stand = guest is null || guest.Token < resource.Token
-            ? $"{node} has not answered the order"
-            : $"{node} says that it is {guest.State.Word()}{(guest.Reason is { } reason ? $" ({reason})" : "")}";
+            ? $"{node} has not acknowledged the order"
+            : $"{node} reports it as {guest.State.Word()}{(guest.Reason is { } reason ? $" ({reason})" : "")}";
         return FormattableString.Invariant($"{resource.Id} has been {resource.Actual.Word()} for {taken.TotalSeconds:0} s: {stand}");
     }
 }

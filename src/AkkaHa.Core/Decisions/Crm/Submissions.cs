@@ -59,8 +59,9 @@ public static class Submissions
     /// <param name="waitsFor">What it waits for.</param>
     /// <param name="isCommand">Whether it was a command: a CRM may have taken it in before the majority was lost.</param>
     public static string Unanswered(NodeName node, string waitsFor, bool isCommand) =>
-        $"{node}: {waitsFor}. Without a majority nothing is changed, started or placed; 'akkaha quorum status' shows the way out."
-        + (isCommand ? " Whether the command was committed before is not known: look at the status once there is a majority." : "");
+        $"{node}: {waitsFor}. Nothing can be changed, started or placed without quorum. "
+        + "Run 'akkaha quorum status' for recovery steps."
+        + (isCommand ? " The command may already be committed; check 'akkaha status' once quorum is restored." : "");
 
     /// <summary>
     /// All that a command asks for, itself last: what strict rules tie to a resource that is moved moves with it, as one change of the log.
@@ -71,7 +72,8 @@ public static class Submissions
             return [command];
         var others = projected.Affinity.UnitOf(move.Id)
             .Where(id => id != move.Id)
-            .Select(id => move with { Id = id, Why = $"it belongs together with {move.Id}, which an operator moves" })
+            .Select(
+                id => move with { Id = id, Why = $"it is kept together with {move.Id}, which an operator is moving" })
             .Where(other => MoveRefusals.Of(projected, other) is null);
         return [.. others, command];
     }
@@ -114,7 +116,7 @@ public static class Submissions
     public static (ImmutableArray<LogCommand> Commands, string? Refusal) Decide(ClusterState projected, LogCommand given, Observations seen, ManagerSettings settings)
     {
         if (!MayBeGiven(given))
-            return ([], $"{given.Describe()} is no operator's command");
+            return ([], $"{given.Describe()} is not an operator command");
         var command = given switch
         {
             BeginRolling rolling => RollingChecks.Complete(projected, rolling, seen),
@@ -141,8 +143,9 @@ public static class Submissions
     private static string? LostNodeRefusal(ClusterState projected, LogCommand command) =>
         GivesUpDisks(projected, command) is { Removed: false, Owner: null, Requested: RequestedState.Ignored or RequestedState.Disabled } resource
         && projected.Nodes.Values.FirstOrDefault(node => node is { Condition: NodeCondition.Lost, HoldsStrangers: true } && node.DenialIndex > resource.Token.Index) is { } lost
-            ? $"{resource.Id} keeps its disks for now: it is {resource.Requested.Word()}, so somebody may have started it on {lost.Name}, which is lost and not proven off. "
-                + $"Wait until that is back or fenced, or make sure that it is off: akkaha fence confirm {lost.Name} --i-know-it-is-off"
+            ? $"{resource.Id} keeps its disks for now: it is {resource.Requested.Word()}, so it may have been started "
+                + $"on {lost.Name}, which is lost and not proven off. Wait until that node is back or fenced, "
+                + $"or make sure that it is off and run: akkaha fence confirm {lost.Name} --i-know-it-is-off"
             : null;
 
     private static ResourceRecord? GivesUpDisks(ClusterState projected, LogCommand command) => command switch
@@ -164,8 +167,9 @@ public static class Submissions
             return null;
         var disks = DiskUse.Of(before.Running, seen.Disks).ToList();
         return DiskUse.Of(definition, seen.Disks).Any(use => disks.Exists(old => old.Identity.ClashesWith(use.Identity))) ? null
-            : $"{definition.Id}: the guest that had this number before was removed from HA and may still run on {string.Join(", ", before.MayRun.Select(boot => boot.Node).Distinct())}. "
-                + "Give the new one another number, or shut that guest down first.";
+            : $"{definition.Id}: the previous guest with this ID was removed from HA and may still run on "
+                + $"{string.Join(", ", before.MayRun.Select(boot => boot.Node).Distinct())}. "
+                + "Use another ID, or shut that guest down first.";
     }
 
     private static string? DiskRefusal(ClusterState projected, ResourceDefinition definition, Observations seen) =>
@@ -175,5 +179,5 @@ public static class Submissions
         requested is RequestedState.Ignored or RequestedState.Disabled ? MoveRefusals.OfLettingGo(projected, id) : null;
 
     private static string? TimeRefusal(ResourceId id, DateTimeOffset? until, Observations seen) =>
-        until <= seen.Clock ? $"{id}: the time at which 'ignored' would end has passed already; expected a duration above 0." : null;
+        until <= seen.Clock ? $"{id}: the end time for 'ignored' is in the past; expected a duration above 0." : null;
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -64,6 +65,9 @@ public sealed record WaitingGuests
     // A host may have many.
     private static WaitingGuest Frozen(NodeName? node, ImmutableList<ResourceId> guests) => new(
         guests[0],
-        FormattableString.Invariant($"{guests[0]}{(guests.Count == 1 ? "" : $" and {guests.Count - 1} more")} should run and wait for {node}, which went away on purpose and has not come back for {FrozenLimit.TotalMinutes:0} minutes. ")
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"{guests[0]}{(guests.Count == 1 ? "" : $" and {guests.Count - 1} more")} cannot start: "
+            + $"{node} has not returned from a planned shutdown or reboot for {FrozenLimit.TotalMinutes:0} minutes. ")
             + $"To start one elsewhere: akkaha thaw {guests[0]}");
 }

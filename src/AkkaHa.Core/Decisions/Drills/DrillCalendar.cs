@@ -13,9 +13,11 @@ public static class DrillCalendar
 
     /// <summary>What is wrong with a schedule; null where nothing is.</summary>
     public static string? Problem(DrillSchedule schedule) =>
-        !CronExpression.TryParse(schedule.Cron, out _) ? $"'{schedule.Cron}' is no time: expected minute, hour, day, month and day of the week, such as '0 3 1 * *' for 03:00 UTC on the first of each month."
-        : Next(schedule) is null ? $"'{schedule.Cron}' never comes."
-        : schedule.Window <= TimeSpan.Zero ? "A window of 0 is over before a drill can begin; expected more."
+        !CronExpression.TryParse(schedule.Cron, out _)
+            ? $"'{schedule.Cron}' is not a cron expression: expected minute, hour, day, month and day of the week, "
+                + "such as '0 3 1 * *' for 03:00 UTC on the first of each month."
+        : Next(schedule) is null ? $"'{schedule.Cron}' matches no date."
+        : schedule.Window <= TimeSpan.Zero ? "The window must be longer than 0 s."
         : null;
 
     /// <summary>The drill that begins now, or is given up.</summary>
@@ -35,7 +37,8 @@ public static class DrillCalendar
             };
             var refusal = DrillRefusals.Of(state, begin, seen, settings);
             if (seen.Clock - due > schedule.Window)
-                return [new SkipDrill(schedule.Kind, schedule.Node, seen.Clock, refusal ?? "no CRM led while it was due.")];
+                return [new SkipDrill(
+                    schedule.Kind, schedule.Node, seen.Clock, refusal ?? "no CRM was active when it was due.")];
             if (refusal is null)
                 return [begin];
         }

@@ -22,7 +22,9 @@ public static class DrillRefusals
         if (command.IsForced)
             return null;
         var doubts = Illness(state, seen).Concat(command.Kind is DrillKind.Crm or DrillKind.Migrate ? [] : Losses(state, command, node, seen, settings)).ToImmutableList();
-        return doubts.IsEmpty ? null : $"{node.Name}: the drill is not begun. {string.Join(" ", doubts)} --force begins it all the same.";
+        return doubts.IsEmpty
+            ? null
+            : $"{node.Name}: the drill was not started. {string.Join(" ", doubts)} Use --force to start it anyway.";
     }
 
     /// <summary>Whether the fault of the drill would leave no majority of the votes.</summary>
@@ -42,25 +44,29 @@ public static class DrillRefusals
     /// <summary>Why a drill that only tries guests would pass without trying any; null where one is there.</summary>
     internal static string? NothingToShow(ClusterState state, Drill drill) =>
         drill.Kind is DrillKind.Migrate or DrillKind.Storage && !state.Resources.Values.Any(r => r.IsWanted && IsOn(r, drill.Node) && (r.Definition.IsCanary || drill.RisksAll))
-            ? $"no canary runs on {drill.Node}, and none could be migrated there. Bring one there with 'akkaha relocate', and begin the drill again"
+            ? $"no canary runs on {drill.Node}, and none could be migrated there. "
+                + "Move one there with 'akkaha relocate', then run the drill again"
             : null;
 
     /// <summary>What no word of an operator changes.</summary>
     private static string? Impossible(ClusterState state, BeginDrill command, Observations seen, ManagerSettings settings)
     {
         if (CostsMajority(state, command.Kind, command.Node, seen))
-            return "without it the cluster would have no majority of the votes, and nothing could be started elsewhere. Bring another node back first.";
+            return "without this node the cluster would lose quorum and could not recover guests. "
+                + "Bring another node back first.";
         return command.Kind switch
         {
             DrillKind.PowerOff when !settings.CanSwitch(command.Node) =>
-                $"it has no fence device (akkaha.fencing.nodes.{command.Node}) that could switch it off, and on again.",
-            DrillKind.Crm when seen.Epoch.Node != command.Node => $"the CRM runs on {seen.Epoch.Node}; this drill is done with that node.",
+                $"it has no fence device (akkaha.fencing.nodes.{command.Node}) that can power it off and on.",
+            DrillKind.Crm when seen.Epoch.Node != command.Node =>
+                $"the CRM runs on {seen.Epoch.Node}; run this drill on that node.",
             DrillKind.Partition or DrillKind.ServiceStop when !settings.CanSwitch(command.Node) && !state.Nodes[command.Node].Terms.IsArmed =>
-                "it has neither a fence device that switches power nor an armed watchdog: nothing would prove it off, and what runs there would wait for a person.",
+                "it has neither a power fence device nor an armed watchdog, so its guests would wait for an operator "
+                + "to confirm that it is off.",
             DrillKind.Storage when seen.ReportOf(state.Nodes[command.Node]) is not { } report || !report.Storages.Values.Any(s => s.IsShared) =>
-                "it has no shared storage that it could lose.",
+                "it has no shared storage.",
             DrillKind.Migrate or DrillKind.Storage when !state.Resources.Values.Any(r => IsMovable(r, command)) =>
-                "nothing runs there that this drill could show anything with: it has no canary ('akkaha drill canary' adds one), and --guests all was not given.",
+                "it has no canary to test with. Add one with 'akkaha drill canary', or use --guests all.",
             DrillKind.PowerOff or DrillKind.Crm or DrillKind.Migrate or DrillKind.Maintenance or DrillKind.Partition or DrillKind.ServiceStop or DrillKind.Storage => null,
             _ => throw new InvariantViolation($"the drill of {command.Node} is of the unknown kind {command.Kind}"),
         };
@@ -76,11 +82,11 @@ public static class DrillRefusals
             yield return "Rolling maintenance is running.";
         var heard = seen.Reached;
         foreach (var voter in state.Configuration!.Voters.Keys.Where(voter => !heard.Contains(voter)))
-            yield return $"The vote of {voter} is missing: it is not heard.";
+            yield return $"Voter {voter} is unreachable.";
         foreach (var node in state.Nodes.Values.Where(n => !n.IsOnline && heard.Contains(n.Name)))
             yield return $"{node.Name} is {node.Condition.ToString().ToLowerInvariant()}.";
         if (Some(state.Resources.Values.Where(r => r.IsWanted && r.Actual != ActualState.Started)) is { } waiting)
-            yield return $"Not everything runs as it should: {waiting}.";
+            yield return $"Some guests are not running as requested: {waiting}.";
     }
 
     /// <summary>What would be lost with the node.</summary>
@@ -88,23 +94,23 @@ public static class DrillRefusals
     {
         var stuck = WhatIf.Fail(state, seen, settings.Placement, [node.Name]).Moves.Where(m => m.Decision.Chosen is null).Select(m => state.Resources[m.Resource]);
         if (Some(stuck) is { } homeless)
-            yield return $"No other node has room for {homeless} ('akkaha plan --fail {node.Name}' says why).";
+            yield return $"No other node has room for {homeless} (see 'akkaha plan --fail {node.Name}').";
         if (!Drill.Empties(command.Kind))
             yield break;
         if (Drill.TakesDown(command.Kind) && !node.DoubtedDevices.IsEmpty)
-            yield return $"Its fence device {string.Join(", ", node.DoubtedDevices)} is not believed.";
+            yield return $"Its fence device {string.Join(", ", node.DoubtedDevices)} is not trusted.";
         foreach (var loss in Drill.TakesDown(command.Kind) ? Unwatched(state, node, seen) : [])
             yield return loss;
         if (!command.RisksAll && Some(There(state, node, seen).Where(r => r.IsWanted && !r.Definition.IsCanary && !MovesLive(r, node))) is { } still)
-            yield return $"{still} cannot move while it runs: it would be stopped, and started elsewhere.";
+            yield return $"{still} cannot migrate live and would be restarted on another node.";
     }
 
     private static IEnumerable<string> Unwatched(ClusterState state, NodeRecord node, Observations seen)
     {
         if (Some(There(state, node, seen).Where(r => !r.IsWanted)) is { } ignored)
-            yield return $"{ignored} would go down there: HA does not look after what it is to leave alone.";
+            yield return $"{ignored} would go down there: HA does not recover ignored guests.";
         if (seen.ReportOf(node) is { Foreign.Guests: > 0 and var strangers })
-            yield return FormattableString.Invariant($"{strangers} guests that HA does not know would go down there.");
+            yield return FormattableString.Invariant($"{strangers} unmanaged guests would go down there.");
     }
 
     // The log does not follow a guest that is ignored: where somebody has moved it, only the node tells.

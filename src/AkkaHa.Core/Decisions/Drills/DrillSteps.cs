@@ -172,7 +172,10 @@ public static class DrillSteps
             return null;
         return canaries
             .Where(r => !seen.PausedMoves.Contains(r.Id))
-            .Select(r => new MoveResource(r.Id, drill.Node, MoveKind.Migrate, $"a drill is done with {drill.Node}") { IsLiveOnly = true })
+            .Select(r => new MoveResource(r.Id, drill.Node, MoveKind.Migrate, $"a drill is running on {drill.Node}")
+            {
+                IsLiveOnly = true,
+            })
             .FirstOrDefault(move => MoveChecks.Refusal(state, move, seen, settings.Placement) is null);
     }
 

@@ -34,7 +34,8 @@ public static class DrillWords
 
     /// <summary>What the open drill does with a node, for its status; null where it does nothing.</summary>
     public static string? Progress(ClusterState state, NodeName node) => state.OpenDrill is { } drill && drill.Node == node
-        ? $"a drill is done with it: {Name(drill.Kind)}, {drill.Phase.ToString().ToLowerInvariant()}{(drill.Interrupted is { } why ? $", interrupted: {why}" : "")}"
+        ? $"drill in progress: {Name(drill.Kind)}, {drill.Phase.ToString().ToLowerInvariant()}"
+            + (drill.Interrupted is { } why ? $", interrupted: {why}" : "")
         : null;
 
     /// <summary>What was done, exactly.</summary>

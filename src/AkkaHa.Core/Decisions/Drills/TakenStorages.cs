@@ -13,5 +13,7 @@ public readonly record struct TakenStorages(TimeSpan? Until)
 
     /// <summary>What a probe of a storage counts for.</summary>
     public ProbeResult Read(ProbeResult probe, bool isShared, TimeSpan now) =>
-        isShared && now < Until ? new ProbeResult(false, probe.Latency, "a drill has taken it from this node") : probe;
+        isShared && now < Until
+            ? new ProbeResult(false, probe.Latency, "a drill is simulating its failure on this node")
+            : probe;
 }

@@ -80,7 +80,11 @@ public static class Admissions
             // It says that nothing runs there. Of guests that somebody has started by hand it knows only when it is asked for them.
             NodeCondition.Online => report.IsLeaving && report.Session == node.Session && GuestSearch.IsAnswered(state, report) ? new LeaveNode(report) { HoldsStrangers = true, At = now } : null,
             NodeCondition.Lost when node.Fence is { Open: true } && isNewer && HasProvenItself(state, node, report) => new ProveBoot(
-                new Proof(report.Session.Boot, ProofKind.EmptyBoot, "its own word that it runs nothing", node.DenialIndex!.Value)),
+                new Proof(
+                    report.Session.Boot,
+                    ProofKind.EmptyBoot,
+                    "its own report that it runs no guests",
+                    node.DenialIndex!.Value)),
             // It is not admitted, but the log takes note of what lives there.
             NodeCondition.Lost when node.Fence is { Open: true } => report.AsOf >= node.DenialIndex ? new AdmitBoot(report) : null,
             // What a boot said before it was proven dead must not bring it back.

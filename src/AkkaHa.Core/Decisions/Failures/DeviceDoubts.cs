@@ -22,7 +22,8 @@ public static class DeviceDoubts
 
     /// <summary>Why a device is not used.</summary>
     public static string Refusal(NodeName node, string device) =>
-        $"fence device '{device}' has read {node} as off while it was alive, and is not used before it is mended: akkaha fence test {node}";
+        $"fence device '{device}' reported {node} as off while it was running, and is no longer used. "
+        + $"Fix it, then run: akkaha fence test {node}";
 
     /// <summary>Why a device is not used; null where it is believed.</summary>
     public static string? Refusal(ImmutableSortedSet<(NodeName Node, string Device)> doubted, NodeName node, string device) =>
@@ -45,8 +46,9 @@ public static class DeviceDoubts
     /// <summary>The same for status, with what to do.</summary>
     public static IEnumerable<string> Problems(ClusterState state) =>
         from doubt in Of(state)
-        select $"{Lead}'{doubt.Device}' has read {doubt.Node} as off while it was alive, so it looks at another machine, or at one of two power supplies. It is not used for {doubt.Node}. Find out what it "
-            + $"really switches (cables, addresses, plugs) and mend that, then say so: akkaha fence test {doubt.Node}";
+        select $"{Lead}'{doubt.Device}' reported {doubt.Node} as off while it was running, "
+            + $"so it controls another machine or only one of two power supplies. It is not used for {doubt.Node}. "
+            + $"Check and fix its cables, addresses and plugs, then run: akkaha fence test {doubt.Node}";
 
     /// <summary>The devices that are believed again. Who has mended one says so by a test of its node alone; the daily test of all of them ends no doubt.</summary>
     /// <param name="doubted">Those that are not believed.</param>
@@ -56,13 +58,18 @@ public static class DeviceDoubts
     public static IEnumerable<JudgeDevice> Ended(ImmutableSortedSet<(NodeName Node, string Device)> doubted, IEnumerable<DeviceReading> readings, ImmutableSortedSet<NodeName> alive, bool isNodeNamed) =>
         from reading in readings
         where isNodeNamed && reading.IsConfirmed(alive) && doubted.Contains((reading.Use.Node, reading.Use.Device))
-        select new JudgeDevice(reading.Use.Node, reading.Use.Device, IsBelieved: true, $"it was tested, and reads {reading.Use.Node} as on");
+        select new JudgeDevice(
+            reading.Use.Node,
+            reading.Use.Device,
+            IsBelieved: true,
+            $"it passed a test and reports {reading.Use.Node} as on");
 
     /// <summary>The devices behind a proof that has turned out to be false.</summary>
     internal static IEnumerable<LogCommand> Behind(NodeRecord node) =>
         node.Proof is { Kind: ProofKind.Device } proof
             ? from device in proof.Devices
               where !node.DoubtedDevices.Contains(device)
-              select new JudgeDevice(node.Name, device, IsBelieved: false, $"{node.Name} was proven off by {proof.By}, and is alive")
+              select new JudgeDevice(
+                  node.Name, device, IsBelieved: false, $"{node.Name} was proven off by {proof.By} but is running")
             : [];
 }

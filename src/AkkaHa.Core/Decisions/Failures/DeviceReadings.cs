@@ -26,7 +26,9 @@ public readonly record struct DeviceReading(DeviceUse Use, bool ProvesOff, bool 
     /// <param name="doubted">The devices that are not believed.</param>
     /// <param name="isMended">Whether a person has had it tested: who has mended one says so by this.</param>
     public string? Objection(string kind, ImmutableSortedSet<NodeName> alive, ImmutableSortedSet<(NodeName Node, string Device)> doubted, bool isMended) =>
-        IsContradicted(alive) ? $"{Use.Node} answers, and {kind} device '{Use.Device}' reads it off: it looks at another machine, and proves nothing of this one."
+        IsContradicted(alive)
+            ? $"{Use.Node} responds, but {kind} device '{Use.Device}' reports it as off: "
+                + "the device controls another machine and cannot prove this node off."
         : !isMended && doubted.Contains((Use.Node, Use.Device)) ? DeviceDoubts.Refusal(Use.Node, Use.Device) + "."
         : null;
 
@@ -65,6 +67,11 @@ public sealed record DeviceReadings(ImmutableSortedSet<DeviceUse> Contradicted)
         var contradicted = readings.Where(r => r.IsContradicted(alive)).Select(r => r.Use).ToImmutableSortedSet();
         return (
             new DeviceReadings(Contradicted.Except(readings.Select(r => r.Use)).Union(contradicted)),
-            [.. contradicted.Intersect(Contradicted).Select(use => new JudgeDevice(use.Node, use.Device, IsBelieved: false, $"it reads {use.Node} as off, and {use.Node} answers"))]);
+            [
+                .. contradicted.Intersect(Contradicted).Select(use => new JudgeDevice(
+                    use.Node,
+                    use.Device,
+                    IsBelieved: false,
+                    $"it reports {use.Node} as off, but {use.Node} responds"))]);
     }
 }

@@ -22,12 +22,22 @@ public static class FalseProofs
         {
             // Boots end when the next one begins: this is a machine that was set back to an earlier state, or a copy of it.
             return node.EarlierBoots.Contains(boot.Id) && report.AsOf >= node.AdmittedIndex
-                ? Tell(state, boot, $"{boot} was taken for dead since {node.Name} had started again as {node.Admitted}", report, "a copy of the machine runs, or it was set back to a snapshot")
+                ? Tell(
+                    state,
+                    boot,
+                    $"{boot} was taken for dead since {node.Name} had started again as {node.Admitted}",
+                    report,
+                    "a clone of the machine is running, or it was reverted to a snapshot")
                 : null;
         }
 
         return node is { Condition: NodeCondition.Offline, Proof: { } proof } && proof.Boot == boot && node.IsProvenBefore(report) && IsContradicted(proof, report)
-            ? Tell(state, boot, FormattableString.Invariant($"{boot} was proven off by {proof.By} (entry {node.ProvenIndex})"), report, $"'akkaha fence test {node.Name}' tells what its devices read")
+            ? Tell(
+                state,
+                boot,
+                FormattableString.Invariant($"{boot} was proven off by {proof.By} (entry {node.ProvenIndex})"),
+                report,
+                $"run 'akkaha fence test {node.Name}' to check its devices")
             : null;
     }
 
@@ -35,8 +45,9 @@ public static class FalseProofs
     public static IEnumerable<string> Problems(ClusterState state) =>
         from node in state.Nodes.Values
         where node is { Condition: NodeCondition.Online, Proof: { Kind: ProofKind.Device or ProofKind.Operator } } && node.Proof.Boot == node.Admitted
-        select $"{Alarm}{node.Admitted} was proven off by {node.Proof!.By}, and runs. Disks of what ran there may have had two writers: check them, find out what "
-            + $"{node.Proof.By} really switches ('akkaha fence test {node.Name}'), and restart {node.Name} when that is mended.";
+        select $"{Alarm}{node.Admitted} was proven off by {node.Proof!.By} but is running. "
+            + $"Its guests' disks may have had two writers: check them. Find out what {node.Proof.By} really controls "
+            + $"('akkaha fence test {node.Name}'), fix it, and restart {node.Name}.";
 
     // After its bound a boot may live, without its guests; and one that said itself that it runs nothing may run something later.
     private static bool IsContradicted(Proof proof, NodeReport report) => proof.Kind switch
@@ -54,7 +65,10 @@ public static class FalseProofs
         if (state.Incidents.Any(i => i.Text.StartsWith(lead, StringComparison.Ordinal)))
             return null;
         var guests = report.Guests.Values.Where(g => !g.IsReleased).Select(g => g.Id).ToList();
-        return new RecordIncident(boot.Node.Value, $"{lead} What ran there may have been started elsewhere since, so its disks may have had two writers"
-            + $"{(guests.Count > 0 ? $"; it still runs {string.Join(", ", guests)}" : "")}. Stop those guests, check their disks, and find out why the proof was false: {hint}.");
+        return new RecordIncident(
+            boot.Node.Value,
+            $"{lead} Its guests may have been started elsewhere, so their disks may have had two "
+            + $"writers{(guests.Count > 0 ? $"; it still runs {string.Join(", ", guests)}" : "")}. "
+            + $"Stop those guests, check their disks, and find out why the proof was false: {hint}.");
     }
 }

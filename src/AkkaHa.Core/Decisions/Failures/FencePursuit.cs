@@ -86,7 +86,8 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
     private ImmutableSortedSet<int> StillOn { get; init; } = [];
 
     /// <summary>What an operator can do about a lost node that nothing proves off.</summary>
-    public static string WayOut(NodeName node) => $"make sure that {node} has no power, then say so: akkaha fence confirm {node} --i-know-it-is-off";
+    public static string WayOut(NodeName node) =>
+        $"make sure that {node} is powered off, then run: akkaha fence confirm {node} --i-know-it-is-off";
 
     /// <summary>The CRM has authority: what is due may begin.</summary>
     /// <param name="sight">What is known.</param>
@@ -105,7 +106,10 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
             return next.Pause(sight, []);
         return sight.Refusals[level] is { } refusal
             ? next.Fail(level, refusal, sight)
-            : (next with { IsBusy = true }, [new FenceStep.Tell(FormattableString.Invariant($"level {level + 1}: {Names(level)} switches {Target} off{Before}")), new FenceStep.Switch(level)]);
+            : (next with { IsBusy = true }, [
+                new FenceStep.Tell(FormattableString.Invariant(
+                    $"level {level + 1}: {Names(level)} is powering {Target} off{Before}")),
+                new FenceStep.Switch(level)]);
     }
 
     /// <summary>All devices of a level have ended.</summary>
@@ -197,7 +201,7 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
     /// <param name="until">Until when the CRM has authority: no order is given again later.</param>
     public (FencePursuit Next, ImmutableList<FenceStep> Steps) Relayed(int level, bool isReading, long permit, ImmutableList<DeviceWord> words, FenceSight sight, TimeSpan until) =>
         permit != 0 && sight.Now <= until ? (this, [new FenceStep.Permit(level, permit)])
-        : words.IsEmpty ? Fail(level, "this CRM has no majority now", sight)
+        : words.IsEmpty ? Fail(level, "this CRM has no quorum", sight)
         // Those of other levels speak against the proof where they still read power, and never for it.
         : isReading ? WasRead(level, [.. words.Where((word, i) => i < Levels[level].Count || word.IsOn)], [], sight)
         : Switched(level, words, sight);
@@ -234,7 +238,7 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
             if (sight.Now < settledAt)
             {
                 var waiting = this with { DisputedSince = since, IsBusy = false, NotBefore = settledAt };
-                return (waiting, [new FenceStep.Tell($"{reset.Detail} The BMC is asked again in a few seconds")]);
+                return (waiting, [new FenceStep.Tell($"{reset.Detail} Querying the BMC again in a few seconds")]);
             }
 
             words = words.Remove(reset);
@@ -247,11 +251,12 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
         {
             // Whoever was switched off in place of the node is on again; it is not to be switched off over and over.
             var isWrong = Doubtful.Contains(level) && on.IsOn;
-            return (this with { Banned = isWrong ? Banned.Add(level) : Banned }).Fail(level, $"read again, {on.Detail}", sight);
+            return (this with { Banned = isWrong ? Banned.Add(level) : Banned }).Fail(
+                level, $"on a second check, {on.Detail}", sight);
         }
 
         if (sight.Now - HostAnsweredAt < HostAnswers.RunDown)
-            return Fail(level, $"the host of {Target} has answered a moment ago", sight);
+            return Fail(level, $"the host of {Target} responded a moment ago", sight);
         if (!Levels[level].Exists(Outlets.Contains))
             return CallOthers(level, readOff, sight);
 
@@ -259,7 +264,8 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
         var deadAt = next.OutletsRead.RunDownAt(level);
         return sight.Now >= deadAt
             ? next.CallOthers(level, readOff, sight)
-            : (next with { IsBusy = false, NotBefore = deadAt }, [new FenceStep.Tell($"{Names(level)} reads {Target} off; its machine may run on for a moment, so it is read again")]);
+            : (next with { IsBusy = false, NotBefore = deadAt }, [new FenceStep.Tell(
+                $"{Names(level)} reports {Target} as off; checking again because the host may keep running briefly")]);
     }
 
     private (FencePursuit Next, ImmutableList<FenceStep> Steps) CallOthers(int level, ImmutableSortedSet<NodeName> readOff, FenceSight sight)
@@ -298,7 +304,11 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
         if (IsProven || round != Round || round == 0)
             return (this, []);
         if (IsTargetHeard && sight.IsTargetHeard)
-            return Suspect(Judged, $"{Names(Judged)} reads {Target} off, and {Target} answers: it looks at another machine, or at one of two power supplies. Its guests wait until {Target} is really off", sight);
+            return Suspect(
+                Judged,
+                $"{Names(Judged)} reports {Target} as off, but {Target} responds: the device controls another machine "
+                + $"or only one of two power supplies. Guests wait until {Target} is really off",
+                sight);
         var next = this with { Silent = Awaited, Awaited = [] };
         return next.Silent.IsSubsetOf(ReadOff) ? next.Prove(Judged) : (next, [new FenceStep.Identify(Judged)]);
     }
@@ -314,8 +324,10 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
         var silent = string.Join(", ", Silent);
         return Suspect(
             level,
-            $"{Names(level)} reads {Target} off, but {silent} {(Silent.Overlaps(Absent(level, sight)) ? "does not answer either" : "fell silent in that moment")}: if cables or addresses are crossed, that is the node that is off, and {Target} runs on. "
-                + $"Its guests wait until {silent} answers or is off by its own devices",
+            $"{Names(level)} reports {Target} as off, but {silent} "
+            + $"{(Silent.Overlaps(Absent(level, sight)) ? "is also unreachable" : "just became unreachable")}. "
+            + $"If cables or addresses are crossed, that node is off and {Target} is still running. "
+            + $"Guests wait until {silent} responds or its own devices report it as off",
             sight);
     }
 
@@ -325,9 +337,14 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
         var since = ContradictedSince.GetValueOrDefault(level, sight.Now);
         var isWrong = sight.Now - since >= HostAnswers.RunDown;
         var known = this with { ContradictedSince = ContradictedSince.SetItem(level, since), HostAnsweredAt = sight.Now, Banned = isWrong ? Banned.Add(level) : Banned };
-        var (next, steps) = known.Fail(level, $"{Names(level)} reads off, but a host answers at the address of {Target}", sight);
+        var (next, steps) = known.Fail(
+            level, $"{Names(level)} reports power off, but a host responds at the address of {Target}", sight);
         return (next, !isWrong ? steps : steps.AddRange(Levels[level].Select(
-            device => new FenceStep.Distrust(new JudgeDevice(Target, Proof.DeviceOf(device), IsBelieved: false, $"it reads {Target} as off, and the host of {Target} answers")))));
+            device => new FenceStep.Distrust(new JudgeDevice(
+                Target,
+                Proof.DeviceOf(device),
+                IsBelieved: false,
+                $"it reports {Target} as off, but the host of {Target} responds")))));
     }
 
     /// <summary>A level that reads off is not believed yet: it is read again, and switches nothing any more.</summary>
@@ -345,10 +362,12 @@ public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<
     {
         var standing = Levels.IsEmpty
             ? $"{Target} has no fence device configured on {Self}"
-            : FormattableString.Invariant($"every level failed; tried again in {PauseNow.TotalSeconds:0.#} s");
+            : FormattableString.Invariant($"every level failed; retrying in {PauseNow.TotalSeconds:0.#} s");
         var steps = before.Add(new FenceStep.Tell($"{standing}{Before}; {WayOut(Target)}"));
         if (!IsExhausted)
-            steps = steps.Add(new FenceStep.Record($"{Target} could not be fenced, and what it ran waits: {standing}{Before}; {WayOut(Target)}", IsExhausted: true));
+            steps = steps.Add(new FenceStep.Record(
+                $"{Target} could not be fenced, and its guests are waiting: {standing}{Before}; {WayOut(Target)}",
+                IsExhausted: true));
         return (this with { IsExhausted = true, Level = 0, NotBefore = sight.Now + PauseNow, PauseNow = TimeSpan.FromTicks(Math.Min(PauseNow.Ticks * 2, RetryMax.Ticks)) }, steps);
     }
 

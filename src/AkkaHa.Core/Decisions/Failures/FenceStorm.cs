@@ -1,3 +1,4 @@
+using System.Globalization;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Failures;
@@ -32,6 +33,9 @@ public static class FenceStorm
     /// <summary>The same for status; empty where nothing is held back.</summary>
     public static string Describe(ClusterState state, NodeRecord node, DateTimeOffset now, int limit) =>
         node is { Condition: NodeCondition.Lost, Fence: null } && HoldsBack(state, node, now, limit)
-            ? FormattableString.Invariant($"held back: {Size(state, now)} nodes were lost at once, more than akkaha.fencing.storm-limit = {limit}; 'akkaha fence approve {node.Name}' has it fenced")
+            ? string.Create(
+                CultureInfo.InvariantCulture,
+                $"held back: {Size(state, now)} nodes were lost at once, more than akkaha.fencing.storm-limit = "
+                + $"{limit}; run 'akkaha fence approve {node.Name}' to fence it")
             : "";
 }

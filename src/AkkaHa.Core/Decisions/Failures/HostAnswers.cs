@@ -24,12 +24,16 @@ public static class HostAnswers
     public static readonly TimeSpan BmcSettling = TimeSpan.FromSeconds(8);
 
     /// <summary>What a probe says, as the word of a device that reads the machine itself.</summary>
-    public static DeviceWord Word(NodeName node, bool answers) => new(IsOff: false, IsOn: answers, answers ? $"{node}: a host answers at its address, so it is on." : "");
+    public static DeviceWord Word(NodeName node, bool answers) =>
+        new(IsOff: false, IsOn: answers, answers ? $"{node}: a host responds at its address, so it is on." : "");
 
     /// <summary>
     /// A connection was refused, but a BMC that names the node's UUID reads off. The BMC wins once that has lasted for
     /// <see cref="BmcSettling"/>: the reset then comes from a firewall.
     /// </summary>
     public static DeviceWord DisputedReset(NodeName node) =>
-        new(IsOff: false, IsOn: true, $"{node}: its BMC reads off, but something refuses connections at its address.");
+        new(
+            IsOff: false,
+            IsOn: true,
+            $"{node}: its BMC reports power off, but something refuses connections at its address.");
 }

@@ -42,7 +42,7 @@ public static class LostNodes
             && state.Nodes.GetValueOrDefault(boot.Node) is { IsOnline: true } node && node.Admitted == boot
             && (seen.HasNeverSeen(boot.Node)
                 || (node.Freeze is not null && seen.Absences.GetValueOrDefault(boot.Node) is { Downed: true }))
-            ? Loss(node, $"{node.Name} has not joined, and an operator says that it is off", seen, settings)
+            ? Loss(node, $"{node.Name} has not joined, and an operator confirmed that it is off", seen, settings)
             : null;
 
     /// <summary>Whether time proves a node dead once it is denied: its watchdog is armed, and its guests go by the lease.</summary>
@@ -53,9 +53,11 @@ public static class LostNodes
     /// <param name="isMember">Whether it is a member all the same.</param>
     public static string WaitsFor(NodeRecord node, bool isMember) =>
         node.Fence is not null ? "under way"
-        : node.OutlivesProof && isMember ? "not fenced while it is heard"
+        : node.OutlivesProof && isMember ? "not fenced while it is reachable"
         : EndsByTime(node) ? "waits for its self-fence bound"
-        : node.Terms.IsArmed ? $"{node.Name} has no fence device, and its watchdog proves nothing, since guests may live there without a lease: {FencePursuit.WayOut(node.Name)}"
+        : node.Terms.IsArmed
+            ? $"{node.Name} has no fence device, and its watchdog is no proof because guests may run there without a "
+                + $"lease: {FencePursuit.WayOut(node.Name)}"
         : $"{node.Name} has neither a fence device nor an armed watchdog: {FencePursuit.WayOut(node.Name)}";
 
     private static bool CanFence(ClusterState state, NodeRecord node, ManagerSettings settings) =>
@@ -86,10 +88,10 @@ public static class LostNodes
         if (seen.Members.Contains(node.Name))
             return seen.IsSilent(node.Name, settings.SilenceLimit) ? FormattableString.Invariant($"{node.Name} is a member, but its LRM has reported nothing for {settings.SilenceLimit.TotalSeconds:0.#} s") : null;
         if (seen.WithoutPower.Contains(node.Name))
-            return $"{node.Name} is no member, and its fence devices read off";
+            return $"{node.Name} is not a member, and its fence devices report it as off";
         // An operator keeps it off, so no grace would bring it back. That it is off is still to be proven. One that has been a member under this CRM is like any other.
         if (state.LeftOut.Contains(node.Name) && !(seen.Absences.GetValueOrDefault(node.Name)?.Since > seen.LeadingSince))
-            return $"{node.Name} was named as dead by 'akkaha quorum expected'";
+            return $"{node.Name} was declared dead by 'akkaha quorum expected'";
         if (NodeGrace.Protects(state, node, seen, settings))
             return null;
         // A daemon that is being restarted said so before it went: its silence tells nothing, and its lease is as long as it may take.
@@ -104,11 +106,13 @@ public static class LostNodes
                 return $"{node.Name} was downed by the split-brain resolver";
             // While nobody led, nobody could let it in again.
             var since = absence.Since > seen.LeadingSince ? absence.Since : seen.LeadingSince;
-            return seen.Now - since >= grace ? $"{node.Name} left the membership and did not come back" : null;
+            return seen.Now - since >= grace ? $"{node.Name} left the cluster and did not rejoin" : null;
         }
 
         // It may still be in the cluster of before, and leave that only when it has had no majority for a while.
-        return seen.Now - seen.LeadingSince >= grace + settings.QuorumTimeout ? $"{node.Name} was no member when this CRM began to lead" : null;
+        return seen.Now - seen.LeadingSince >= grace + settings.QuorumTimeout
+            ? $"{node.Name} was not a member when this CRM took over"
+            : null;
     }
 
     // It may have come back since the backup and run guests. Then it needs as long to join as one that the log takes for online.

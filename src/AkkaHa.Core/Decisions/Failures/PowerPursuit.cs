@@ -83,8 +83,17 @@ public sealed record PowerPursuit
     {
         var round = Round + 1;
         return !Done.IsEmpty ? this with { Result = string.Join(" ", Done) }
-            : _turns.IsEmpty ? this with { Result = $"{_task.Node} was not switched {Word}: it has no fence device on {_self}; switch it by hand." }
-            : round == Rounds ? this with { Result = $"{_task.Node} could not be switched {Word}; switch it by hand. {string.Join(" ", Failed)}" }
+            : _turns.IsEmpty
+                ? this with
+                {
+                    Result = $"{_task.Node} was not powered {Word}: it has no fence device on {_self}. "
+                        + "Do it manually.",
+                }
+            : round == Rounds
+                ? this with
+                {
+                    Result = $"{_task.Node} could not be powered {Word}. Do it manually. {string.Join(" ", Failed)}",
+                }
             : this with { Round = round, Turn = 0, Failed = [], NotBefore = now + (_pause * round) };
     }
 }

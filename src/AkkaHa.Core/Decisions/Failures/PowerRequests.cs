@@ -21,12 +21,16 @@ public static class PowerRequests
             return refusal;
         if (settings.Fenceable?.Contains(command.Node) == false)
         {
-            return $"{command.Node}: it has no fence device (akkaha.fencing.nodes.{command.Node}); switch it by hand"
-                + (command.On ? "." : $", and if it is lost then, say so with 'akkaha fence confirm {command.Node} --i-know-it-is-off'.");
+            return $"{command.Node}: it has no fence device (akkaha.fencing.nodes.{command.Node}); "
+                + "switch its power manually"
+                + (command.On
+                    ? "."
+                    : $". If it then shows as lost, run 'akkaha fence confirm {command.Node} --i-know-it-is-off'.");
         }
 
         return !command.On && projected.Nodes[command.Node].Condition == NodeCondition.Online && !RemainingVotes.AreMajority(projected, seen, command.Node)
-            ? $"{command.Node}: without it the cluster would have no majority of the votes, and nothing could be started elsewhere. Bring another node back first."
+            ? $"{command.Node}: without this node the cluster would lose quorum and could not recover guests. "
+                + "Bring another node back first."
             : null;
     }
 
@@ -36,7 +40,10 @@ public static class PowerRequests
         foreach (var ended in seen.Switched)
             yield return new EndPower(ended.Task.Node, ended.Task.Request.Index, ended.Result);
         foreach (var node in state.Nodes.Values.Where(node => IsOutdated(state, node)))
-            yield return new EndPower(node.Name, node.Power!.Index, $"{node.Name} is not switched on: 'akkaha quorum expected' has named it as dead since the order was given");
+            yield return new EndPower(
+                node.Name,
+                node.Power!.Index,
+                $"{node.Name} was not powered on: 'akkaha quorum expected' declared it dead after the request");
         foreach (var notice in EvidenceNotes.PowerReturns(state, seen))
             yield return notice;
         // Voters that were left out do not know of it, and would form the old majority: only a person knows when they can reach this cluster.

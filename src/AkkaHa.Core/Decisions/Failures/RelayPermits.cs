@@ -23,7 +23,7 @@ public sealed record RelayPermits
     /// <param name="wanted">The devices that the order names.</param>
     /// <param name="proving">Its devices that prove the target off.</param>
     public static string? Refusal(NodeName self, NodeName target, bool isReading, bool hasMajority, IEnumerable<string> wanted, IReadOnlyCollection<string> proving) =>
-        !isReading && !hasMajority ? $"{self} itself has not heard a majority of the votes lately"
+        !isReading && !hasMajority ? $"{self} has not had quorum recently"
         : wanted.FirstOrDefault(name => !proving.Contains(name)) is { } missing ? $"{self} has no device '{missing}' that proves {target} off"
         : null;
 

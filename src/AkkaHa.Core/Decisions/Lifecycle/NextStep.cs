@@ -51,11 +51,15 @@ internal static class NextStep
             ActualState.Stopping when answered && guest!.State == GuestState.Running => new OrderStop(resource.Id) { IsAgain = true },
             ActualState.Stopping or ActualState.Relocating when answered && guest!.State == GuestState.StopFailed && StopFailures.IsPursued(resource, owner!) => null,
             ActualState.Stopping or ActualState.Relocating when answered && guest!.State == GuestState.StopFailed =>
-                new ParkResource(resource.Id, $"{resource.Id} could not be stopped on {owner!.Name}: {guest.Reason?.TrimEnd('.') ?? "no reason given"}. "
-                    + "Stop it there by hand, then clear the error."),
+                new ParkResource(
+                    resource.Id,
+                    $"{resource.Id} could not be stopped on {owner!.Name}: "
+                    + $"{guest.Reason?.TrimEnd('.') ?? "no reason given"}. Stop it manually, then clear the error."),
             ActualState.Starting or ActualState.Started when answered && guest!.State == GuestState.StopFailed =>
-                new ParkResource(resource.Id, $"what was started of {resource.Id} on {owner!.Name} neither runs nor ends: {guest.Reason?.TrimEnd('.') ?? "no reason given"}. "
-                    + "End it there by hand, then clear the error."),
+                new ParkResource(
+                    resource.Id,
+                    $"{resource.Id} failed to start on {owner!.Name} and could not be killed: "
+                    + $"{guest.Reason?.TrimEnd('.') ?? "no reason given"}. Kill it manually, then clear the error."),
             ActualState.Starting or ActualState.Started when answered && Copies.WaitsInVain(resource, sight!.Report!) => new OrderStop(resource.Id),
             // A start may wait long for its hypervisor, and a person who waits for it starts the guest elsewhere.
             ActualState.Starting when owner is not null && RunsByHand(resource, nodes) => new OrderStop(resource.Id),

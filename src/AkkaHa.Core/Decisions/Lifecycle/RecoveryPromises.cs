@@ -15,7 +15,8 @@ public static class RecoveryPromises
 
     /// <summary>What is wrong with a resource's last recovery; null where it kept the promise.</summary>
     public static string? OfLast(ResourceRecord resource) => resource.LastAway is { } away && away > resource.Definition.Rto
-        ? $"{resource.Id} was away for {Time(away)} when it was recovered last, and is promised {Time(resource.Definition.Rto.Value)}"
+        ? $"{resource.Id} was down for {Time(away)} in its last recovery; "
+            + $"its RTO is {Time(resource.Definition.Rto.Value)}"
         : null;
 
     /// <summary>Whether a report ends a recovery that waits for the guest's health check.</summary>
@@ -28,11 +29,13 @@ public static class RecoveryPromises
         var since = resource.UnhealthySince ?? (runs ? null : resource.AwaySince);
         if (clock - since is { } away && away > resource.Definition.Rto)
         {
-            return $"{resource.Id} has been away for {Time(away)}, and is promised {Time(resource.Definition.Rto.Value)}"
+            return $"{resource.Id} has been down for {Time(away)}; its RTO is {Time(resource.Definition.Rto.Value)}"
                 + (runs ? "; it runs, but its health check has not passed yet" : "");
         }
 
-        return OfLast(resource) is { } last ? $"{last}; 'akkaha clear {resource.Id}' ends this note" : null;
+        return OfLast(resource) is { } last
+            ? $"{last}; run 'akkaha clear {resource.Id}' to dismiss this warning"
+            : null;
     }
 
     private static string Time(TimeSpan time) => time < TimeSpan.FromMinutes(2)

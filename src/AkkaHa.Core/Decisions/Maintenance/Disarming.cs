@@ -55,15 +55,17 @@ public static class Disarming
             var free = online.Where(n => seen?.ReportOf(n)?.LeaseFreeSince >= state.DisarmedSince).ToList();
             var unheard = online.Except(free).Where(n => seen?.ReportOf(n) is null).ToList();
             var bound = online.Except(free).Except(unheard).ToList();
-            yield return $"{Disarmed}: HA does nothing, and guests on {Names(free)} live without leases"
-                + (bound.Count == 0 ? "" : $"; not yet told: {Names(bound)}, whose guests still end with their leases")
-                + (unheard.Count == 0 ? "" : $"; not heard: {Names(unheard)}, whose guests may live on, or end with their leases");
+            yield return $"{Disarmed}: HA takes no action, and guests on {Names(free)} run without leases"
+                + (bound.Count == 0 ? "" : $"; not yet disarmed: {Names(bound)}, whose guests still depend on leases")
+                + (unheard.Count == 0 ? "" : $"; unreachable: {Names(unheard)}, whose guests may depend on leases");
             foreach (var node in bound.Where(n => seen!.ReportOf(n)!.ArmedAt > state.DisarmedSince))
-                yield return $"{node.Name} does not follow the disarming: it was armed by a later entry than this log has, as after a restore. Restart its daemon, which keeps its guests: systemctl restart akkaha";
+                yield return $"{node.Name} is still armed by an entry newer than this state log (for example, "
+                    + "after a restore). Restart its daemon; its guests keep running: systemctl restart akkaha";
         }
 
         foreach (var node in state.Nodes.Values.Where(n => state.IsArmed && n is { LeaseFreeSince: not null, OutlivesProof: false, Condition: not NodeCondition.Offline }))
-            yield return $"{node.Name} may run guests without a lease: until it answers that it is armed, only a fence device or an operator can prove it off";
+            yield return $"{node.Name} may run guests without a lease: until it confirms that it is armed, "
+                + "only a fence device or an operator can prove it off";
     }
 
     private static bool HasArmed(NodeRecord node, NodeReport report) => report.LeaseFreeSince is null && report.ArmedAt > node.LeaseFreeSince;

@@ -70,7 +70,18 @@ internal static class Evacuation
         moving[node.Name] = moving.GetValueOrDefault(node.Name) + 1;
         round.Reserve(resource, target.Name);
         var kind = node.Leaving is not null && resource.FailedMoves >= MigrationTries ? MoveKind.Relocate : MoveKind.Migrate;
-        return new MoveResource(resource.Id, target.Name, kind, node.Maintenance ? $"{node.Name} is in maintenance" : node.Condemned is { } condemned ? $"{node.Name} is about to be fenced, since {condemned.Id} cannot be stopped there" : node.Leaving is not null ? $"{node.Name} goes away" : $"a drill is done with {node.Name}") { IsEvacuation = true };
+        return new MoveResource(
+            resource.Id,
+            target.Name,
+            kind,
+            node.Maintenance ? $"{node.Name} is in maintenance"
+            : node.Condemned is { } condemned
+                ? $"{node.Name} is about to be fenced, since {condemned.Id} cannot be stopped there"
+            : node.Leaving is not null ? $"{node.Name} is shutting down or rebooting"
+            : $"a drill is running on {node.Name}")
+        {
+            IsEvacuation = true,
+        };
     }
 
     private static LogCommand? Back(

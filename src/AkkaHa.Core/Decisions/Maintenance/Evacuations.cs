@@ -20,7 +20,9 @@ public static class Evacuations
         var what = node.Condemned is { } condemned ? $"about to be fenced, since {condemned.Id} cannot be stopped there ({condemned.Reason})"
             : node.Leaving is { } leaving ? $"about to {leaving.Kind.Word()} (policy {leaving.Policy.Word()})"
             : node.Maintenance ? "in maintenance"
-            : node.IsQuarantined ? $"quarantined after {node.Losses.Count} failures; 'akkaha node release {node.Name}' ends it"
+            : node.IsQuarantined
+                ? $"quarantined after {node.Losses.Count} failures; "
+                    + $"run 'akkaha node release {node.Name}' to release it"
             : null;
         if (what is null || !node.IsOnline || node is { Leaving: null, Maintenance: false, Condemned: null })
             return what;

@@ -79,5 +79,5 @@ internal static class Failback
         resource.Id, target, MoveKind.Migrate,
         state.GroupOf(resource.Definition) is { } group
             ? $"group {group.Name} prefers {target} to {resource.Owner!.Value.Node}"
-            : $"what it belongs with goes back to {target}");
+            : $"it is kept together with guests that fail back to {target}");
 }

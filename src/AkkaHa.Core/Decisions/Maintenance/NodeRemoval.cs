@@ -27,7 +27,7 @@ internal sealed record NodeRemoval(string? WaitsFor = null, LogCommand? Command 
         if (state.Nodes.GetValueOrDefault(name) is not { IsOnline: true } node)
             return new($"removing {name}", remove);
         if (!node.Maintenance)
-            return new($"emptying {name}", new SetMaintenance(name, Enable: true));
+            return new($"evacuating {name}", new SetMaintenance(name, Enable: true));
         if (seen.ReportOf(node) is not { } report || !seen.Reached.Contains(name))
             return new($"waiting for a report from {name}");
         var left =

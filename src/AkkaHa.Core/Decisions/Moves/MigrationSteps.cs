@@ -58,27 +58,27 @@ internal sealed class MigrationSteps
             return refused;
         // A source that stands still may have sent all. It is not told to go on: its memory may be older than the disks by now.
         if (RunsOnTarget && _source.Guest is not { IsStill: true })
-            return (LogCommand?)CopyOnTarget() ?? Abort($"it runs on {_target.Session.Node} already");
+            return (LogCommand?)CopyOnTarget() ?? Abort($"it is already running on {_target.Session.Node}");
         // Once the destination waits, libvirt may end the source at any moment. Giving up then would end a guest that is only to be left alone.
         if (_resource.Requested == RequestedState.Stopped || (_resource.Requested != RequestedState.Started && _target.Answer is not { State: GuestState.Incoming }))
-            return Abort($"it is requested {_resource.Requested.Word()}");
+            return Abort($"its requested state is {_resource.Requested.Word()}");
         // Armed, HA gives the node up, and the migration with it.
         if (!_state.IsArmed && !_seen.Members.Contains(_target.Session.Node))
-            return Abort($"{_target.Session.Node} is not heard any more");
+            return Abort($"{_target.Session.Node} is unreachable");
         if (_source.Guest is { IsReleased: true } ended)
-            return Abort($"it ended on {_source.Session.Node}: {ended.Reason ?? "no reason given"}");
+            return Abort($"it exited on {_source.Session.Node}: {ended.Reason ?? "no reason given"}");
         if (_source.Answer is { State: GuestState.Running or GuestState.StopFailed } stays)
-            return Abort(stays.Reason ?? $"{_source.Session.Node} does not send it", stays.Token);
+            return Abort(stays.Reason ?? $"{_source.Session.Node} failed to send it", stays.Token);
         // The destination would let it run beside that copy, also where it is paused now. The auditor looks at it once the migration is over.
         if (CopyElsewhere(_state, _resource, _seen) is { } third)
             return Abort($"it also runs on {third}");
         if (_target.Answer is { State: GuestState.Running } && CopyOnTarget() is { } incident)
             return incident;
         if (_target.Answer is { State: not (GuestState.Incoming or GuestState.Starting) } closed)
-            return Abort(closed.Reason ?? $"{_target.Session.Node} does not receive it");
+            return Abort(closed.Reason ?? $"{_target.Session.Node} failed to receive it");
         // Not at the switch-over: libvirt has ended the source by then.
         if (_source.Guest is not { State: GuestState.AtSwitchOver } && StorageLostOnTarget() is { } storage)
-            return Abort($"{_target.Session.Node} does not reach its storage {storage}");
+            return Abort($"{_target.Session.Node} cannot access storage {storage}");
         // The hand-over kills the source. Waiting lets the source go on if the destination is lost.
         if (_seen.Unreachable.Contains(_target.Session.Node))
             return null;
@@ -87,15 +87,17 @@ internal sealed class MigrationSteps
 
     private LogCommand? HandingOver() =>
         Gone(_source) is { } gone ? gone
-        : _source.Answer is { State: GuestState.Running } stays ? (LogCommand?)(RunsOnTarget ? CopyOnTarget() : null) ?? Abort(stays.Reason ?? $"{_source.Session.Node} runs it on", stays.Token)
+        : _source.Answer is { State: GuestState.Running } stays
+            ? (LogCommand?)(RunsOnTarget ? CopyOnTarget() : null)
+                ?? Abort(stays.Reason ?? $"it is still running on {_source.Session.Node}", stays.Token)
         : Gone(_target);
 
     private LogCommand? Arriving() => Gone(_target) is { } gone ? gone : _target.Answer?.State switch
     {
         GuestState.Running => new ConfirmStart(_resource.Id, _target.Session, _resource.Token),
         GuestState.StopFailed => new ParkResource(_resource.Id,
-            $"{_resource.Id} arrived on {_target.Session.Node} and neither runs nor ends there: {_target.Answer.Reason ?? "no reason given"}. "
-            + "End it there by hand, then clear the error."),
+            $"{_resource.Id} arrived on {_target.Session.Node} but could be neither resumed nor killed: "
+            + $"{_target.Answer.Reason ?? "no reason given"}. Kill it manually, then clear the error."),
         // A destination may wait long for its storage, and a person who sees the guest stand still starts it elsewhere. What has arrived is older than the disks then.
         _ when CopyElsewhere(_state, _resource, _seen) is { } other => (LogCommand?)StartedMeanwhile(other) ?? Abort($"it was started on {other} meanwhile"),
         _ => null,

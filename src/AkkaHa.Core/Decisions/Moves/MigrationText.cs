@@ -7,7 +7,7 @@ internal static class MigrationText
 {
     /// <summary>The progress in its source's report; null if there is none.</summary>
     public static string? Progress(GuestReport? source) => source?.SentPercent is { } percent
-        ? FormattableString.Invariant($"{percent} % of its memory is sent")
+        ? FormattableString.Invariant($"{percent} % of memory transferred")
             + (source.Reason is { } tuning ? $", {tuning}" : "")
         : null;
 }

@@ -17,9 +17,11 @@ public static class MoveChecks
             return refusal;
         if (move is { IsLiveOnly: true, Id.Kind: ResourceKind.Vm } && projected.Resources[move.Id].Owner is { } owner && MoveRefusals.KindOf(projected, move) == MoveKind.Relocate)
         {
-            var reason = new[] { owner.Node, move.Target }.Where(node => !projected.Nodes[node].MigratesLive).Select(node => $"the hypervisor on {node} does not migrate")
-                .FirstOrDefault($"what it writes to a disk with snapshot=on is kept by {owner.Node} alone");
-            return $"{move.Id}: it cannot move while it runs, since {reason}. 'akkaha relocate {move.Id} {move.Target}' stops it and starts it there.";
+            var reason = new[] { owner.Node, move.Target }.Where(node => !projected.Nodes[node].MigratesLive).Select(
+                node => $"the hypervisor on {node} does not support live migration")
+                .FirstOrDefault($"its writes to a disk with snapshot=on exist only on {owner.Node}");
+            return $"{move.Id}: it cannot migrate live because {reason}. "
+                + $"Run 'akkaha relocate {move.Id} {move.Target}' to stop it and start it there.";
         }
 
         if (Infeasible(projected, move, seen, settings) is not { } infeasible)
@@ -30,8 +32,8 @@ public static class MoveChecks
         if (move.IsForced && canForce)
             return null;
         return $"{move.Id}: it cannot run on {move.Target}: {infeasible}." + (move.IsForced
-            ? " --force does not change that: it widens capacity and quarantine alone, and for a live migration only."
-            : canForce ? " --force moves it there all the same." : "");
+            ? " --force overrides only capacity and quarantine, and only for a live migration."
+            : canForce ? " Use --force to move it anyway." : "");
     }
 
     /// <summary>The resource as placement is to see it: that it runs where it is now, or failed somewhere before, says nothing against another node.</summary>

@@ -57,7 +57,7 @@ public sealed record PlacementDecision(ResourceId Resource, Candidate? Chosen, I
             : rank.Priority >= Rank.OutOfGroup ? $"no node of group {group} can run it, and "
             : FormattableString.Invariant($"group {group} gives it priority {rank.Priority}, and ");
         var where = rank.Away == 0 ? "it ran there last"
-            : rank.AtHome > 0 ? "what belongs with it ran there last"
+            : rank.AtHome > 0 ? "the guests it is kept together with ran there last"
             : FormattableString.Invariant($"it has the fewest guests ({rank.Running}) of the best nodes");
         return $"{node}: {preferred}{where}{(rank.Failed > 0 ? ", though a start failed there" : "")}";
     }

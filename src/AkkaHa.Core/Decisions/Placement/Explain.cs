@@ -56,7 +56,8 @@ public static class Explain
     {
         if (resource is { Actual: ActualState.Started, Owner.Node: var here } && !state.FailsBack(resource) && decision.Chosen is { } best
             && decision.Candidates.Find(c => c.Node == here) is { } current && best.Rank.Priority < current.Rank.Priority)
-            yield return $"it stays on {here}, though its group prefers {best.Node}: it goes back by itself only with 'akkaha set {resource.Id} --failback on'";
+            yield return $"it stays on {here} although its group prefers {best.Node}; to enable failback, "
+                + $"run 'akkaha set {resource.Id} --failback on'";
     }
 
     private static IEnumerable<string> Rules(ClusterState state, ResourceRecord resource)

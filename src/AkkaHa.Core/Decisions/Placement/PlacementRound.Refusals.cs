@@ -10,7 +10,7 @@ public sealed partial class PlacementRound
     public string? Refusal(ResourceRecord resource, NodeName node)
     {
         if (!_byName.TryGetValue(node, out var slot))
-            return "it is no node of this cluster, or was never admitted";
+            return "it is not a cluster node, or was never admitted";
         var view = ViewOf(resource);
         var obstacle = Check(resource, slot, view, _state.GroupOf(resource.Definition));
         return obstacle == Obstacle.None ? null : Describe(obstacle, resource, slot, view);
@@ -29,7 +29,9 @@ public sealed partial class PlacementRound
         if (obstacle == Obstacle.Together && TakesUnit(resource, slot, view))
             return null;
         return obstacle == Obstacle.None ? null
-            : obstacle == Obstacle.Together ? $"it does not take all of {resource.Id}, {string.Join(", ", view.Unit.Select(m => m.Id))}, which belong together"
+            : obstacle == Obstacle.Together
+                ? $"it cannot take all of {resource.Id}, {string.Join(", ", view.Unit.Select(m => m.Id))}, "
+                    + "which must run together"
             : Describe(obstacle, resource, slot, view);
     }
 
@@ -37,24 +39,32 @@ public sealed partial class PlacementRound
     {
         Obstacle.Lost => "it is lost and not yet proven dead",
         Obstacle.Offline => "it is offline",
-        Obstacle.NotMember => "it is no member of the cluster",
+        Obstacle.NotMember => "it is not a member of the cluster",
         Obstacle.Unreachable => "it is unreachable",
         Obstacle.Silent => "its LRM has not reported in this session",
         Obstacle.Maintenance => "it is in maintenance",
-        Obstacle.Leaving => "it is about to go away",
+        Obstacle.Leaving => "it is about to shut down or reboot",
         Obstacle.Condemned => $"it is about to be fenced, since {slot.Node.Condemned!.Id} cannot be stopped there",
-        Obstacle.Drill => "a drill is done with it",
-        Obstacle.Quarantined => $"it failed {slot.Node.Losses.Count} times within an hour; 'akkaha node release {slot.Name}' ends its quarantine",
+        Obstacle.Drill => "a drill is running on it",
+        Obstacle.Quarantined =>
+            $"it failed {slot.Node.Losses.Count} times within an hour; run 'akkaha node release {slot.Name}' to "
+            + "end its quarantine",
         Obstacle.Copy when resource.MayRun.Where(b => b != slot.Node.Admitted).All(resource.Unheard.Contains) =>
-            $"{string.Join(", ", GuestSearch.Awaited(_state, _seen, resource).DefaultIfEmpty(resource.Unheard[0].Node))} must say first that it does not run there already",
-        Obstacle.Copy => $"a copy may be alive on {string.Join(", ", resource.MayRun.Where(b => b != slot.Node.Admitted))}",
+            string.Join(", ", GuestSearch.Awaited(_state, _seen, resource).DefaultIfEmpty(resource.Unheard[0].Node))
+            + " must first confirm that the guest is not running there",
+        Obstacle.Copy =>
+            $"a copy may be running on {string.Join(", ", resource.MayRun.Where(b => b != slot.Node.Admitted))}",
         Obstacle.Restricted => $"{resource.Id} is restricted to the nodes of group {resource.Definition.Group}",
         Obstacle.StorageMissing => $"it does not have the storage {Storage(resource, slot)}",
-        Obstacle.StorageDown => $"it does not reach the storage {Storage(resource, slot)}",
-        Obstacle.Apart => $"{view.Apart[slot.Index]} is there, which {resource.Id} is kept apart from",
-        Obstacle.Together => $"{resource.Id} belongs together with {string.Join(", ", view.Unit.Where(m => !Occupies(m, slot)).Take(3).Select(m => m.Id))}, on {string.Join(", ", view.UnitOn.Keys.Order().Select(i => _slots[i].Name))}",
+        Obstacle.StorageDown => $"it cannot access storage {Storage(resource, slot)}",
+        Obstacle.Apart => $"it hosts {view.Apart[slot.Index]}, which must be kept apart from {resource.Id}",
+        Obstacle.Together =>
+            $"{resource.Id} must run together with "
+            + $"{string.Join(", ", view.Unit.Where(m => !Occupies(m, slot)).Take(3).Select(m => m.Id))}, "
+            + $"on {string.Join(", ", view.UnitOn.Keys.Order().Select(i => _slots[i].Name))}",
         Obstacle.Memory => FormattableString.Invariant($"it has {Math.Max(slot.FreeMemoryMib, 0)} MiB of memory free and {resource.Definition.MemoryMib} MiB are needed"),
-        Obstacle.Cpus => FormattableString.Invariant($"it has room for {Math.Max(slot.FreeCpus, 0)} virtual processors and {resource.Definition.Cpus} are needed"),
+        Obstacle.Cpus => FormattableString.Invariant(
+            $"it has room for {Math.Max(slot.FreeCpus, 0)} vCPUs and {resource.Definition.Cpus} are needed"),
         Obstacle.Driver => DriverFit.Refusal(resource, slot.Report!)!,
         Obstacle.None => "",
         _ => throw new InvariantViolation($"{resource.Id} meets the unknown obstacle {obstacle} on {slot.Name}"),

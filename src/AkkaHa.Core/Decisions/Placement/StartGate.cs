@@ -40,7 +40,7 @@ internal sealed class StartGate
         if (definition.After.IsEmpty && definition.StartDelay <= TimeSpan.Zero)
             return null;
         if (resource.WaitsSince is not { } since)
-            return Wait($"it begins to wait for what it is started after");
+            return Wait($"it waits for its start dependencies");
         var free = since;
         foreach (var id in definition.After)
         {

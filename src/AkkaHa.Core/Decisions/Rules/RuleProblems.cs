@@ -10,7 +10,7 @@ public static class RuleProblems
     public static IEnumerable<string> Of(ClusterState state)
     {
         foreach (var contradiction in Contradictions.Of(state))
-            yield return $"{contradiction}: no placement can keep that";
+            yield return $"{contradiction}: no placement can satisfy these rules";
         foreach (var rule in state.Affinity)
         {
             var places = rule.Resources.Select(id => state.Resources.GetValueOrDefault(id)).OfType<ResourceRecord>()
@@ -18,9 +18,11 @@ public static class RuleProblems
                 .GroupBy(r => r.Owner!.Value.Node)
                 .ToList();
             if (rule.Kind == AffinityKind.Apart && places.FirstOrDefault(p => p.Count() > 1) is { } shared)
-                yield return $"affinity {rule.Name} ({Strictness(rule)} apart) is not kept: {string.Join(" and ", shared.Select(r => r.Id))} are both on {shared.Key}";
+                yield return $"affinity {rule.Name} ({Strictness(rule)} apart) is violated: "
+                    + $"{string.Join(" and ", shared.Select(r => r.Id))} are both on {shared.Key}";
             else if (rule.Kind == AffinityKind.Together && places.Count > 1)
-                yield return $"affinity {rule.Name} ({Strictness(rule)} together) is not kept: its resources are on {string.Join(" and ", places.Select(p => p.Key).Order())}";
+                yield return $"affinity {rule.Name} ({Strictness(rule)} together) is violated: "
+                    + $"its resources are on {string.Join(" and ", places.Select(p => p.Key).Order())}";
         }
 
         var used = new HashSet<GroupName>();
@@ -31,8 +33,8 @@ public static class RuleProblems
             if (state.GroupOf(resource.Definition) is { } group)
             {
                 if (used.Add(group.Name) && !group.Nodes.Keys.Any(n => state.Nodes.TryGetValue(n, out var node) && node.IsOnline))
-                    yield return $"group {group.Name} has no live node ({string.Join(", ", group.Nodes.Keys)})"
-                        + (group.Restricted ? ", and its resources run nowhere else" : "");
+                    yield return $"group {group.Name} has no online node ({string.Join(", ", group.Nodes.Keys)})"
+                        + (group.Restricted ? ", and its resources cannot run elsewhere" : "");
                 if (group.Restricted && resource.Owner is { } owner && !group.Nodes.ContainsKey(owner.Node))
                     yield return $"{resource.Id} is on {owner.Node}, which is not in its restricted group {group.Name}";
             }
@@ -41,7 +43,7 @@ public static class RuleProblems
             {
                 yield return $"{resource.Id} is ignored" + (resource.RequestEnd is { } end
                     ? FormattableString.Invariant($" until {end.Until:yyyy-MM-dd HH:mm:ss} UTC")
-                    : " until told otherwise") + ": HA does not keep it running";
+                    : " indefinitely") + ": HA does not keep it running";
             }
         }
     }

@@ -29,7 +29,11 @@ internal static class RuleRepair
             foreach (var member in running.Where(r => r.Owner!.Value.Node != target))
             {
                 round.Reserve(member, target);
-                yield return Move(member, target, $"it belongs together with {string.Join(", ", running.Where(r => r.Id != member.Id).Take(3).Select(r => r.Id))}");
+                yield return Move(
+                    member,
+                    target,
+                    "it is kept together with "
+                    + string.Join(", ", running.Where(r => r.Id != member.Id).Take(3).Select(r => r.Id)));
             }
         }
 

@@ -45,9 +45,11 @@ internal static class DiskRefusals
         foreach (var use in DiskUse.Of(definition, seen))
         {
             if (!use.Identity.IsKnown)
-                return $"{definition.Id}: nobody can tell which disk {use.Disk.Path} is; expected a path, a URL, or JSON in double quotes that names a driver and its file or server.";
+                return $"{definition.Id}: cannot identify the disk {use.Disk.Path}; expected a path, a URL, "
+                    + "or JSON in double quotes that names a driver and its file or server.";
             if (Clash(wanted, use) is { } twice)
-                return $"{definition.Id}: it names its disk {use.Disk.Path} on the storage {use.Disk.Storage} twice{Alias(use, twice)}; expected every disk once.";
+                return $"{definition.Id}: the disk {use.Disk.Path} on storage {use.Disk.Storage} is listed "
+                    + $"twice{Alias(use, twice)}; list each disk once.";
             if (!wanted.TryGetValue(use.Identity.Key, out var same))
                 wanted[use.Identity.Key] = same = [];
             same.Add(use);
@@ -66,7 +68,7 @@ internal static class DiskRefusals
                 continue;
             return Belongs(definition, held, by, other) + (other.Removed
                 ? ", which was removed and may still run; stop that guest, or wait until its nodes have answered."
-                : ", which was started with it and may still run; it gets its new disks when it is started anew. Stop it first.");
+                : ", which may still run with it until its next restart. Stop that guest first.");
         }
 
         return null;

@@ -46,12 +46,14 @@ public static class StorageFailures
         where storage.Value is { HasFailed: true, IsShared: true }
         where state.Resources.Values.Any(resource => resource.IsWanted && resource.Running.Disks.Any(disk => disk.Storage == storage.Key))
         where !Stranded(state, seen, all: true).Any(stranded => stranded.Storage == storage.Key && stranded.Resource.Owner?.Node == node.Name)
-        select $"{node.Name} does not reach the storage {storage.Key}, so it takes no guest with a disk there. 'akkaha storage status' says why";
+        select $"{node.Name} cannot access storage {storage.Key}, so it accepts no guest with a disk there. "
+            + "Run 'akkaha storage status' for details";
 
     private static IEnumerable<string> LeftGuests(ClusterState state, Observations seen) =>
         from stranded in Stranded(state, seen, all: true)
         let resource = stranded.Resource
-        select $"{resource.Id} is left on {resource.Owner!.Value.Node}, which does not reach its storage {stranded.Storage}: "
+        select $"{resource.Id} remains on {resource.Owner!.Value.Node}, which cannot access storage "
+            + $"{stranded.Storage}: "
             + (resource.Definition.OnStorageFailure == StorageFailurePolicy.Nothing ? "its on-storage-failure is nothing" : "no other node can run it now");
 
     private static IEnumerable<(ResourceRecord Resource, string Storage)> Stranded(ClusterState state, Observations seen, bool all = false)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Decisions.Storages;
@@ -84,13 +85,19 @@ public sealed record StorageHealth(NodeName Node, string Storage, bool IsShared)
     private IEnumerable<StorageNews> NewsSince(StorageHealth before, ProbeSettings settings)
     {
         if (IsAvailable == false && before.IsAvailable != false)
-            yield return new StorageNews(IsGood: false, $"{Node} does not reach the storage {Storage}; no guest that uses it is placed there: {LastError}");
+            yield return new StorageNews(
+                IsGood: false,
+                $"{Node} cannot access storage {Storage}; no guest that uses it is placed there: {LastError}");
         else if (IsAvailable == true && before.IsAvailable == false)
-            yield return new StorageNews(IsGood: true, $"{Node} reaches the storage {Storage} again");
+            yield return new StorageNews(IsGood: true, $"{Node} can access storage {Storage} again");
         if (HasFailed && !before.HasFailed)
         {
-            yield return new StorageNews(IsGood: false, FormattableString.Invariant(
-                $"{Node} has not reached the storage {Storage} for {settings.FailAfter.TotalSeconds:0} s: what runs on it is given up as its on-storage-failure says"));
+            yield return new StorageNews(
+                IsGood: false,
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{Node} has had no access to storage {Storage} for {settings.FailAfter.TotalSeconds:0} s: "
+                    + $"applying each affected guest's on-storage-failure policy"));
         }
     }
 }

@@ -25,8 +25,11 @@ internal static class StorageRefusals
                 return $"{definition.Id}: no node has a storage {disk.Storage}; expected one of {string.Join(", ", known.Keys)}.";
             if (!isShared)
             {
-                return $"{definition.Id}: its disk {disk.Path} lies on the storage {disk.Storage}, which is not shared, so no other node could start it. "
-                    + (shared.Count > 0 ? $"Move the disk to a shared storage ({string.Join(", ", shared)})" : "Move the disk to a shared storage and name that under akkaha.storage")
+                return $"{definition.Id}: its disk {disk.Path} is on storage {disk.Storage}, which is not shared, "
+                    + "so no other node could start it. "
+                    + (shared.Count > 0
+                        ? $"Move the disk to a shared storage ({string.Join(", ", shared)})"
+                        : "Move the disk to a shared storage and add that storage to akkaha.storage")
                     + $", or, if every node sees the same content there, set akkaha.storage.{disk.Storage}.shared = on where its type allows it.";
             }
         }
@@ -41,6 +44,8 @@ internal static class StorageRefusals
         from disk in disks
         where !disk.IsShared
         select disk.Storage is null
-            ? $"Its disk {disk.Path} lies on no storage that this node's file names ({string.Join(", ", storages)}). Name its storage there under akkaha.storage, or move the disk."
-            : $"Its disk {disk.Path} lies on the storage {disk.Storage}, which no other node reaches. Move the disk to a shared one first.").FirstOrDefault();
+            ? $"Its disk {disk.Path} is not on a storage configured on this node ({string.Join(", ", storages)}). "
+                + "Add its storage to akkaha.storage, or move the disk."
+            : $"Its disk {disk.Path} is on storage {disk.Storage}, which is not shared. "
+                + "Move the disk to a shared storage first.").FirstOrDefault();
 }

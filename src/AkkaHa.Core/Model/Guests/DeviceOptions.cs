@@ -51,7 +51,7 @@ public static partial class DeviceOptions
             if (value.Length == 0)
                 return $"'{name}' has no value; expected NAME=VALUE,…";
             if (!isKnown(name))
-                return $"'{name}' is none of {string.Join(", ", known)}";
+                return $"'{name}' is not one of {string.Join(", ", known)}";
         }
 
         return null;

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace AkkaHa.Core.Model;
 
 /// <summary>How a start ended.</summary>
@@ -76,7 +78,10 @@ public sealed record StopOutcome(StopVerdict Verdict, string Detail)
     /// <param name="timeout">The time that it had.</param>
     internal StopOutcome After(ResourceId id, TimeSpan timeout) => this with
     {
-        Detail = FormattableString.Invariant($"{id} did not shut down within {timeout.TotalSeconds:0.#} s{(IsGone ? " and was switched off." : ". " + Detail)}"),
+        Detail = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{id} did not shut down within {timeout.TotalSeconds:0.#} "
+            + $"s{(IsGone ? " and was powered off." : ". " + Detail)}"),
     };
 
     /// <summary>Whether what was ended was the source of a migration by hand, so that the guest may live on elsewhere.</summary>

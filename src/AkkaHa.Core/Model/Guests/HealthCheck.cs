@@ -45,13 +45,14 @@ public sealed record HealthCheck(HealthKind Kind, string Target)
     public string? Problem => Kind switch
     {
         HealthKind.GuestAgent when Target.Length > 0 => "the guest agent takes no target",
-        HealthKind.Tcp when !IsEndpoint(Target) => $"'{Target}' is no HOST:PORT",
-        HealthKind.Http when !Uri.TryCreate(Target, UriKind.Absolute, out var uri) || uri.Scheme is not ("http" or "https") => $"'{Target}' is no http or https URL",
-        HealthKind.Command when Target.Length == 0 => "it names no command of akkaha.health.commands",
+        HealthKind.Tcp when !IsEndpoint(Target) => $"'{Target}' is not HOST:PORT",
+        HealthKind.Http when !Uri.TryCreate(Target, UriKind.Absolute, out var uri)
+            || uri.Scheme is not ("http" or "https") => $"'{Target}' is not an http or https URL",
+        HealthKind.Command when Target.Length == 0 => "it needs the name of a command in akkaha.health.commands",
         _ when Interval <= TimeSpan.Zero || Timeout <= TimeSpan.Zero || Window <= TimeSpan.Zero => "its interval, its timeout and its window must be above 0",
         _ when Grace < TimeSpan.Zero => "its grace period is negative",
-        _ when Failures < 1 => "at least one failed check makes a guest hung",
-        _ when Resets < 0 => "its resets count tries; expected 0 or more",
+        _ when Failures < 1 => "the number of failures must be at least 1",
+        _ when Resets < 0 => "the number of resets must be 0 or more",
         _ => null,
     };
 

@@ -14,22 +14,25 @@ internal static class Standstills
     /// <summary>Of one that can go on: what has stopped it, and what lets it go on.</summary>
     public static string Text(Standstill standstill, NodeName node) => standstill switch
     {
-        Standstill.Paused => $"it is paused on {node}: somebody has suspended it, and must resume it there",
-        Standstill.Asleep => $"it sleeps on {node}: it has suspended itself to RAM, and goes on when it is woken up",
-        Standstill.DiskError => $"it is paused on {node} by an error of its disk: look at the storage and its free space, then resume it there",
-        Standstill.Watchdog => $"it is paused on {node} by its own watchdog: look at it there, then resume or reset it",
-        Standstill.Leaving => $"a migration by hand has paused it on {node}. If it has run on the other host, destroy this copy; resume it only if it never has",
+        Standstill.Paused => $"it is paused on {node}: it was suspended manually; resume it there",
+        Standstill.Asleep => $"it is asleep on {node}: it suspended itself to RAM and resumes when woken",
+        Standstill.DiskError =>
+            $"it is paused on {node} by a disk error: check the storage and its free space, then resume it there",
+        Standstill.Watchdog => $"it is paused on {node} by its own watchdog: inspect it, then resume or reset it",
+        Standstill.Leaving =>
+            $"a manual migration paused it on {node}. If it has run on the other host, destroy this copy; "
+            + "resume it only if it never has",
         Standstill.PlatformTask => $"a reboot, backup, rollback or migration is in progress on {node}",
-        _ => $"it stands still on {node}",
+        _ => $"it is paused on {node}",
     };
 
     /// <summary>Of one that never goes on by itself: what became of it.</summary>
     public static string Ended(Standstill standstill) => standstill switch
     {
         Standstill.Panicked => "panicked",
-        Standstill.SwitchedOff => "switched itself off",
-        Standstill.MovedAway => "was migrated away by hand",
-        Standstill.Broken => "was given up by its hypervisor (internal error)",
-        _ => "stood still",
+        Standstill.SwitchedOff => "powered itself off",
+        Standstill.MovedAway => "was migrated away manually",
+        Standstill.Broken => "hit an internal hypervisor error",
+        _ => "was paused",
     };
 }

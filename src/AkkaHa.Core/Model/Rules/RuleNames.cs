@@ -47,5 +47,7 @@ internal static class RuleWord
         text is { Length: > 0 and <= MaxLength } && char.IsAsciiLetterOrDigit(text[0])
         && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')
             ? text
-            : throw new FormatException($"'{text}' cannot name a {what}: expected 1 to 63 letters, digits, '-', '_' or '.', beginning with a letter or digit.");
+            : throw new FormatException(
+                $"'{text}' is not a valid {what} name: expected 1 to 63 letters, digits, '-', '_' or '.', "
+                + "beginning with a letter or digit.");
 }

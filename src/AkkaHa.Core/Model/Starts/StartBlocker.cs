@@ -37,10 +37,10 @@ public sealed record StartBlocker(BlockerKind Kind, ResourceId Guest, NodeName? 
     {
         BlockerKind.Disarmed => "the cluster is disarmed",
         BlockerKind.MigratedAway =>
-            $"it was migrated away from {Host} by hand, and no node runs it. It may run outside the cluster",
+            $"it was migrated away from {Host} manually, and no node runs it. It may run outside the cluster",
         BlockerKind.FencePending => $"waits for a proof that {Host} is off",
         BlockerKind.NodeAbsent => $"waits for {Host} to rejoin the cluster or be declared lost",
-        BlockerKind.AnswerPending or BlockerKind.AnswerOverdue => $"waits for {Host} to say whether it runs there",
+        BlockerKind.AnswerPending or BlockerKind.AnswerOverdue => $"waits for {Host} to report whether it runs there",
         BlockerKind.HostMayBeOn => $"may run on {Host}, whose daemon does not answer and whose host may be on",
         BlockerKind.PowerUnknown => $"waits for a check that {Host} is still off",
         BlockerKind.HostShuttingDown => $"waits until {Host} is off: it is shutting down and still answers",

@@ -11,15 +11,22 @@ internal static class DrillTransitions
         if (!state.Nodes.TryGetValue(command.Node, out var node))
             return new Applied(state, state.NoSuchHost(command.Node));
         if (state.OpenDrill is { } open)
-            return new Applied(state, $"{command.Node}: a drill of {open.Node} is open ({open.Phase.ToString().ToLowerInvariant()}), and there are never two at once; 'akkaha drill show' tells how far it is, 'akkaha drill stop' ends it.");
+            return new Applied(
+                state,
+                $"{command.Node}: a drill is already running on {open.Node} "
+                + $"({open.Phase.ToString().ToLowerInvariant()}). Run 'akkaha drill show' to see its progress, "
+                + "or 'akkaha drill stop' to stop it.");
         if (!state.IsArmed)
-            return new Applied(state, $"{command.Node}: the cluster is disarmed and would recover nothing; arm it first (akkaha arm).");
+            return new Applied(
+                state,
+                $"{command.Node}: the cluster is disarmed and would not recover guests. Run 'akkaha arm' first.");
         if (!node.IsOnline)
-            return new Applied(state, $"{command.Node}: it is not online, so there is nothing to break.");
+            return new Applied(state, $"{command.Node}: it is not online; a drill needs an online node.");
         if (node.IsEvacuated || node.Leaving is not null)
-            return new Applied(state, $"{command.Node}: it is in maintenance or about to go already; end that first.");
+            return new Applied(
+                state, $"{command.Node}: it is in maintenance or about to shut down; finish or cancel that first.");
         if (command.Rto <= TimeSpan.Zero)
-            return new Applied(state, $"{command.Node}: a recovery time of 0 cannot be met; expected more.");
+            return new Applied(state, $"{command.Node}: the recovery time must be longer than 0 s.");
         var drill = new Drill(entry.Index, command.Kind, command.Node, command.At)
         {
             PhaseSince = command.At,
@@ -35,7 +42,8 @@ internal static class DrillTransitions
     }
 
     public static Applied Apply(ClusterState state, StopDrill command) =>
-        state.OpenDrill is not { } drill ? new Applied(state, "No drill is open; 'akkaha drill list' shows those that were.")
+        state.OpenDrill is not { } drill
+            ? new Applied(state, "No drill is running. Run 'akkaha drill list' to see past drills.")
         : drill.Interrupted is not null ? state
         : With(Withdraw(state, drill), drill with { Interrupted = command.Why });
 
@@ -49,7 +57,8 @@ internal static class DrillTransitions
 
     public static Applied Apply(ClusterState state, UnscheduleDrill command) => Find(state, command.Kind, command.Node) is { } schedule
         ? state with { DrillSchedules = state.DrillSchedules.Remove(schedule) }
-        : new Applied(state, $"{command.Node}: no such drill is scheduled; 'akkaha drill schedule' lists those that are.");
+        : new Applied(
+            state, $"{command.Node}: no such drill is scheduled. Run 'akkaha drill schedule' to list the schedules.");
 
     public static Applied Apply(ClusterState state, SkipDrill command) => Find(state, command.Kind, command.Node) is { } schedule && schedule.After < command.At
         ? state with { DrillSchedules = state.DrillSchedules.Replace(schedule, schedule with { After = command.At, Skipped = command.Why }) }
@@ -58,7 +67,8 @@ internal static class DrillTransitions
     public static Applied Apply(ClusterState state, LogEntry entry, StepDrill command)
     {
         if (state.OpenDrill is not { } drill || drill.Index != command.Drill || command.Phase < drill.Phase)
-            return new Applied(state, FormattableString.Invariant($"The drill of entry {command.Drill} is over, or further than that."));
+            return new Applied(state, FormattableString.Invariant(
+                $"The drill of entry {command.Drill} has finished or is past that phase."));
         var next = Noted(drill, command);
         if (next.Interrupted is not null)
             state = Withdraw(state, drill);
@@ -101,7 +111,8 @@ internal static class DrillTransitions
     private static Applied Strike(ClusterState state, LogEntry entry, Drill drill) => drill.Kind switch
     {
         DrillKind.Maintenance => MaintenanceTransitions.Apply(state, new SetMaintenance(drill.Node, true)),
-        DrillKind.PowerOff => PowerTransitions.Apply(state, entry, new SwitchPower(drill.Node, On: false, "a drill has it switched off")),
+        DrillKind.PowerOff =>
+            PowerTransitions.Apply(state, entry, new SwitchPower(drill.Node, On: false, "requested by a drill")),
         // Who is to do it reads it here: the CRM, placement, the node.
         DrillKind.Crm or DrillKind.Migrate or DrillKind.Partition or DrillKind.ServiceStop or DrillKind.Storage => state,
         _ => throw new InvariantViolation($"the drill of {drill.Node} is of the unknown kind {drill.Kind}"),

@@ -12,7 +12,7 @@ internal static class MaintenanceTransitions
         if (Find(state, command.Node, out var node) is { } refusal)
             return new Applied(state, refusal);
         if (command.Enable && !node.IsOnline)
-            return new Applied(state, $"{command.Node}: it is not online; only what runs can be moved out of the way of a maintenance.");
+            return new Applied(state, $"{command.Node}: it is not online; only an online node can enter maintenance.");
         return state.With(node with { Maintenance = command.Enable });
     }
 
@@ -22,7 +22,7 @@ internal static class MaintenanceTransitions
             return new Applied(state, refusal);
         return node.IsOnline
             ? state.With(node with { Leaving = Leaving.Of(command.Kind, state.ShutdownPolicy) })
-            : new Applied(state, $"{command.Node}: it is not online; there is nothing to prepare for its going.");
+            : new Applied(state, $"{command.Node}: it is not online; there is no shutdown or reboot to prepare.");
     }
 
     public static Applied Apply(ClusterState state, CancelLeave command) =>
@@ -39,9 +39,15 @@ internal static class MaintenanceTransitions
     public static Applied Apply(ClusterState state, ReplaceMachine command) =>
         Find(state, command.Node, out var node) is { } refusal ? new Applied(state, refusal)
         : node.HostMayBeOn
-            ? new Applied(state, $"{command.Node}: its host may be on, and run guests that somebody has started there. Make sure that the machine has no power, then say so: akkaha fence confirm {command.Node} --i-know-it-is-off")
+            ? new Applied(
+                state,
+                $"{command.Node}: its host may be on and running manually started guests. Make sure that it is "
+                + $"powered off, then run: akkaha fence confirm {command.Node} --i-know-it-is-off")
         : node.Condition != NodeCondition.Offline
-            ? new Applied(state, $"{command.Node}: it is not proven off, so its machine may still run guests. Switch it off first: akkaha fence off {command.Node}")
+            ? new Applied(
+                state,
+                $"{command.Node}: it is not proven off, so it may still run guests. Power it off first: "
+                + $"akkaha fence off {command.Node}")
         : state.With(node with { Identity = "" });
 
     public static Applied Apply(ClusterState state, SetShutdownPolicy command) => state with { ShutdownPolicy = command.Policy };
@@ -73,12 +79,18 @@ internal static class MaintenanceTransitions
     public static Applied Apply(ClusterState state, ForgetReturn command) =>
         state.Resources.TryGetValue(command.Id, out var resource) && resource.ReturnTo is not null
             ? state.With(resource with { ReturnTo = null })
-            : new Applied(state, $"{command.Id}: it is to return nowhere.");
+            : new Applied(state, $"{command.Id}: it has no node to return to.");
 
     /// <summary>A guest was stopped on its node as ordered: where the resource stands if that node goes away under a policy that keeps it there.</summary>
     public static ResourceRecord Stopped(ClusterState state, ResourceRecord resource, NodeName node) =>
         resource.Actual == ActualState.Recovery && state.Nodes[node].Leaving is { Policy: ShutdownPolicy.Freeze }
-            ? resource with { Actual = ActualState.Frozen, LastNode = node, ReturnTo = node, Reason = $"{node} goes away and keeps it; it starts there again" }
+            ? resource with
+            {
+                Actual = ActualState.Frozen,
+                LastNode = node,
+                ReturnTo = node,
+                Reason = $"frozen while {node} is down; it restarts there",
+            }
             : resource;
 
     private static string? Find(ClusterState state, NodeName name, out NodeRecord node) =>

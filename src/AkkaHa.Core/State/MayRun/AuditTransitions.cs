@@ -13,16 +13,17 @@ internal static class AuditTransitions
         if (command.EndsMigration && resource.Migration is { Phase: MigrationPhase.Aborting } givenUp)
             resource = resource with { Owner = givenUp.Source, Migration = null, PreferredNode = null };
         if (resource.Migration is not null)
-            return new Applied(state, $"{command.Id}: it is being migrated; that tells its two nodes apart.");
+            return new Applied(state, $"{command.Id}: it is being migrated, so two copies are expected.");
         if (command.Copies.Count < 2 || !command.Copies.All(s => state.Nodes.TryGetValue(s.Node, out var node) && node.IsOnline && node.Session == s))
             return new Applied(state, $"{command.Id}: the reports are not of the newest sessions of two nodes.");
         // The newest order names the owner. Without one nobody can tell which copy is right, and none is kept.
         var keeps = resource.Owner is { } owner && command.Copies.Contains(owner);
         var where = string.Join(" and ", command.Copies.Select(s => s.Node));
         var reason = $"split-brain: {where} ran {command.Id} at once; "
-            + (keeps ? $"the copy on {resource.Owner!.Value.Node}, which HA had ordered, goes on and every other one is stopped"
-                : "HA had ordered neither, and all are stopped")
-            + ". Its disks are looked at as soon as that is done ('akkaha events'); make sure of what is on them, then clear the error.";
+            + (keeps
+                ? $"the copy that HA started on {resource.Owner!.Value.Node} keeps running and all others are stopped"
+                : "HA started none of the copies, and all are stopped")
+            + ". Its disks are checked afterwards (see 'akkaha events'). Verify their contents, then clear the error.";
         var split = resource with
         {
             Actual = ActualState.Error,

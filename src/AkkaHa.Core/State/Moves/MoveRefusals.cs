@@ -10,26 +10,28 @@ public static class MoveRefusals
     {
         var id = command.Id;
         if (!state.Resources.TryGetValue(id, out var resource) || resource.Removed)
-            return $"{id}: there is no such resource; expected one that 'akkaha resource list' shows.";
+            return $"{id}: there is no such resource. See 'akkaha resource list'.";
         if (resource.Requested is RequestedState.Stopped or RequestedState.Disabled && RunsNowhere(resource))
             return TargetRefusal(state, command);
         if (resource.Requested is RequestedState.Ignored or RequestedState.Disabled)
-            return $"{id}: it is {resource.Requested.Word()}; HA does not move what it leaves alone.";
+            return $"{id}: it is {resource.Requested.Word()}; HA does not move guests in that state.";
         if (resource.Requested == RequestedState.Stopped)
-            return $"{id}: it is requested stopped and a copy may still be alive; wait for the end of that.";
+            return $"{id}: its requested state is stopped, but a copy may still be running; "
+                + "wait until it has stopped.";
         if (resource.Actual is ActualState.Migrating or ActualState.Relocating or ActualState.Starting or ActualState.Stopping)
-            return $"{id}: it is {resource.Actual.Word()} now; wait for the end of that.";
+            return $"{id}: it is {resource.Actual.Word()} now; wait for that to finish.";
         if (resource.Actual != ActualState.Started || resource.Owner is not { } owner)
-            return $"{id}: it is in {resource.Actual.Word()} and runs nowhere that it could be moved from.";
+            return $"{id}: it is not running (state {resource.Actual.Word()}), so it cannot be moved.";
         if (owner.Node == command.Target)
-            return $"{id}: it runs on {command.Target} already.";
+            return $"{id}: it is already running on {command.Target}.";
         if (!state.Nodes.TryGetValue(owner.Node, out var source) || !source.IsOnline || source.Session != owner)
-            return $"{id}: {owner.Node}, where it runs, is not online.";
+            return $"{id}: its node {owner.Node} is not online.";
         if (TargetRefusal(state, command) is { } refusal)
             return refusal;
         return resource.MayRun.All(boot => boot == owner.Boot)
             ? null
-            : $"{id}: a copy may be alive on {string.Join(", ", resource.MayRun.Where(b => b != owner.Boot))}; that is settled first.";
+            : $"{id}: a copy may be running on {string.Join(", ", resource.MayRun.Where(b => b != owner.Boot))}; "
+                + "wait until that is resolved.";
     }
 
     /// <summary>
@@ -38,7 +40,8 @@ public static class MoveRefusals
     public static string? OfLettingGo(ClusterState state, ResourceId id) =>
         state.Resources.TryGetValue(id, out var resource) && resource.IsWanted && (resource.PreferredNode ?? RecoversOn(resource)) is { } target
             && resource.Actual is ActualState.Relocating or ActualState.Recovery or ActualState.Starting
-            ? $"{id}: it is on its way to {target}, and would stay off if HA let go of it now; wait until it runs there. To have it off, 'akkaha set {id} --state stopped' first."
+            ? $"{id}: it is moving to {target} and would stay off if HA released it now. Wait until it runs there, "
+                + $"or run 'akkaha set {id} --state stopped' first to leave it off."
             : null;
 
     // A start that is called back ends the guest, though it has just begun to run again. One that has never run before may be called back.
@@ -61,6 +64,7 @@ public static class MoveRefusals
 
     private static string? TargetRefusal(ClusterState state, MoveResource command) =>
         !state.Nodes.TryGetValue(command.Target, out var target)
-            ? $"{command.Id}: {command.Target} is no node of this cluster; expected one of {string.Join(", ", state.Nodes.Keys)}."
+            ? $"{command.Id}: {command.Target} is not a cluster node; "
+                + $"expected one of {string.Join(", ", state.Nodes.Keys)}."
             : target.IsOnline ? null : $"{command.Id}: {command.Target} is not online.";
 }

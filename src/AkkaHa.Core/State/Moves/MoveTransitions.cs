@@ -37,7 +37,10 @@ internal static class MoveTransitions
         if (!state.Resources.TryGetValue(command.Id, out var resource) || resource.Migration is not { Phase: MigrationPhase.Preparing } migration)
             return new Applied(state, $"{command.Id}: it is not being prepared for a hand-over.");
         if (resource.MayRun.Count != 2 || !resource.MayRun.All(migration.Involves))
-            return new Applied(state, $"{command.Id}: it can be handed over only between the two nodes of its migration, but a copy may be alive on {string.Join(", ", resource.MayRun)}.");
+            return new Applied(
+                state,
+                $"{command.Id}: it can be handed over only between the two nodes of its migration, "
+                + $"but a copy may be running on {string.Join(", ", resource.MayRun)}.");
         if (!IsOpen(state, migration.Source) || !IsOpen(state, migration.Target))
             return new Applied(state, $"{command.Id}: {migration.Source.Node} or {migration.Target.Node} is not online in the session of its migration any more.");
         return state.With(resource with
@@ -57,7 +60,7 @@ internal static class MoveTransitions
             MigrationPhase.Preparing or MigrationPhase.Arriving => state.With(Abort(resource, migration, entry, command.Reason)),
             MigrationPhase.HandingOver when command.SourceAnswer >= resource.Token => state.With(Abort(resource, migration, entry, command.Reason)),
             MigrationPhase.HandingOver => new Applied(state, $"{command.Id}: {migration.Source.Node} has not answered whether it still has the guest."),
-            MigrationPhase.Aborting => new Applied(state, $"{command.Id}: its migration is being given up already."),
+            MigrationPhase.Aborting => new Applied(state, $"{command.Id}: its migration is already being aborted."),
             _ => throw new InvariantViolation($"{command.Id}: its migration is in the unknown phase {migration.Phase}"),
         };
     }
@@ -126,7 +129,7 @@ internal static class MoveTransitions
     private static ResourceRecord Abort(ResourceRecord resource, Migration migration, LogEntry entry, string reason) => resource with
     {
         Token = new Token(entry.Epoch, entry.Index),
-        Reason = $"its migration to {migration.Target.Node} was given up: {reason}",
+        Reason = $"its migration to {migration.Target.Node} was aborted: {reason}",
         Migration = migration with { Phase = MigrationPhase.Aborting },
     };
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
@@ -23,7 +24,9 @@ public static class Contradictions
         {
             var unit = state.Affinity.UnitOf(id);
             if (unit.Length > 0 && units.Add(unit[0]) && Allowed(state, unit, nodes).IsEmpty)
-                found.Add($"{string.Join(", ", unit)} belong together, but their restricted groups have no node in common");
+                found.Add(
+                    $"{string.Join(", ", unit)} must run together, but their restricted groups "
+                    + "have no node in common");
             foreach (var rule in (unit.Length > 0 ? unit : [id]).SelectMany(member => state.Affinity.Of(member)))
             {
                 if (rule is { Kind: AffinityKind.Apart, Strict: true } && seen.Add(rule.Name) && WhyNot(state, rule, nodes) is { } why)
@@ -41,10 +44,13 @@ public static class Contradictions
             .GroupBy(id => state.Affinity.UnitOf(id)[0])
             .FirstOrDefault(unit => unit.Count() > 1);
         if (tied is not null)
-            return $"{rule.Name} keeps {string.Join(" and ", tied)} apart, which other rules tie together";
+            return $"{rule.Name} keeps {string.Join(" and ", tied)} apart, but other rules keep them together";
         return HaveNodesOfTheirOwn(state, rule, nodes)
             ? null
-            : FormattableString.Invariant($"{rule.Name} keeps {rule.Resources.Count} resources apart, for which the nodes and restricted groups leave too few nodes");
+            : string.Create(
+                CultureInfo.InvariantCulture,
+                $"{rule.Name} keeps {rule.Resources.Count} resources apart, but the cluster and its restricted groups "
+                + $"have too few nodes");
     }
 
     private static ImmutableSortedSet<NodeName> Allowed(ClusterState state, IEnumerable<ResourceId> unit, ImmutableSortedSet<NodeName> nodes)

@@ -61,9 +61,9 @@ internal static class NodeTransitions
         if (!state.Nodes.TryGetValue(report.Session.Node, out var node) || node.Admitted != report.Session.Boot)
             return new Applied(state, $"{report.Session.Node}: its boot is not admitted.");
         if (node.Condition != NodeCondition.Online)
-            return new Applied(state, $"{report.Session.Node}: it was taken for lost; it must be admitted again.");
+            return new Applied(state, $"{report.Session.Node}: it was declared lost and must be admitted again.");
         if (node.Session is { } current && !report.Session.IsNewerThan(current))
-            return new Applied(state, $"{report.Session.Node}: a session that is not older is open already.");
+            return new Applied(state, $"{report.Session.Node}: the same or a newer session is already open.");
         if (report.Terms != node.Terms)
             return new Applied(state, $"{report.Session.Node}: its self-fence has changed to {report.Terms.Describe()}; that needs a new admission.");
         var next = state.With(node with { Session = report.Session, MemoryMib = report.MemoryMib, Cpus = report.Cpus, MigratesLive = report.MigratesLive, TakesMovedGuests = report.TakesMovedGuests });
@@ -118,7 +118,7 @@ internal static class NodeTransitions
             Proof = new Proof(session.Boot, ProofKind.CleanLeave, session.Node.Value, entry.Index),
             ProvenIndex = 0,
             Fence = null,
-            Reason = "its daemon was stopped while nothing ran there",
+            Reason = "its daemon was stopped with no running guests",
         });
         var released = MayRunTransitions.ReleaseBoots(MayRunTransitions.TakeMoves(next, entry, command.Report), entry, b => b == session.Boot);
         // Of one that is rebooted in order the guests were just stopped, and move on.
@@ -164,7 +164,10 @@ internal static class NodeTransitions
         if (!state.Nodes.TryGetValue(command.Node, out var node))
             return new Applied(state, state.NoSuchHost(command.Node));
         if (node.DoubtedDevices.Contains(command.Device) != command.IsBelieved)
-            return new Applied(state, $"{command.Node}: its fence device '{command.Device}' is {(command.IsBelieved ? "" : "not ")}believed already.");
+            return new Applied(
+                state,
+                $"{command.Node}: its fence device '{command.Device}' is already "
+                + $"{(command.IsBelieved ? "trusted" : "distrusted")}.");
         return state.With(node with
         {
             DoubtedDevices = command.IsBelieved ? node.DoubtedDevices.Remove(command.Device) : node.DoubtedDevices.Add(command.Device),
@@ -176,7 +179,10 @@ internal static class NodeTransitions
         if (!state.Nodes.TryGetValue(command.Session.Node, out var node) || node.Session != command.Session || !node.IsOnline)
             return new Applied(state, $"{command.Session.Node}: it is not online in that session.");
         if (node.Condemned is not null)
-            return new Applied(state, $"{command.Session.Node}: it is to be fenced already, since {node.Condemned.Id} cannot be stopped there.");
+            return new Applied(
+                state,
+                $"{command.Session.Node}: fencing is already pending because {node.Condemned.Id} "
+                + "cannot be stopped there.");
         if (!state.Resources.TryGetValue(command.Id, out var resource) || resource.Owner != command.Session
             || resource.Actual is not (ActualState.Stopping or ActualState.Relocating) || resource.Definition.OnStopFailure != StopFailurePolicy.Fence)
             return new Applied(state, $"{command.Id}: no node is fenced for it.");
@@ -193,7 +199,8 @@ internal static class NodeTransitions
         if (!state.Nodes.TryGetValue(command.Session.Node, out var node) || node.Session != command.Session || !node.IsOnline)
             return new Applied(state, $"{command.Session.Node}: it is not online in that session.");
         if (!state.IsArmed || node.LeaseFreeSince is not { } since || command.ArmedAt <= since)
-            return new Applied(state, $"{command.Session.Node}: it was not told after the newest disarming that the cluster is armed.");
+            return new Applied(
+                state, $"{command.Session.Node}: it has not been armed since the cluster was last disarmed.");
         // As with new terms: each voter counts from its append of this entry on, since the boot may have been without a lease until it answered.
         return state.With(node with { LeaseFreeSince = null, TermsIndex = entry.Index });
     }
@@ -203,7 +210,8 @@ internal static class NodeTransitions
     {
         if (node.Condition != NodeCondition.Offline)
             return node with { LeaseFreeSince = index };
-        var lost = Denied(node, index, "it was offline before the restore or the new generation; whether it came back since is not known");
+        var lost = Denied(
+            node, index, "it was offline before the restore or forced quorum, and may have come back since");
         // Whom an operator had switched off stays off; no order is under way any more.
         return lost with { LeaseFreeSince = index, Power = node.Power is { IsOn: false } order ? order with { Open = false } : null };
     }
@@ -217,19 +225,20 @@ internal static class NodeTransitions
         if (!known.IsMachine(report.Identity))
             return $"{boot.Node}: its identity is not the pinned one; a clone of the node is not admitted.";
         if (known.HasMoved(report))
-            return $"{boot.Node}: it has started in another machine, and the one before is not proven off.";
+            return $"{boot.Node}: it booted on a different machine, and the previous machine is not proven off.";
         if (known.EarlierBoots.Contains(boot.Id))
             return $"{boot}: a later boot of the node was admitted since; the report is late.";
         // The other way round the report would prove a boot dead that is younger than itself.
         if (known.Admitted is { } newest && newest != boot && report.AsOf < known.AdmittedIndex)
-            return $"{boot}: whether it is a later boot than {newest} is not known before it answers a CRM that knows of that one.";
+            return $"{boot}: it may be older than {newest}; waiting for it to report to a CRM that knows that boot.";
         if (state.IsArmed && known.Power is { IsOn: false, Open: true })
-            return $"{boot.Node}: it is being switched off; it is admitted when that has ended, if it still runs then.";
+            return $"{boot.Node}: it is being powered off; it is admitted afterwards if it is still running.";
         if (known.Admitted != boot)
             return null;
         var runsSomething = report.Guests.Values.Any(g => !g.IsReleased);
         if (known is { Condition: NodeCondition.Lost, Condemned: not null } && runsSomething)
-            return $"{boot.Node}: this boot was given up since {known.Condemned.Id} could not be stopped there; it is admitted again only when it runs nothing.";
+            return $"{boot.Node}: this boot was denied because {known.Condemned.Id} could not be stopped there; "
+                + "it is admitted again only when it runs no guests.";
         if (known is { Condition: NodeCondition.Lost, Fence: null, Condemned: null, OutlivesProof: false } && known.Session == report.Session)
             return null;
         // A report of the last session could be from before its newest order; only a new session's report tells all.
@@ -238,7 +247,7 @@ internal static class NodeTransitions
         if (known.Fence is { Open: true })
             return $"{boot.Node}: this boot is being fenced and cannot be admitted before the attempt ends.";
         return known.Condition != NodeCondition.Online && WasGivenUp(known) && runsSomething
-            ? $"{boot.Node}: this boot was given up and is admitted again only when it runs nothing."
+            ? $"{boot.Node}: this boot was denied and is admitted again only when it runs no guests."
             : null;
     }
 
@@ -261,7 +270,7 @@ internal static class NodeTransitions
             // An order to switch it off has to prove something now.
             Fence = known.Power is { IsOn: false, Open: true } ? new FenceAttempt(report.Session.Boot, entry.Index, Open: true) : null,
             Power = known.Power is { IsOn: false } off ? off with { Open = false } : null,
-            Reason = "it was taken for off, and runs guests; it is admitted again when they have ended",
+            Reason = "it was considered off but runs guests; it is admitted again when they have stopped",
         };
         var next = MayRunTransitions.LivesOn(state.With(lost), entry, report);
         return ReferenceEquals(next.Resources, state.Resources) ? null : next;

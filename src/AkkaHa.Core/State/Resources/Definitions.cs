@@ -12,13 +12,13 @@ internal static class Definitions
         if (definition.MemoryMib <= 0)
             return FormattableString.Invariant($"{id}: its memory is {definition.MemoryMib} MiB; expected more than 0.");
         if (definition.Cpus <= 0)
-            return FormattableString.Invariant($"{id}: it has {definition.Cpus} processors; expected more than 0.");
+            return FormattableString.Invariant($"{id}: it has {definition.Cpus} CPUs; expected more than 0.");
         if (definition.MaxRestart < 0 || definition.MaxRelocate < 0)
-            return $"{id}: max-restart and max-relocate count tries; expected 0 or more.";
+            return $"{id}: max-restart and max-relocate must be 0 or more.";
         if (definition.StartDelay < TimeSpan.Zero || definition.ReadinessTimeout < TimeSpan.Zero || definition.Rto <= TimeSpan.Zero)
-            return $"{id}: a start delay, a readiness timeout and an rto are durations; expected no negative ones, and an rto above 0.";
+            return $"{id}: the start delay and readiness timeout must not be negative, and the rto must be above 0.";
         if (definition.Health?.Problem is { } problem)
-            return $"{id}: its health check cannot be: {problem}.";
+            return $"{id}: invalid health check: {problem}.";
         return RuleTransitions.GroupRefusal(state, definition) ?? AfterRefusal(state, definition);
     }
 
@@ -34,7 +34,7 @@ internal static class Definitions
             if (id == definition.Id)
                 return $"{definition.Id}: it cannot be started after itself.";
             if (!state.Resources.TryGetValue(id, out var other) || other.Removed)
-                return $"{definition.Id}: it is to be started after {id}, which is no resource.";
+                return $"{definition.Id}: it cannot be started after {id}: there is no such resource.";
         }
 
         // Depth first along the dependencies: only a way back to this resource can be new.
@@ -43,7 +43,7 @@ internal static class Definitions
         while (ways.TryPop(out var id))
         {
             if (id == definition.Id)
-                return $"{definition.Id}: it would be started after resources that are themselves started after it.";
+                return $"{definition.Id}: its start dependencies would form a cycle.";
             if (!seen.Add(id) || !state.Resources.TryGetValue(id, out var other))
                 continue;
             foreach (var next in other.Definition.After)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -13,13 +14,16 @@ internal static class OperatorTransitions
         if (Definitions.Refusal(state, definition) is { } refusal)
             return new Applied(state, refusal);
         if (command.Node is { } node && !state.KnowsNode(node))
-            return new Applied(state, $"{id}: {node} is no node of this cluster; expected one of {string.Join(", ", state.Nodes.Keys)}.");
+            return new Applied(
+                state, $"{id}: {node} is not a cluster node; expected one of {string.Join(", ", state.Nodes.Keys)}.");
         if (state.Resources.TryGetValue(id, out var known) && !known.Removed)
         {
             return Definitions.AreSame(known.Definition, definition) && known.Requested == command.Requested
                 // What runs nowhere may have been given another home meanwhile.
                 ? command.Node is { } home && MoveRefusals.RunsNowhere(known) ? state.With(known with { LastNode = home }) : state
-                : new Applied(state, $"{id}: it is a resource already and something else is wanted of it; 'akkaha resource set' changes it.");
+                : new Applied(
+                    state,
+                    $"{id}: it already exists with different settings. Run 'akkaha resource set' to change it.");
         }
 
         if (state.Resources.Values.FirstOrDefault(r => r.Id != id && r.Definition.Uuid == definition.Uuid) is { } twin)
@@ -47,9 +51,13 @@ internal static class OperatorTransitions
         var rules = state.Affinity.Of(command.Id);
         var followers = state.Resources.Values.Where(r => !r.Removed && r.Definition.After.Contains(command.Id)).ToList();
         if (!command.Purge && rules.Length > 0)
-            return new Applied(state, $"{command.Id}: the affinity rule {rules[0].Name} names it; remove the rule first, or give --purge.");
+            return new Applied(
+                state,
+                $"{command.Id}: the affinity rule {rules[0].Name} refers to it; "
+                + "remove the rule first, or use --purge.");
         if (!command.Purge && followers.Count > 0)
-            return new Applied(state, $"{command.Id}: {followers[0].Id} is started after it; change that first, or give --purge.");
+            return new Applied(
+                state, $"{command.Id}: {followers[0].Id} is started after it; change that first, or use --purge.");
         foreach (var rule in rules)
         {
             var rest = rule with { Resources = rule.Resources.Remove(command.Id) };
@@ -106,11 +114,11 @@ internal static class OperatorTransitions
         ClusterState state, LogEntry entry, ResourceRecord resource, RequestedState requested, DateTimeOffset? until, TimeSpan? stopWithin)
     {
         if (until is not null && requested != RequestedState.Ignored)
-            return new Applied(state, $"{resource.Id}: only 'ignored' ends by itself; expected no --for with '{requested.Word()}'.");
+            return new Applied(state, $"{resource.Id}: --for applies only to 'ignored', not to '{requested.Word()}'.");
         if (stopWithin is not null && requested != RequestedState.Stopped)
-            return new Applied(state, $"{resource.Id}: a time to shut down goes with 'stopped' alone.");
+            return new Applied(state, $"{resource.Id}: a shutdown timeout applies only to 'stopped'.");
         if (stopWithin < TimeSpan.Zero)
-            return new Applied(state, $"{resource.Id}: the time to shut down is negative; expected 0 or more.");
+            return new Applied(state, $"{resource.Id}: the shutdown timeout is negative; expected 0 or more.");
         var before = resource.Requested;
         var wasWatched = before is RequestedState.Started or RequestedState.Stopped;
         var next = Fresh(resource) with
@@ -165,11 +173,14 @@ internal static class OperatorTransitions
     {
         if (state.Resources.TryGetValue(id, out resource!) && !resource.Removed)
             return null;
-        return $"{id}: there is no such resource; expected one that 'akkaha resource list' shows.";
+        return $"{id}: there is no such resource. See 'akkaha resource list'.";
     }
 
     private static string? DigestRefusal(ResourceRecord resource, long? digest) =>
         digest is null || digest == resource.ChangedIndex
             ? null
-            : FormattableString.Invariant($"{resource.Id}: it was changed meanwhile; expected the digest {resource.ChangedIndex} and was given {digest}. Look at it again before changing it.");
+            : string.Create(
+                CultureInfo.InvariantCulture,
+                $"{resource.Id}: it was changed in the meantime (its digest is {resource.ChangedIndex}, "
+                + $"not {digest}). Review it and try again.");
 }

@@ -18,7 +18,7 @@ internal static class ResourceTransitions
         if (resource.Actual is not (ActualState.Recovery or ActualState.Stopped))
             return $"{command.Id}: it is {resource.Actual.Word()} and needs no start.";
         if (!resource.MayStartOn(command.Session.Boot))
-            return $"{command.Id}: a copy may be alive on {string.Join(", ", resource.MayRun)}.";
+            return $"{command.Id}: a copy may be running on {string.Join(", ", resource.MayRun)}.";
         return IsOpen(state, command.Session) ? null : $"{command.Id}: {command.Session.Node} is not online in that session.";
     }
 
@@ -34,7 +34,7 @@ internal static class ResourceTransitions
             return $"{command.Id}: there is no such resource.";
         var isOrdered = resource is { Actual: ActualState.Starting, Removed: false } or { Migration.Phase: MigrationPhase.Arriving };
         return !isOrdered || resource.Owner != command.Session || resource.Token != command.Token
-            ? $"{command.Id}: another order stands than the confirmed one."
+            ? $"{command.Id}: the confirmed order is not the current one."
             : null;
     }
 
@@ -87,7 +87,7 @@ internal static class ResourceTransitions
             return $"{command.Id}: {command.Session.Node} has not answered for the newest order.";
         return resource.MayRun.Contains(command.Session.Boot)
             ? null
-            : $"{command.Id}: it is settled already that no copy is alive on {command.Session.Node}.";
+            : $"{command.Id}: {command.Session.Node} is already known to have no copy.";
     }
 
     public static Applied Apply(ClusterState state, LogEntry entry, ReleaseGuest command)
@@ -133,7 +133,7 @@ internal static class ResourceTransitions
             while (!isAwaited && unheard.MoveNext())
                 isAwaited = unheard.Current == session.Boot;
             if (!isAwaited && !resource.Unheard.Contains(session.Boot))
-                return $"{command.Id}: {session.Boot} has not to answer for it.";
+                return $"{command.Id}: no report is expected from {session.Boot}.";
         }
 
         return command.Sessions.IsEmpty ? $"{command.Id}: nobody answered." : null;
@@ -155,7 +155,8 @@ internal static class ResourceTransitions
         if (!resource.IsAdoptable)
             return $"{command.Id}: it is {resource.Actual.Word()} and is not adopted.";
         if (!resource.MayStartOn(command.Session.Boot))
-            return $"{command.Id}: a copy may be alive on {string.Join(", ", resource.MayRun.Where(b => b != command.Session.Boot))}; it is not adopted.";
+            return $"{command.Id}: a copy may be running on "
+                + $"{string.Join(", ", resource.MayRun.Where(b => b != command.Session.Boot))}; it is not adopted.";
         return IsOpen(state, command.Session) ? null : $"{command.Id}: {command.Session.Node} is not online in that session.";
     }
 
@@ -192,7 +193,7 @@ internal static class ResourceTransitions
             return new Applied(state, refusal);
         return resource.RequestEnd is { } end && end.Until == command.Until
             ? OperatorTransitions.Request(state, entry, resource, end.Then, until: null, stopWithin: null)
-            : new Applied(state, $"{command.Id}: no request of it ends then.");
+            : new Applied(state, $"{command.Id}: no request expires at that time.");
     }
 
     public static Applied Apply(ClusterState state, LogEntry entry, SeekGuest command)
@@ -203,7 +204,7 @@ internal static class ResourceTransitions
             .Union(command.AsksAwaited ? LiveBoots.Awaited(state.Nodes, resource) : []);
         return resource is { Owner: null, MayRun.IsEmpty: true } && !hosts.IsEmpty
             ? state.With(MayRunTransitions.Sought(state, resource, hosts, entry.Index))
-            : new Applied(state, $"{command.Id}: no host that answers nobody has to be asked for it.");
+            : new Applied(state, $"{command.Id}: no unresponsive host needs to be checked for it.");
     }
 
     public static Applied Apply(ClusterState state, NoteDiskWriter command)
@@ -212,7 +213,8 @@ internal static class ResourceTransitions
             return new Applied(state, refusal);
         return resource is { IsWanted: true, Owner: null } && !resource.AwaitedHosts.Contains(command.Session.Boot) && IsOpen(state, command.Session)
             ? state.With(resource with { AwaitedHosts = resource.AwaitedHosts.Add(command.Session.Boot) })
-            : new Applied(state, $"{command.Id}: a writer of its disks on {command.Session.Node} is no news.");
+            : new Applied(
+                state, $"{command.Id}: a writer of its disks on {command.Session.Node} needs no state change.");
     }
 
     public static Applied Apply(ClusterState state, MarkPausedSource command)
@@ -221,7 +223,7 @@ internal static class ResourceTransitions
             return new Applied(state, refusal);
         return resource.Owner == command.Session && resource.Migration is null && resource.IsMovedByHand != command.IsPaused
             ? state.With(resource with { IsMovedByHand = command.IsPaused })
-            : new Applied(state, $"{command.Id}: that is no news of its copy on {command.Session.Node}.");
+            : new Applied(state, $"{command.Id}: its copy on {command.Session.Node} needs no state change.");
     }
 
     public static Applied Apply(ClusterState state, LogEntry entry, NoteCopy command)
@@ -232,7 +234,7 @@ internal static class ResourceTransitions
         return (isNew || command.IsPermit) && resource.Migration is null && IsOpen(state, command.Session)
             ? GuardedHosts.Withdraw(state, command.Session.Node, resource)
                 .With(MayRunTransitions.Reported(resource, command.Session.Boot, entry.Index))
-            : new Applied(state, $"{command.Id}: a copy on {command.Session.Node} is no news.");
+            : new Applied(state, $"{command.Id}: its copy on {command.Session.Node} needs no state change.");
     }
 
     public static Applied Apply(ClusterState state, NoteDeparture command)
@@ -241,7 +243,7 @@ internal static class ResourceTransitions
             return new Applied(state, refusal);
         return resource is { IsMovedByHand: false, Migration: null, Actual: not ActualState.Starting } && resource.Owner != command.Session && IsOpen(state, command.Session)
             ? state.With(resource with { IsMovedByHand = true, LastNode = resource.Owner is null ? command.Session.Node : resource.LastNode })
-            : new Applied(state, $"{command.Id}: that it has left {command.Session.Node} is no news.");
+            : new Applied(state, $"{command.Id}: its departure from {command.Session.Node} needs no state change.");
     }
 
     public static Applied Apply(ClusterState state, BeginWait command)

@@ -33,7 +33,7 @@ internal static class StartFailures
         if (failure.Cause == ReleaseCause.Died)
             resource = failure.IsEarly ? EndedEarly(resource, failure.At) : resource with { EarlyEnds = 0 };
         var node = failure.Session.Node;
-        var reason = failure.Reason ?? "it ended without a reason given";
+        var reason = failure.Reason ?? "it exited for an unknown reason";
         var failed = resource with
         {
             FailedStarts = resource.FailedStarts + 1,
@@ -55,7 +55,8 @@ internal static class StartFailures
             Actual = ActualState.Error,
             RetryAt = canPass && failure.At is { } at ? at + Pause(failed.Retries) : null,
             Retries = canPass ? failed.Retries + 1 : failed.Retries,
-            Reason = $"{(isLoop ? "it ended right after each start" : "its start failed")} on {string.Join(", ", failed.FailedNodes)}; the last reason: {reason}",
+            Reason = $"{(isLoop ? "it exited right after each start" : "its start failed")} on "
+                + $"{string.Join(", ", failed.FailedNodes)}; the last reason: {reason}",
         };
     }
 

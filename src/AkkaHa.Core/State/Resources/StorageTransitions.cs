@@ -13,14 +13,14 @@ internal static class StorageTransitions
         if (resource is not { Actual: ActualState.Started, IsWanted: true, Owner: { } owner })
             return new Applied(state, $"{command.Id}: it is {resource.Actual.Word()} and need not leave its node.");
         if (command.Target is { } target && (target == owner.Node || !state.Nodes.TryGetValue(target, out var node) || !node.IsOnline))
-            return new Applied(state, $"{command.Id}: {target} is no other node that is online.");
+            return new Applied(state, $"{command.Id}: {target} is not another online node.");
         return state.With(resource with
         {
             Actual = command.Target is null ? ActualState.Stopping : ActualState.Relocating,
             Token = new Token(entry.Epoch, entry.Index),
             LostStorage = command.Storage,
             PreferredNode = command.Target ?? resource.PreferredNode,
-            Reason = $"{owner.Node} does not reach the storage {command.Storage}",
+            Reason = $"{owner.Node} cannot access storage {command.Storage}",
         });
     }
 
@@ -35,8 +35,9 @@ internal static class StorageTransitions
             {
                 Actual = ActualState.Error,
                 RetryAt = null,
-                Reason = $"it was stopped because {resource.LastNode} did not reach the storage {storage} (on-storage-failure = stop); "
-                    + "look at its disks, then clear the error to start it where the storage is reached",
+                Reason = $"it was stopped because {resource.LastNode} lost access to storage {storage} "
+                    + "(on-storage-failure = stop); check its disks, then clear the error to start it on "
+                    + "a node with access",
             }
             : left;
     }

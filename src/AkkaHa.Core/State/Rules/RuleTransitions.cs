@@ -13,19 +13,26 @@ internal static class RuleTransitions
             if (known.IsSameAs(group))
                 return state;
             if (command.MustBeNew)
-                return new Applied(state, $"{group.Name}: there is a group of that name ({known.Describe()}); 'akkaha group set' changes it.");
+                return new Applied(
+                    state,
+                    $"{group.Name}: the group already exists ({known.Describe()}). "
+                    + "Run 'akkaha group set' to change it.");
         }
 
         if (group.Nodes.IsEmpty)
-            return new Applied(state, $"{group.Name}: a group needs one node at least.");
+            return new Applied(state, $"{group.Name}: a group needs at least one node.");
         foreach (var node in group.Nodes.Keys)
         {
             if (!state.KnowsNode(node))
-                return new Applied(state, $"{group.Name}: {node} is no node of this cluster; expected some of {NodesOf(state)}.");
+                return new Applied(
+                    state, $"{group.Name}: {node} is not a cluster node; expected one or more of {NodesOf(state)}.");
         }
 
         if (!command.AllowOffline && !group.Nodes.Keys.Any(n => state.Nodes.TryGetValue(n, out var record) && record.IsOnline))
-            return new Applied(state, $"{group.Name}: none of its nodes ({string.Join(", ", group.Nodes.Keys)}) is online; expected one at least. --force puts it in all the same.");
+            return new Applied(
+                state,
+                $"{group.Name}: none of its nodes ({string.Join(", ", group.Nodes.Keys)}) is online. "
+                + "Use --force to save the group anyway.");
         var members = state.Resources.Values.Where(r => r.Definition.Group == group.Name).Select(r => r.Id);
         return Checked(state, state with { Groups = state.Groups.SetItem(group.Name, group) }, members, group.Name.Value);
     }
@@ -36,7 +43,10 @@ internal static class RuleTransitions
             return new Applied(state, Unknown(state, command.Name));
         var members = state.Resources.Values.Where(r => !r.Removed && r.Definition.Group == command.Name).Select(r => r.Id).ToList();
         return members.Count > 0
-            ? new Applied(state, $"{command.Name}: it is in use by {Few(members)}; expected a group without resources. Take them out with 'akkaha resource set ID --group none'.")
+            ? new Applied(
+                state,
+                $"{command.Name}: it is in use by {Few(members)}. "
+                + "Remove them from the group first with 'akkaha resource set ID --group none'.")
             : state with { Groups = state.Groups.Remove(command.Name) };
     }
 
@@ -47,15 +57,15 @@ internal static class RuleTransitions
         {
             return known.IsSameAs(rule)
                 ? state
-                : new Applied(state, $"{rule.Name}: there is a rule of that name ({known.Describe()}); remove it first.");
+                : new Applied(state, $"{rule.Name}: the rule already exists ({known.Describe()}); remove it first.");
         }
 
         if (rule.Resources.Count < 2)
-            return new Applied(state, $"{rule.Name}: a rule needs two resources at least.");
+            return new Applied(state, $"{rule.Name}: a rule needs at least two resources.");
         foreach (var id in rule.Resources)
         {
             if (!state.Resources.TryGetValue(id, out var resource) || resource.Removed)
-                return new Applied(state, $"{rule.Name}: {id} is no resource; expected some of those that 'akkaha resource list' shows.");
+                return new Applied(state, $"{rule.Name}: there is no resource {id}. See 'akkaha resource list'.");
         }
 
         return Checked(state, state with { Affinity = state.Affinity.With(rule) }, rule.Resources, rule.Name.Value);
@@ -68,7 +78,9 @@ internal static class RuleTransitions
 
     /// <summary>Why a resource's definition does not fit the groups that there are; null where it does.</summary>
     public static string? GroupRefusal(ClusterState state, ResourceDefinition definition) =>
-        definition.Group is { } group && !state.Groups.ContainsKey(group) ? $"{definition.Id}: {Unknown(state, group)} To make one: akkaha group add {group} NODE" : null;
+        definition.Group is { } group && !state.Groups.ContainsKey(group)
+            ? $"{definition.Id}: {Unknown(state, group)} To create it, run: akkaha group add {group} NODE"
+            : null;
 
     /// <summary>The new state, unless it holds rules that cannot be met together which the old one did not hold.</summary>
     public static Applied Checked(ClusterState before, ClusterState after, IEnumerable<ResourceId> touched, string subject)
@@ -90,7 +102,7 @@ internal static class RuleTransitions
     private static string AnyOf<T>(IEnumerable<T> names)
     {
         var text = string.Join(", ", names);
-        return text.Length > 0 ? $"expected one of {text}" : "there is none yet";
+        return text.Length > 0 ? $"expected one of {text}" : "none are defined";
     }
 
     private static string Few(List<ResourceId> ids) =>

@@ -29,7 +29,7 @@ public sealed class PausedCopyTests
     {
         IEnumerable<string> Problems(Standstill standstill) => MigrationsByHand.Problems(_cluster.State, Changed(1, guest => guest with { Standstill = standstill }));
 
-        Assert.Contains("no node says that it runs it", Assert.Single(Problems(Standstill.Leaving)), StringComparison.Ordinal);
+        Assert.Contains("no node reports it as running", Assert.Single(Problems(Standstill.Leaving)), StringComparison.Ordinal);
         _cluster.RunByHand(1, node: 2);
 
         Assert.Contains("runs on pve2. Do not resume its paused copy on pve1", Assert.Single(Problems(Standstill.Leaving)), StringComparison.Ordinal);

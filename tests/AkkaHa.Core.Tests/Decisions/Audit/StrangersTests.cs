@@ -14,7 +14,7 @@ public sealed class StrangersTests
         Assert.Empty(Strangers.Problems(cluster.State, cluster.Seen()));
 
         cluster.Give(new SetConfiguration(2, cluster.State.Configuration!.Voters));
-        Assert.StartsWith("pve1 runs vm:1, which the state log does not know", Assert.Single(Strangers.Problems(cluster.State, cluster.Seen())), StringComparison.Ordinal);
+        Assert.StartsWith("pve1 runs vm:1, unknown to the state log", Assert.Single(Strangers.Problems(cluster.State, cluster.Seen())), StringComparison.Ordinal);
 
         cluster.Add(1).Run();
         Assert.Empty(Strangers.Problems(cluster.State, cluster.Seen()));

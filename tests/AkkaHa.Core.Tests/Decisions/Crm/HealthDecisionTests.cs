@@ -89,7 +89,7 @@ public sealed class HealthDecisionTests
 
     [Fact]
     public void A_health_check_that_cannot_be_is_refused() =>
-        Assert.Contains("'nowhere' is no HOST:PORT", new Cluster(1).TryGive(
+        Assert.Contains("'nowhere' is not HOST:PORT", new Cluster(1).TryGive(
             new AddResource(With(1) with { Health = Check with { Target = "nowhere" } }, RequestedState.Started)), StringComparison.Ordinal);
 
     private static ResourceDefinition With(int vm) => Cluster.Definition(vm) with { Health = Check };

@@ -46,7 +46,7 @@ public class SlowRoundsTests
         Assert.Empty(Look(cluster, TimeSpan.Zero));
         Assert.Empty(Look(cluster, SlowRounds.OrderLimit - TimeSpan.FromTicks(1)));
         Assert.Equal(
-            [new SlowRound("vm:1", "vm:1 has been starting for 61 s: pve2 has not answered the order")],
+            [new SlowRound("vm:1", "vm:1 has been starting for 61 s: pve2 has not acknowledged the order")],
             Look(cluster, SlowRounds.OrderLimit + TimeSpan.FromSeconds(1)));
         Assert.Empty(Look(cluster, SlowRounds.OrderLimit * 2));
     }
@@ -59,7 +59,7 @@ public class SlowRoundsTests
 
         Assert.Empty(Look(cluster, TimeSpan.Zero));
         Assert.Empty(Look(cluster, TimeSpan.FromMinutes(5)));
-        Assert.Equal("vm:1 has been stopping for 360 s: pve2 says that it is running", Assert.Single(Look(cluster, TimeSpan.FromMinutes(6))).Text);
+        Assert.Equal("vm:1 has been stopping for 360 s: pve2 reports it as running", Assert.Single(Look(cluster, TimeSpan.FromMinutes(6))).Text);
     }
 
     private ImmutableList<SlowRound> Look(Cluster cluster, TimeSpan later)

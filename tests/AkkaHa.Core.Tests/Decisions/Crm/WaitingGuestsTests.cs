@@ -39,7 +39,7 @@ public sealed class WaitingGuestsTests
 
         Assert.Empty(waiting.Look(cluster.State, seen with { Now = seen.Now + TimeSpan.FromMinutes(5) }, PlacementSettings.Default).News);
         var told = Assert.Single(waiting.Look(cluster.State, seen with { Now = seen.Now + TimeSpan.FromMinutes(10) }, PlacementSettings.Default).News);
-        Assert.Contains("vm:1 and 1 more should run and wait for pve1", told.Text, StringComparison.Ordinal);
+        Assert.Contains("vm:1 and 1 more cannot start: pve1", told.Text, StringComparison.Ordinal);
         Assert.Contains("akkaha thaw vm:1", told.Text, StringComparison.Ordinal);
     }
 }

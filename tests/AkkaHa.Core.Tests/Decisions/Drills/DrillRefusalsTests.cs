@@ -7,9 +7,9 @@ namespace AkkaHa.Core.Tests.Decisions.Drills;
 public class DrillRefusalsTests
 {
     [Theory]
-    [InlineData(DrillKind.PowerOff, "could switch it off, and on again")]
-    [InlineData(DrillKind.Partition, "nothing would prove it off")]
-    [InlineData(DrillKind.ServiceStop, "nothing would prove it off")]
+    [InlineData(DrillKind.PowerOff, "can power it off and on")]
+    [InlineData(DrillKind.Partition, "would wait for an operator to confirm that it is off")]
+    [InlineData(DrillKind.ServiceStop, "would wait for an operator to confirm that it is off")]
     public void No_drill_takes_a_node_down_whose_devices_only_ask(DrillKind kind, string reason)
     {
         var cluster = new Cluster(3).Run();

@@ -13,7 +13,7 @@ public sealed class TakenStoragesTests
     [Fact]
     public void A_drill_takes_the_shared_storages_alone_and_for_its_time()
     {
-        Assert.Equal("a drill has taken it from this node", _taken.Read(_good, isShared: true, _now).Error);
+        Assert.Equal("a drill is simulating its failure on this node", _taken.Read(_good, isShared: true, _now).Error);
         Assert.Same(_good, _taken.Read(_good, isShared: false, _now));
         Assert.Same(_good, _taken.Read(_good, isShared: true, _now + _lasts));
     }

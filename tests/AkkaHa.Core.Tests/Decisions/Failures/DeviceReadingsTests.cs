@@ -53,9 +53,9 @@ public class DeviceReadingsTests
     {
         var on = _off with { IsOff = false, IsOn = true };
 
-        Assert.Contains("is not used before it is mended", on.Objection("ipmi", [_pve2], [(_pve2, "bmc2")], isMended: false), StringComparison.Ordinal);
+        Assert.Contains("is no longer used. Fix it", on.Objection("ipmi", [_pve2], [(_pve2, "bmc2")], isMended: false), StringComparison.Ordinal);
         Assert.Null(on.Objection("ipmi", [_pve2], [(_pve2, "bmc2")], isMended: true));
-        Assert.Contains("it looks at another machine", _off.Objection("ipmi", [_pve2], [], isMended: true), StringComparison.Ordinal);
+        Assert.Contains("the device controls another machine", _off.Objection("ipmi", [_pve2], [], isMended: true), StringComparison.Ordinal);
     }
 
     [Fact]

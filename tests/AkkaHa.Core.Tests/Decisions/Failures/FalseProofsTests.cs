@@ -100,7 +100,7 @@ public class FalseProofsTests
 
         _cluster.Give(new JudgeDevice(_pve3, "pdu1", IsBelieved: true, "it was tested"));
         Assert.Equal(["pdu2"], Node.DoubtedDevices);
-        Assert.Contains("believed already", _cluster.TryGive(new JudgeDevice(_pve3, "pdu1", IsBelieved: true, "it was tested")), StringComparison.Ordinal);
+        Assert.Contains("already trusted", _cluster.TryGive(new JudgeDevice(_pve3, "pdu1", IsBelieved: true, "it was tested")), StringComparison.Ordinal);
     }
 
     [Theory]

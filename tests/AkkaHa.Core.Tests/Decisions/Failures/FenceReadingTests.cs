@@ -86,7 +86,7 @@ public sealed class FenceReadingTests
     {
         Assert.Equal([new FenceStep.Permit(0, 7)], _pursuit.Relayed(0, isReading: false, permit: 7, [], _sight, until: _sight.Now).Steps);
         Assert.Contains(
-            new FenceStep.Tell("level 1 failed: this CRM has no majority now"), _pursuit.Relayed(0, isReading: false, permit: 7, [], _sight, until: _sight.Now - TimeSpan.FromSeconds(1)).Steps);
+            new FenceStep.Tell("level 1 failed: this CRM has no quorum"), _pursuit.Relayed(0, isReading: false, permit: 7, [], _sight, until: _sight.Now - TimeSpan.FromSeconds(1)).Steps);
     }
 
     private bool IsProven(params ImmutableList<PowerWord> words) => _pursuit.WasRead(0, words, _sight).Steps.Exists(s => s is FenceStep.Prove);

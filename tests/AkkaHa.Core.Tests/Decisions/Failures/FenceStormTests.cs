@@ -53,7 +53,7 @@ public class FenceStormTests
     public void Only_the_fencing_of_a_lost_node_can_be_approved()
     {
         Assert.Contains("only the fencing of a lost node", _cluster.TryGive(new ApproveFencing(Cluster.Node(9))), StringComparison.Ordinal);
-        Assert.Contains("it is no node of this cluster", _cluster.TryGive(new ApproveFencing(Cluster.Node(10))), StringComparison.Ordinal);
+        Assert.Contains("it is not a cluster node", _cluster.TryGive(new ApproveFencing(Cluster.Node(10))), StringComparison.Ordinal);
     }
 
     private void Lose(params int[] numbers)

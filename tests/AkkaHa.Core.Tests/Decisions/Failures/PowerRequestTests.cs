@@ -33,7 +33,7 @@ public class PowerRequestTests
         _cluster.Give(new SwitchPower(_pve3, On: true, ""));
         Assert.Null(Node.Power);
         _cluster.Lose(3);
-        Assert.Contains("not switched on before it is proven off", _cluster.TryGive(new SwitchPower(_pve3, On: true, "")), StringComparison.Ordinal);
+        Assert.Contains("cannot be powered on until it is proven off", _cluster.TryGive(new SwitchPower(_pve3, On: true, "")), StringComparison.Ordinal);
         Prove();
         _cluster.Give(new SwitchPower(_pve3, On: true, ""));
         var first = Assert.Single(PowerRequests.Open(_cluster.State));
@@ -73,10 +73,10 @@ public class PowerRequestTests
         _cluster.Kill(3);
         _cluster.Give(new SwitchPower(_pve3, On: true, ""));
         var first = Node.Power!;
-        Assert.Contains("it is being switched on", _cluster.TryGive(new SwitchPower(_pve3, On: false, "")), StringComparison.Ordinal);
+        Assert.Contains("it is being powered on", _cluster.TryGive(new SwitchPower(_pve3, On: false, "")), StringComparison.Ordinal);
         _cluster.Give(new EndPower(_pve3, first.Index, "it is on"));
         _cluster.Give(new SwitchPower(_pve3, On: false, ""));
-        Assert.Contains("no such order", _cluster.TryGive(new EndPower(_pve3, first.Index, "it is on")), StringComparison.Ordinal);
+        Assert.Contains("no such power request", _cluster.TryGive(new EndPower(_pve3, first.Index, "it is on")), StringComparison.Ordinal);
         Assert.True(Node.Power is { IsOn: false, Open: true });
     }
 
@@ -138,12 +138,12 @@ public class PowerRequestTests
         // The other one is heard until it has no power.
         var state = _cluster.State;
         _cluster.Give(new SwitchPower(Cluster.Node(2), On: false, "a fan is loud"));
-        Assert.Contains("would have no majority", Refusal(on: false, _cluster.Manager), StringComparison.Ordinal);
+        Assert.Contains("would lose quorum", Refusal(on: false, _cluster.Manager), StringComparison.Ordinal);
         _cluster.Change(_ => state);
         Assert.Contains("akkaha fence confirm pve3", Refusal(on: false, _cluster.Manager with { Fenceable = [] }), StringComparison.Ordinal);
         _cluster.Kill(2);
-        Assert.Contains("would have no majority", Refusal(on: false, _cluster.Manager), StringComparison.Ordinal);
-        Assert.Contains("no node of this cluster", _cluster.TryGive(new SwitchPower(Cluster.Node(9), On: true, "")), StringComparison.Ordinal);
+        Assert.Contains("would lose quorum", Refusal(on: false, _cluster.Manager), StringComparison.Ordinal);
+        Assert.Contains("not a cluster node", _cluster.TryGive(new SwitchPower(Cluster.Node(9), On: true, "")), StringComparison.Ordinal);
         _cluster.Give(new SetArmed(false, "a switch is replaced"));
         Assert.Contains("disarmed", _cluster.TryGive(new SwitchPower(_pve3, On: false, "")), StringComparison.Ordinal);
     }

@@ -21,7 +21,7 @@ public sealed class RelayPermitsTests
 
     [Theory]
     [InlineData(false, true, "bmc", null)]
-    [InlineData(false, false, "bmc", "pve3 itself has not heard a majority of the votes lately")]
+    [InlineData(false, false, "bmc", "pve3 has not had quorum recently")]
     [InlineData(true, false, "bmc", null)]
     [InlineData(true, true, "plug", "pve3 has no device 'plug' that proves pve2 off")]
     public void A_member_without_a_majority_switches_nothing_for_the_CRM_and_uses_only_devices_that_prove(bool isReading, bool hasMajority, string device, string? refusal) =>

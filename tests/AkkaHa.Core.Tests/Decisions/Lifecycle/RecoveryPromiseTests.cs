@@ -18,13 +18,13 @@ public sealed class RecoveryPromiseTests
         _cluster.CutOff(2);
         _cluster.Give(new LoseNode(boot, "it is silent") { At = _cluster.Clock, Since = _cluster.Clock - TimeSpan.FromSeconds(5) });
         _cluster.Clock += TimeSpan.FromSeconds(26);
-        Assert.Contains("vm:1 has been away for 31 s, and is promised 30 s", Assert.Single(Problems()), StringComparison.Ordinal);
+        Assert.Contains("vm:1 has been down for 31 s; its RTO is 30 s", Assert.Single(Problems()), StringComparison.Ordinal);
 
         _cluster.Give(new ProveBoot(new Proof(boot, ProofKind.Device, "bmc", _cluster.State.Nodes[boot.Node].DenialIndex!.Value)));
         _cluster.Run();
 
         Assert.NotNull(_cluster.Where(1));
-        Assert.Contains("vm:1 was away for 31 s when it was recovered last, and is promised 30 s", Assert.Single(Problems()), StringComparison.Ordinal);
+        Assert.Contains("vm:1 was down for 31 s in its last recovery; its RTO is 30 s", Assert.Single(Problems()), StringComparison.Ordinal);
         _cluster.Give(new ClearError(Cluster.Vm(1)));
         Assert.Empty(Problems());
     }
@@ -55,7 +55,7 @@ public sealed class RecoveryPromiseTests
         _cluster.StartingUp.Clear();
         _cluster.Run().Clock += TimeSpan.FromHours(1);
 
-        Assert.StartsWith("vm:1 was away for 45 s", Assert.Single(Problems()), StringComparison.Ordinal);
+        Assert.StartsWith("vm:1 was down for 45 s", Assert.Single(Problems()), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -29,8 +29,8 @@ public class RequestTests
     {
         var cluster = new Cluster(1).Add(1).Run();
 
-        Assert.Contains("only 'ignored'", cluster.TryGive(new SetRequested(Cluster.Vm(1), RequestedState.Stopped) { Until = cluster.Clock }), StringComparison.Ordinal);
-        Assert.Contains("'stopped' alone", cluster.TryGive(new SetRequested(Cluster.Vm(1), RequestedState.Started) { StopWithin = TimeSpan.Zero }), StringComparison.Ordinal);
+        Assert.Contains("only to 'ignored'", cluster.TryGive(new SetRequested(Cluster.Vm(1), RequestedState.Stopped) { Until = cluster.Clock }), StringComparison.Ordinal);
+        Assert.Contains("only to 'stopped'", cluster.TryGive(new SetRequested(Cluster.Vm(1), RequestedState.Started) { StopWithin = TimeSpan.Zero }), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -158,7 +158,7 @@ public class RequestTests
         var cluster = new Cluster(3).Add(1).Run();
         cluster.Give(new MoveResource(Cluster.Vm(1), Cluster.Node(2), MoveKind.Relocate, "an operator asked for it"));
 
-        Assert.Contains("it is on its way to pve2", cluster.Refusal(letGo));
+        Assert.Contains("it is moving to pve2", cluster.Refusal(letGo));
         cluster.Run();
 
         Assert.Null(cluster.Refusal(letGo));

@@ -80,7 +80,7 @@ public class StartFailureTests
             }
 
             Assert.Equal((ActualState.Error, TimeSpan.FromSeconds(pause)), (cluster[1].Actual, cluster[1].RetryAt - cluster.Clock));
-            Assert.StartsWith("it ended right after each start on pve1, pve2", cluster[1].Reason, StringComparison.Ordinal);
+            Assert.StartsWith("it exited right after each start on pve1, pve2", cluster[1].Reason, StringComparison.Ordinal);
             cluster.Clock = cluster[1].RetryAt!.Value;
             cluster.Run();
         }

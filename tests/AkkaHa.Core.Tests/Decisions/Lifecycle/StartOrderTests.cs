@@ -85,9 +85,9 @@ public class StartOrderTests
     {
         var cluster = new Cluster(2).Add(1).Add(2, Cluster.Definition(2) with { After = [Cluster.Vm(1)] }).Run();
 
-        Assert.Contains("themselves started after it", cluster.TryGive(new SetResource(cluster[1].Definition with { After = [Cluster.Vm(2)] })), StringComparison.Ordinal);
+        Assert.Contains("would form a cycle", cluster.TryGive(new SetResource(cluster[1].Definition with { After = [Cluster.Vm(2)] })), StringComparison.Ordinal);
         Assert.Contains("after itself", cluster.TryGive(new SetResource(cluster[1].Definition with { After = [Cluster.Vm(1)] })), StringComparison.Ordinal);
-        Assert.Contains("vm:9, which is no resource", cluster.TryGive(new SetResource(cluster[1].Definition with { After = [Cluster.Vm(9)] })), StringComparison.Ordinal);
+        Assert.Contains("vm:9: there is no such resource", cluster.TryGive(new SetResource(cluster[1].Definition with { After = [Cluster.Vm(9)] })), StringComparison.Ordinal);
     }
 
     private static string Why(Cluster cluster, int vm) => Explain.Of(cluster.State, cluster.Seen(), cluster.Settings, Cluster.Vm(vm))!.Decision.Why;

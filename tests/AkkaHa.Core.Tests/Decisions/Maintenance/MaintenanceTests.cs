@@ -144,7 +144,7 @@ public class MaintenanceTests
 
     [Theory]
     [InlineData(RequestedState.Ignored, "it is ignored")]
-    [InlineData(RequestedState.Stopped, "it is requested stopped")]
+    [InlineData(RequestedState.Stopped, "its requested state is stopped")]
     public void What_HA_leaves_alone_or_does_not_run_is_not_moved(RequestedState requested, string reason)
     {
         var world = Running(3, 3);

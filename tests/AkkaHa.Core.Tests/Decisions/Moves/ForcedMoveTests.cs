@@ -20,9 +20,9 @@ public class ForcedMoveTests
     [Fact]
     public void A_node_without_room_by_its_settings_takes_a_live_migration_by_force_alone()
     {
-        Assert.Contains("MiB of memory free and 64 MiB are needed. --force moves it there all the same", Refusal(2), StringComparison.Ordinal);
+        Assert.Contains("MiB of memory free and 64 MiB are needed. Use --force to move it anyway", Refusal(2), StringComparison.Ordinal);
         Assert.Null(Refusal(2, force: true));
-        Assert.Contains("for a live migration only", Refusal(2, force: true, MoveKind.Relocate), StringComparison.Ordinal);
+        Assert.Contains("only for a live migration", Refusal(2, force: true, MoveKind.Relocate), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -30,7 +30,7 @@ public class ForcedMoveTests
     {
         Give(_cluster.State.Nodes[Cluster.Node(3)] with { IsQuarantined = true });
 
-        Assert.Contains("ends its quarantine. --force moves it there all the same", Refusal(3), StringComparison.Ordinal);
+        Assert.Contains("to end its quarantine. Use --force to move it anyway", Refusal(3), StringComparison.Ordinal);
         Assert.Null(Refusal(3, force: true));
     }
 
@@ -39,7 +39,7 @@ public class ForcedMoveTests
     {
         _cluster.Give(new PutAffinity(Cluster.Rule("apart", AffinityKind.Apart, strict: true, 100, 101)));
 
-        Assert.Contains("--force does not change that", Refusal(2, force: true), StringComparison.Ordinal);
+        Assert.Contains("--force overrides only", Refusal(2, force: true), StringComparison.Ordinal);
         Assert.DoesNotContain("--force", Refusal(2), StringComparison.Ordinal);
     }
 
@@ -60,7 +60,7 @@ public class ForcedMoveTests
         _cluster.Add(102, Cluster.Definition(102, memoryMib: 10) with { Disks = [disk] }, on: 1).Run();
         var move = new MoveResource(Cluster.Vm(102), Cluster.Node(3), MoveKind.Migrate, "for the test") { IsLiveOnly = true };
 
-        Assert.Contains("snapshot=on is kept by pve1 alone. 'akkaha relocate vm:102 pve3'", MoveChecks.Refusal(_cluster.State, move, _cluster.Seen(), _cluster.Settings), StringComparison.Ordinal);
+        Assert.Contains("snapshot=on exist only on pve1. Run 'akkaha relocate vm:102 pve3'", MoveChecks.Refusal(_cluster.State, move, _cluster.Seen(), _cluster.Settings), StringComparison.Ordinal);
     }
 
     private string? Refusal(int node, bool force = false, MoveKind kind = MoveKind.Migrate) => MoveChecks.Refusal(

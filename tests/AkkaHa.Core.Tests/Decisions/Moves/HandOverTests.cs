@@ -67,7 +67,7 @@ public class HandOverTests
         cluster.Storages(2, (storage, false));
 
         var aborts = Manager.Decide(cluster.State, cluster.Seen(), cluster.Manager).OfType<AbortMigration>();
-        Assert.Equal(isGivenUp ? ["pve2 does not reach its storage nfs"] : [], aborts.Select(abort => abort.Reason));
+        Assert.Equal(isGivenUp ? ["pve2 cannot access storage nfs"] : [], aborts.Select(abort => abort.Reason));
     }
 
     private static Cluster DisarmedWhileMoving()

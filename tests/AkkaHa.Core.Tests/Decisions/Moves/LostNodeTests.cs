@@ -20,6 +20,6 @@ public class LostNodeTests
         cluster.Lose(lost);
 
         Assert.Equal(MigrationPhase.Aborting, cluster[100].Migration!.Phase);
-        Assert.Equal($"its migration to pve2 was given up: pve{lost} was lost", cluster[100].Reason);
+        Assert.Equal($"its migration to pve2 was aborted: pve{lost} was lost", cluster[100].Reason);
     }
 }

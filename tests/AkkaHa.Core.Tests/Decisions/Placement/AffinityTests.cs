@@ -17,7 +17,7 @@ public class AffinityTests
         cluster.Run();
 
         Assert.Equal(ActualState.Recovery, cluster[3].Actual);
-        Assert.Contains("vm:1 is there, which vm:3 is kept apart from", Why(cluster, 3), StringComparison.Ordinal);
+        Assert.Contains("vm:1, which must be kept apart from vm:3", Why(cluster, 3), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -30,7 +30,7 @@ public class AffinityTests
         cluster.Run();
 
         Assert.NotNull(cluster.Where(3));
-        Assert.Contains(RuleProblems.Of(cluster.State), p => p.Contains("soft apart) is not kept", StringComparison.Ordinal));
+        Assert.Contains(RuleProblems.Of(cluster.State), p => p.Contains("soft apart) is violated", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public class AffinityTests
         cluster.Run();
 
         Assert.Equal("pve1", cluster.Where(3));
-        Assert.Contains("vm:3 belongs together with vm:1, on pve1", Explain.Of(cluster.State, cluster.Seen(), cluster.Settings, Cluster.Vm(3))!
+        Assert.Contains("vm:3 must run together with vm:1, on pve1", Explain.Of(cluster.State, cluster.Seen(), cluster.Settings, Cluster.Vm(3))!
             .Decision.Candidates.Single(c => c.Node == Cluster.Node(2)).Refusal, StringComparison.Ordinal);
     }
 

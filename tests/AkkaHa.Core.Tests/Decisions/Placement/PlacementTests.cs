@@ -93,7 +93,7 @@ public class PlacementTests
         cluster.Add(1, Cluster.Definition(1) with { Cpus = 3 }).Add(2, Cluster.Definition(2) with { Cpus = 2 }).Run();
 
         Assert.Equal("pve1", cluster.Where(1));
-        Assert.Contains("room for 1 virtual processors", Explain.Of(cluster.State, cluster.Seen(), cluster.Settings, Cluster.Vm(2))!.Decision.Why, StringComparison.Ordinal);
+        Assert.Contains("room for 1 vCPUs", Explain.Of(cluster.State, cluster.Seen(), cluster.Settings, Cluster.Vm(2))!.Decision.Why, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -107,7 +107,7 @@ public class PlacementTests
 
         Assert.Equal("pve3", cluster.Where(1));
         var nodes = Explain.Of(cluster.State, cluster.Seen(), cluster.Settings, Cluster.Vm(1))!.Decision.Candidates;
-        Assert.Equal("it does not reach the storage nfs", nodes.Single(c => c.Node == Cluster.Node(1)).Refusal);
+        Assert.Equal("it cannot access storage nfs", nodes.Single(c => c.Node == Cluster.Node(1)).Refusal);
         Assert.Equal("it does not have the storage nfs", nodes.Single(c => c.Node == Cluster.Node(2)).Refusal);
     }
 

@@ -81,7 +81,7 @@ public class RuleRepairTests
         cluster.Run();
 
         Assert.Equal(["pve1", "pve2"], Enumerable.Range(1, 2).Select(cluster.Where));
-        Assert.Contains(RuleProblems.Of(cluster.State), p => p.StartsWith("affinity pair (strict together) is not kept", StringComparison.Ordinal));
+        Assert.Contains(RuleProblems.Of(cluster.State), p => p.StartsWith("affinity pair (strict together) is violated", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public class RuleRepairTests
         cluster.Run();
 
         Assert.Contains(
-            "it does not take all of vm:1, vm:2, which belong together",
+            "it cannot take all of vm:1, vm:2, which must run together",
             Submissions.Refusal(cluster.State, new MoveResource(Cluster.Vm(1), Cluster.Node(2), MoveKind.Migrate, ""), cluster.Seen(), cluster.Manager),
             StringComparison.Ordinal);
     }

@@ -18,7 +18,7 @@ public sealed class DiskRefusalTests
         _cluster.Add(1, on: 1).Run();
 
         Assert.Contains("the disk //./1 on the storage nfs, which is /1, belongs to vm:1", Refusal(2, "//./1"), StringComparison.Ordinal);
-        Assert.Contains("names its disk /2 on the storage nfs twice", Refusal(2, "/2", "/2"), StringComparison.Ordinal);
+        Assert.Contains("the disk /2 on storage nfs is listed twice", Refusal(2, "/2", "/2"), StringComparison.Ordinal);
         Assert.Contains("belongs to vm:1", Refusal(2, new DiskDefinition("rbd", "/x/../1")), StringComparison.Ordinal);
         Assert.Null(Refusal(2, new DiskDefinition("rbd", "pool/1")));
         Assert.Null(_cluster.Refusal(new SetResource(Cluster.Definition(1))));
@@ -111,8 +111,8 @@ public sealed class DiskRefusalTests
     [Fact]
     public void A_disk_that_nobody_can_tell_is_refused()
     {
-        Assert.Contains("nobody can tell which disk json:{'driver':'nbd'} is", Refusal(2, "json:{'driver':'nbd'}"), StringComparison.Ordinal);
-        Assert.Contains("nobody can tell", Refusal(2, """json:{"driver":"raw"}"""), StringComparison.Ordinal);
+        Assert.Contains("cannot identify the disk json:{'driver':'nbd'};", Refusal(2, "json:{'driver':'nbd'}"), StringComparison.Ordinal);
+        Assert.Contains("cannot identify", Refusal(2, """json:{"driver":"raw"}"""), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -133,7 +133,7 @@ public sealed class DiskRefusalTests
         _cluster.Give(new SetResource(On(1, "/new")) { Requested = requested });
         _cluster.Run();
 
-        Assert.Contains("belongs to vm:1, which was started with it and may still run", Refusal(2, "/1"), StringComparison.Ordinal);
+        Assert.Contains("belongs to vm:1, which may still run with it", Refusal(2, "/1"), StringComparison.Ordinal);
         Assert.Contains("belongs to vm:1", Refusal(2, "/new"), StringComparison.Ordinal);
 
         _cluster.Give(new RemoveResource(Cluster.Vm(1)));
@@ -142,7 +142,7 @@ public sealed class DiskRefusalTests
         Assert.Contains("belongs to vm:1, which was removed and may still run", Refusal(2, "/new"), StringComparison.Ordinal);
 
         _cluster.Give(new AddResource(On(1, "/other"), RequestedState.Started));
-        Assert.Contains("belongs to vm:1, which was started with it and may still run", Refusal(2, "/1"), StringComparison.Ordinal);
+        Assert.Contains("belongs to vm:1, which may still run with it", Refusal(2, "/1"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -64,7 +64,7 @@ public sealed class StorageFailureTests
         cluster.Run();
 
         Assert.Equal("pve1", cluster.Where(1));
-        Assert.Equal(["vm:1 is left on pve1, which does not reach its storage nfs: no other node can run it now"], StorageFailures.Problems(cluster.State, cluster.Seen()));
+        Assert.Equal(["vm:1 remains on pve1, which cannot access storage nfs: no other node can run it now"], StorageFailures.Problems(cluster.State, cluster.Seen()));
 
         cluster.See(2, "nfs", Up);
         cluster.Run();
@@ -80,7 +80,7 @@ public sealed class StorageFailureTests
         cluster.Run();
 
         Assert.Equal(ActualState.Error, cluster[1].Actual);
-        Assert.Contains("did not reach the storage nfs", cluster[1].Reason, StringComparison.Ordinal);
+        Assert.Contains("lost access to storage nfs", cluster[1].Reason, StringComparison.Ordinal);
         Assert.Empty(cluster[1].MayRun);
         Assert.Null(cluster[1].RetryAt);
 
@@ -116,7 +116,7 @@ public sealed class StorageFailureTests
 
         cluster.See(2, "nfs", Failed);
 
-        Assert.StartsWith("pve2 does not reach the storage nfs", Assert.Single(StorageFailures.Problems(cluster.State, cluster.Seen())), StringComparison.Ordinal);
+        Assert.StartsWith("pve2 cannot access storage nfs", Assert.Single(StorageFailures.Problems(cluster.State, cluster.Seen())), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -154,7 +154,7 @@ public sealed class StorageFailureTests
             cluster.State, new AddResource(On(1, storage), RequestedState.Started), cluster.Seen(), cluster.Manager);
 
         Assert.Null(Refusal("nfs"));
-        Assert.Contains("lies on the storage local, which is not shared", Refusal("local"), StringComparison.Ordinal);
+        Assert.Contains("is on storage local, which is not shared", Refusal("local"), StringComparison.Ordinal);
         Assert.Contains("Move the disk to a shared storage (nfs, rbd)", Refusal("local"), StringComparison.Ordinal);
         Assert.Contains("no node has a storage nsf; expected one of local, nfs, rbd", Refusal("nsf"), StringComparison.Ordinal);
     }

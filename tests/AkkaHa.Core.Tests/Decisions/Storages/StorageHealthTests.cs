@@ -19,9 +19,9 @@ public sealed class StorageHealthTests
             "5 s bad: up",
             "10 s good: up",
             "15 s bad: up",
-            "20 s bad: down. pve1 does not reach the storage nfs; no guest that uses it is placed there: EIO",
+            "20 s bad: down. pve1 cannot access storage nfs; no guest that uses it is placed there: EIO",
             "25 s good: down",
-            "30 s good: up. pve1 reaches the storage nfs again",
+            "30 s good: up. pve1 can access storage nfs again",
         ], Probe("good bad good bad bad good good"));
         Assert.Equal("EIO", _health.LastError);
         Assert.True(_health.LastGood?.Succeeded);
@@ -35,12 +35,12 @@ public sealed class StorageHealthTests
         [
             "0 s good: up",
             "5 s bad: up",
-            "10 s bad: down. pve1 does not reach the storage nfs; no guest that uses it is placed there: EIO",
+            "10 s bad: down. pve1 cannot access storage nfs; no guest that uses it is placed there: EIO",
             "15 s bad: down",
             "20 s bad: down",
-            "25 s bad: failed. pve1 has not reached the storage nfs for 15 s: what runs on it is given up as its on-storage-failure says",
+            "25 s bad: failed. pve1 has had no access to storage nfs for 15 s: applying each affected guest's on-storage-failure policy",
             "30 s good: failed",
-            "35 s good: up. pve1 reaches the storage nfs again",
+            "35 s good: up. pve1 can access storage nfs again",
             "40 s bad: up",
         ], Probe("good bad bad bad bad bad good good bad"));
     }
@@ -49,7 +49,7 @@ public sealed class StorageHealthTests
     public void The_first_answer_counts_at_once()
     {
         Assert.False(_health.Sight.IsUp);
-        Assert.Equal(["0 s bad: down. pve1 does not reach the storage nfs; no guest that uses it is placed there: EIO"], Probe("bad"));
+        Assert.Equal(["0 s bad: down. pve1 cannot access storage nfs; no guest that uses it is placed there: EIO"], Probe("bad"));
     }
 
     [Theory]
