@@ -4,6 +4,11 @@ using AkkaHa.Devices.Network;
 namespace AkkaHa.Devices.Hypervisors;
 
 /// <summary>Where a guest writes after a disk was moved under it. Its definition still names the old disk.</summary>
+/// <remarks>
+/// A daemon that starts during a backup of a moved guest takes the backup's target for a disk, so that share must
+/// stay mounted until the next scan after the backup. A move to a block device, or to an overlay on another share, is
+/// missed.
+/// </remarks>
 /// <param name="Closed">The paths of its definition that the guest has closed.</param>
 /// <param name="Files">The files that it wrote when it had last closed something.</param>
 /// <param name="Connections">The inodes of the TCP connections that it had then.</param>

@@ -8,6 +8,10 @@ namespace AkkaHa.Core.Decisions.Audit;
 /// Compares, once a second, what the nodes report with what the log says. A guest that two nodes report may have moved between the two reports, and what is left of it where it
 /// was may take a moment to end. So all are asked twice, with a second between, and only if both answers agree is it a split brain.
 /// </summary>
+/// <remarks>
+/// A second copy that exits before both answers are in is not reported, because a manual migration looks the same.
+/// Conversely, a manual migration can pass for a split brain while a hypervisor does not respond.
+/// </remarks>
 internal sealed class Auditor
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);

@@ -20,6 +20,12 @@ public enum Leaving
 /// Remembers for the whole boot which guests somebody has migrated away. They may live on a host that is no node, where nobody finds them. The session that saw one leave may
 /// end before a CRM has heard of it, and a source may be killed while there is no session at all.
 /// </summary>
+/// <remarks>
+/// A migration out of the cluster looks like a crash if the guest is not QEMU, its source exits while no daemon runs,
+/// the node dies before a CRM has the report, libvirt's log is unreadable or lacks the entry, or HA is migrating the
+/// guest too. The same holds if the source exits before the next scan and sent no event: it was started manually, or
+/// was paused with QEMU's migration events off. Scans cannot see a manually started source release a network disk.
+/// </remarks>
 /// <param name="recalled">What the daemon before has left.</param>
 /// <param name="keep">Leaves the list for the next daemon.</param>
 public sealed class Departures(ImmutableSortedDictionary<ResourceId, Leaving> recalled, Action<ImmutableSortedDictionary<ResourceId, Leaving>> keep)

@@ -8,6 +8,10 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 /// Processes that are no QEMU and have a guest's disk open for writing: another kind of hypervisor, <c>qemu-nbd</c>, a restore under way. They hold the guest's start up,
 /// and HA never ends them.
 /// </summary>
+/// <remarks>
+/// Not seen: access through a hard link, bind mount or loop device, a disk that the host has mounted, network disks,
+/// and a writer that starts and is killed between two scans.
+/// </remarks>
 internal static class OtherWriters
 {
     // These write for other nodes, which answer for themselves. And they keep a file open long after such a node was switched off.

@@ -8,6 +8,11 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 /// <summary>
 /// Tells of which resource a QEMU process is a copy. No file on a storage is touched: a storage that hangs would hold whoever looks.
 /// </summary>
+/// <remarks>
+/// Detection is best effort. It misses a network disk that is hot-plugged or named in a -readconfig file, an NBD
+/// socket spelled differently, and a disk reached through a second server name or mount; the UUID or name must match
+/// then. Equal paths count as one disk, even in a container that has another file there.
+/// </remarks>
 internal sealed class TraitBook
 {
     // How QEMU begins the name of the file for its guest's memory, where it was given a folder for that.
