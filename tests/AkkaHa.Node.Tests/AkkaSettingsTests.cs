@@ -18,7 +18,8 @@ public sealed class AkkaSettingsTests
     /// <summary>What AkkaHa sets and a file may set otherwise.</summary>
     private static readonly string[] Tunable =
     [
-        "akka.loglevel", "akka.stdout-loglevel", "akka.log-dead-letters", "akka.log-dead-letters-during-shutdown", "akka.log-serializer-override-on-start",
+        "akka.loglevel", "akka.stdout-loglevel", "akka.log-dead-letters", "akka.log-dead-letters-during-shutdown",
+        "akka.log-serializer-override-on-start", "akka.loggers",
         "akka.remote.startup-timeout", "akka.remote.system-message-ack-piggyback-timeout",
     ];
 
@@ -89,8 +90,13 @@ public sealed class AkkaSettingsTests
         Assert.Contains(message, Assert.Throws<SettingsException>(() => Of(text)).Message, StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("akka.remote.handshake-timeuot = 5s", "node.conf:2:33: akka.remote.handshake-timeuot is no setting that Akka.NET comes with; did you mean handshake-timeout?")]
-    [InlineData("akka.own-extension { a = 1, b = 2 }", "node.conf:2:20: akka.own-extension is no setting that Akka.NET comes with")]
+    [InlineData(
+        "akka.remote.handshake-timeuot = 5s",
+        "node.conf:2:33: akka.remote.handshake-timeuot is not a built-in Akka.NET setting; "
+        + "did you mean handshake-timeout?")]
+    [InlineData(
+        "akka.own-extension { a = 1, b = 2 }",
+        "node.conf:2:20: akka.own-extension is not a built-in Akka.NET setting")]
     public void What_Akka_NET_does_not_know_is_told_and_passed_on(string text, string warning)
     {
         var settings = SettingsReader.Read(Node + text, "node.conf");

@@ -63,7 +63,7 @@ internal static class Guests
         id, g.Uuid ?? new Guid(RandomNumberGenerator.GetBytes(16)), g.Name, g.MemoryMib, g.Cpus,
         g.Disks.Count > 0 || driver is { IsFollowed: true } || Plugins.IsCustomDriver(driver?.Name)
             ? [.. g.Disks.Select(Taken)]
-            : throw new FormatException($"{id} has no disk; expected one at least"))
+            : throw new FormatException($"{id} has no disk; expected at least one"))
     {
         Driver = driver,
         Hardware = new GuestHardware
@@ -106,9 +106,9 @@ internal static class Guests
     {
         var mac = nic.Mac ?? GuestReader.MacOf(id, number);
         if (!GuestReader.IsMac(mac))
-            throw new FormatException($"the address of a card is '{mac}'; expected one such as 52:54:00:12:34:56");
+            throw new FormatException($"the MAC address of a NIC is '{mac}'; expected one such as 52:54:00:12:34:56");
         if (DeviceOptions.CardProblem(nic.Options) is { } problem)
-            throw new FormatException($"the options of the card {mac} are '{nic.Options}': {problem}");
+            throw new FormatException($"the options of the NIC {mac} are '{nic.Options}': {problem}");
         return new NicDefinition(Given(nic.Bridge, "nic.bridge"), mac) { Model = Given(nic.Model, "nic.model"), IsUnplugged = nic.Unplugged, Options = nic.Options };
     }
 

@@ -35,7 +35,7 @@ internal sealed class NodeRequests(Func<object, TimeSpan, CancellationToken, Tas
             throw new AkkaHaException(
                 HttpStatusCode.GatewayTimeout,
                 FormattableString.Invariant($"the node did not answer within {timeout.TotalSeconds:0.#} s; ")
-                + "what was ordered may be carried out yet, so ask for the status before it is ordered again");
+                + "the command may still be executed, so check the status before retrying");
         }
     }
 

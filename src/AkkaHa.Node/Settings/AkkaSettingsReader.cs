@@ -63,7 +63,9 @@ internal sealed class AkkaSettingsReader
             var place = path.Add(key);
             Check(inner, below, place);
             if (below is null && others is { Count: > 0 })
-                _warnings.Add($"{inner.Position}: {PathExpression.Render(place)} is no setting that Akka.NET comes with{(Spelling.Nearest(key, others.Keys) is { } meant ? $"; did you mean {meant}?" : "")}");
+                _warnings.Add(
+                    $"{inner.Position}: {PathExpression.Render(place)} is not a built-in Akka.NET setting"
+                    + (Spelling.Nearest(key, others.Keys) is { } meant ? $"; did you mean {meant}?" : ""));
         }
     }
 
