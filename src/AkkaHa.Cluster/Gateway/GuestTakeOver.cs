@@ -91,10 +91,11 @@ internal sealed class GuestTakeOver : ReceiveActor
         }
     }
 
-    private CommandRefused Late =>
-        Refused(
-            "no CRM answered, and the guest may or may not have been added. "
-            + "Check 'akkaha status' before retrying") with { MayBeCommitted = true };
+    private CommandRefused Late => Refused(
+        "no CRM answered, and the guest may or may not have been added. Check 'akkaha status' before retrying") with
+    {
+        MayBeCommitted = true,
+    };
 
     private CommandRefused Refused(string why) => new($"{_add.Definition.Id}: {why}.");
 

@@ -110,7 +110,7 @@ public sealed class FenceTestActorTests : ActorTests
 
         var result = Assert.Single((await actor.Ask<FenceTestReport>(new FenceTestRequest(null, null), Patience)).Results);
 
-        Assert.Contains($"pve2 calls itself {logged}", result.Detail, StringComparison.Ordinal);
+        Assert.Contains($"pve2 reports {logged}", result.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

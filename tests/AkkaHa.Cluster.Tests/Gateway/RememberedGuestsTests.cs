@@ -22,7 +22,7 @@ public sealed class RememberedGuestsTests
         var told = Told(_here, GuestState.Failed, "the lease ended");
 
         Assert.Equal("unknown", told.Actual);
-        Assert.StartsWith("no longer running on pve1 (the lease ended); whether another node runs it", told.Reason, StringComparison.Ordinal);
+        Assert.StartsWith("no longer running on pve1 (the lease ended); it may be running on another node", told.Reason, StringComparison.Ordinal);
     }
 
     [Fact]

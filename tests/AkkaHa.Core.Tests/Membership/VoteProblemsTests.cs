@@ -31,7 +31,7 @@ public class VoteProblemsTests
     public void Who_is_left_out_has_to_stay_off_until_it_knows()
     {
         Assert.Empty(VoteProblems.Unaware([]));
-        Assert.StartsWith("pve2 and pve3 do not know yet that their votes are gone: keep them off, or unplugged", Assert.Single(VoteProblems.Unaware(Nodes("pve2", "pve3"))), StringComparison.Ordinal);
+        Assert.StartsWith("pve2 and pve3 do not know yet that their votes are gone: keep them off or unplugged", Assert.Single(VoteProblems.Unaware(Nodes("pve2", "pve3"))), StringComparison.Ordinal);
         Assert.StartsWith("pve2 does not know yet that its vote is gone: keep it off", Assert.Single(VoteProblems.Unaware(Nodes("pve2"))), StringComparison.Ordinal);
     }
 

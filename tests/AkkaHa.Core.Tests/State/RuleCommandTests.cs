@@ -24,7 +24,7 @@ public class RuleCommandTests
         Refused(cluster, new RemoveAffinity(new RuleName("r")), "no such affinity rule");
         Refused(cluster, new SetResource(cluster[2].Definition with { Group = new GroupName("db") }), "there is no group db; expected one of web");
         Refused(cluster, new SetRequested(Cluster.Vm(9), RequestedState.Started), "no such resource");
-        Refused(cluster, new AddResource(Cluster.Definition(3), RequestedState.Started) { Node = Cluster.Node(9) }, "pve9 is no node");
+        Refused(cluster, new AddResource(Cluster.Definition(3), RequestedState.Started) { Node = Cluster.Node(9) }, "pve9 is not a cluster node");
     }
 
     [Fact]

@@ -48,7 +48,7 @@ public sealed class ScenarioTests(ITestOutputHelper output)
     {
         var refusal = Assert.Throws<FormatException>(() => ScenarioRun.Check(text, "a.conf"));
 
-        Assert.StartsWith("a.conf is no scenario: ", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("a.conf is not a valid scenario: ", refusal.Message, StringComparison.Ordinal);
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
     }
 
