@@ -94,7 +94,7 @@ public sealed class ConfiguredLeaseTests(PostgreSqlCluster server) : IAsyncLifet
         File.Delete(Path.Combine(_directory, DiskLeaseStore.Marker));
 
         var reason = Assert.IsType<LeaseTimeoutException>(await lost.Task.WaitAsync(_patience));
-        Assert.Contains("is not mounted", reason.Message, StringComparison.Ordinal);
+        Assert.Contains("Mount the shared file system", reason.Message, StringComparison.Ordinal);
         Assert.False(a.CheckLease());
         await Assert.ThrowsAnyAsync<LeaseException>(a.Acquire);
     }
