@@ -79,7 +79,7 @@ public sealed class QemuGuestHardwareTests : IDisposable
     public void An_argument_is_refused_in_every_form_that_QEMU_takes(string argument) => Assert.Contains(argument, QemuArguments.Refusal(["-device", argument]), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("file.locking=off", "'file.locking' is none of")]
+    [InlineData("file.locking=off", "'file.locking' is not one of")]
     [InlineData("serial", "'serial' has no value")]
     public async Task An_option_that_is_not_for_a_disk_is_refused(string options, string reason)
     {

@@ -66,8 +66,10 @@ public sealed class NodeCheckTests : IDisposable
         "nodes.pve2.address = \"203.0.113.7:4400\"",
         "akkaha.nodes.pve1.address is 127.0.0.1, which resolves to 127.0.0.1 on this host. "
         + "Use an address that the other nodes can reach")]
-    [InlineData("fencing.nodes.pve2 = null", "Nothing proves pve2 off after a failure")]
-    [InlineData("fencing.devices.staff { type = ssh, key-file = /dev/null }", "Nothing proves pve1, pve2 off after a failure")]
+    [InlineData("fencing.nodes.pve2 = null", "Nothing can prove pve2 off after a failure")]
+    [InlineData(
+        "fencing.devices.staff { type = ssh, key-file = /dev/null }",
+        "Nothing can prove pve1, pve2 off after a failure")]
     public async Task What_a_start_would_refuse_or_take_otherwise_than_meant_is_told(string setting, string problem) =>
         Assert.Contains(await Problems(setting), p => p.Contains(problem, StringComparison.Ordinal));
 
