@@ -79,7 +79,8 @@ public sealed class EmbeddedNodeTests : IDisposable
             return votes == 1;
         });
         await host.StopAsync();
-        Assert.Contains(log.Lines, line => line.Contains("Information pve1 leads as CRM", StringComparison.Ordinal));
+        Assert.Contains(
+            log.Lines, line => line.Contains("Information pve1 is the active CRM", StringComparison.Ordinal));
         Assert.Contains(log.Lines, line => line.Contains("Error pve1 cannot serve its API", StringComparison.Ordinal));
         Assert.False(File.Exists(Path.Combine(_folder, "api.sock")));
     }

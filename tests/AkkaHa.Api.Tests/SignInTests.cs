@@ -43,7 +43,9 @@ public sealed class SignInTests
         using var stranger = api.Guest(certificate: X509CertificateLoader.LoadPkcs12FromFile(api.File("other.p12"), null));
         using var response = await stranger.GetAsync("/v1/status");
         Assert.Equal(HttpStatusCode.Unauthorized, response.StatusCode);
-        Assert.Equal("the certificate 'CN=alice' is refused: another authority than that of this cluster has issued it", await Reason(response));
+        Assert.Equal(
+            "the certificate 'CN=alice' is refused: it was not issued by this cluster's certificate authority",
+            await Reason(response));
     }
 
     [Theory]

@@ -26,7 +26,7 @@ public sealed class ApiLabTests : IDisposable
         await first.ChangeResourceAsync(resource.Id, resource.Guest, resource.Digest);
         Assert.Equal(resource.Guest.Name, (await second.GetResourceAsync("vm:100")).Guest.Name);
         var late = await Assert.ThrowsAsync<AkkaHaException>(() => second.ChangeResourceAsync(resource.Id, resource.Guest, resource.Digest));
-        Assert.Contains("it was changed meanwhile", late.Message, StringComparison.Ordinal);
+        Assert.Contains("it was changed in the meantime", late.Message, StringComparison.Ordinal);
 
         foreach (var node in new[] { "pve1", "pve3" })
         {
@@ -41,7 +41,9 @@ public sealed class ApiLabTests : IDisposable
         {
         }
 
-        Assert.Contains(guest.Node == "pve2" ? "does not run on pve2 any more" : "pve2 remembers this", guest.Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            guest.Node == "pve2" ? "no longer running on pve2" : "last state known to pve2",
+            guest.Reason, StringComparison.Ordinal);
         await Assert.ThrowsAsync<AkkaHaException>(() => second.SetStateAsync("vm:100", new StateChange { Requested = RequestedState.Stopped }, patience.Token));
     }
 

@@ -59,7 +59,9 @@ public sealed class BadInputTests : IDisposable
 
         Assert.Equal(1, result.ExitCode);
         Assert.Equal("", result.Output);
-        Assert.Equal([expected, "'akkaha"], result.Error.TrimEnd().Split('\n').Select((line, i) => i == 0 ? line : line[..7]));
+        Assert.Equal(
+            [expected, "Run 'akkaha"],
+            result.Error.TrimEnd().Split('\n').Select((line, i) => i == 0 ? line : line[..11]));
     }
 
     [Fact]

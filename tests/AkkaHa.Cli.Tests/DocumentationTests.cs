@@ -54,9 +54,8 @@ public sealed partial class DocumentationTests
         ReferencePages.Settings(File.ReadAllText(Path.Combine(_repository, "src/AkkaHa.Node/reference.conf"))));
 
     [Fact]
-    public void Every_cluster_command_is_in_a_task_group() => Assert.Equal(
-        ["completion", "shell"],
-        CommandGroups.Of(_commands).Single(group => group.Key == "Other").Select(command => command.Name));
+    public void Every_command_is_in_a_task_group() =>
+        Assert.DoesNotContain(CommandGroups.Of(_commands), group => group.Key == "Other");
 
     private static void AssertGenerated(string page, string text)
     {

@@ -18,7 +18,9 @@ public sealed class FencePowerTests : IDisposable
         Task<Akkaha.Result> Fence(params string[] words) => Akkaha.Run(_scratch.Folder, ["fence", .. words, "--config", lab.Config("pve1")]);
 
         var unknown = await Fence("off", "pve9");
-        Assert.Equal((2, true), (unknown.ExitCode, unknown.Error.Contains("pve9: it is no node of this cluster", StringComparison.Ordinal)));
+        Assert.Equal(
+            (2, true),
+            (unknown.ExitCode, unknown.Error.Contains("pve9: it is not a cluster node", StringComparison.Ordinal)));
         var alive = await Fence("confirm", "pve3", "--i-know-it-is-off");
         Assert.Equal((2, true), (alive.ExitCode, alive.Error.Contains("pve3: it is online", StringComparison.Ordinal)));
         var careless = await Fence("confirm", "pve3");
@@ -35,7 +37,8 @@ public sealed class FencePowerTests : IDisposable
         do
         {
             on = await Fence("on", "pve3");
-            Assert.True(on.ExitCode == 0 || on.Error.Contains("it is being switched off", StringComparison.Ordinal), on.Error);
+            Assert.True(on.ExitCode == 0 || on.Error.Contains(
+                "it is being powered off", StringComparison.Ordinal), on.Error);
         }
         while (on.ExitCode != 0);
 
@@ -48,7 +51,7 @@ public sealed class FencePowerTests : IDisposable
     public async Task An_operators_word_proves_a_node_off_that_no_device_can()
     {
         await using var lab = await RunningLab.Up(_scratch.Folder, "--hypervisor", "embedded", "--power", "none", "--vms", "3");
-        const string Gap = "Nothing proves pve1, pve2, pve3 off after a failure";
+        const string Gap = "Nothing can prove pve1, pve2, pve3 off after a failure";
         Assert.Contains(Gap, (await lab.Status("pve1")).ToJsonString(), StringComparison.Ordinal);
         Assert.Contains(Gap, (await Akkaha.Run(_scratch.Folder, "doctor", "--config", lab.Config("pve1"))).Output, StringComparison.Ordinal);
         Assert.Contains(Gap, lab.DaemonLog("pve1"), StringComparison.Ordinal);
@@ -81,7 +84,7 @@ public sealed class FencePowerTests : IDisposable
 
         var word = await Akkaha.Run(_scratch.Folder, "fence", "confirm", "pve3", "--i-know-it-is-off", "--config", lab.Config("pve1"));
 
-        Assert.Contains("pve3: a host answers at its address, so it is on.", word.Error, StringComparison.Ordinal);
+        Assert.Contains("pve3: a host responds at its address, so it is on.", word.Error, StringComparison.Ordinal);
         Assert.Equal("lost", Condition(await lab.Status("pve1"), "pve3"));
     }
 

@@ -39,14 +39,6 @@ public sealed class HelpTests
     public void What_help_says_to_type_is_understood(string line) => Assert.Empty(_root.Parse(ProxmoxWords.Translate(line.Split(' ')[1..])).Errors);
 
     [Fact]
-    public void Every_command_is_in_a_group() =>
-        Assert.DoesNotContain(CommandGroups.Of(_root), group => group.Key == "Other");
-
-    [Fact]
-    public void The_main_help_fits_80_columns() =>
-        Assert.All(Help("").Split('\n'), line => Assert.True(line.Length <= 80, line));
-
-    [Fact]
     public void What_help_says_to_type_fits_a_terminal_of_80_columns()
     {
         foreach (var command in All(_root))

@@ -31,7 +31,7 @@ public sealed class LabTests : IDisposable
             await lab.Until("pve3", s => (string)s["resources"]![0]!["actual"]! == "stopped", "the stop of vm:100");
             var again = await Akkaha.Run(_scratch.Folder, "add", "vm:100", "--disk", "lab:/nowhere", "--config", config);
             Assert.Equal(2, again.ExitCode);
-            Assert.Contains("vm:100: it is a resource already", again.Error, StringComparison.Ordinal);
+            Assert.Contains("vm:100: it already exists", again.Error, StringComparison.Ordinal);
             var unknown = await Akkaha.Run(_scratch.Folder, "set", "vm:999", "--state", "stopped", "--config", config);
             Assert.Contains("vm:999: there is no such resource", unknown.Error, StringComparison.Ordinal);
             var tested = await Akkaha.Run(_scratch.Folder, "fence", "test", "--config", config);

@@ -40,7 +40,9 @@ public sealed class PlannedStopTests : IDisposable
         await lab.Until(witness, s => (bool)Node(s, busy)["member"]! && Owners(s).SequenceEqual(owners), $"the return of {busy}");
         Assert.Equal((boot, guest), (lab.BootId(busy), lab.GuestPid(busy)));
         Assert.StartsWith(boot, Watchdog(lab, busy), StringComparison.Ordinal);
-        Assert.Contains("run on. If it is not back within 60 s, the node is fenced", lab.DaemonLog(busy), StringComparison.Ordinal);
+        Assert.Contains(
+            "will keep running. If it is not back within 60 s, the node is fenced", lab.DaemonLog(busy),
+            StringComparison.Ordinal);
     }
 
     private static async Task Until(Func<bool> wanted, string what)

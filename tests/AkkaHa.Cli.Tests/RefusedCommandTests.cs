@@ -27,16 +27,19 @@ public sealed partial class RefusedCommandTests : IDisposable
 
         (string[] Command, string Error)[] refused =
         [
-            (["set", "vm:999", "--state", "stopped"], "vm:999: there is no such resource; expected"),
-            (["migrate", "vm:100", "pve9"], "pve9 is no node of this cluster; expected one of pve1, pve2, pve3"),
-            (["maintenance", "pve9", "--enable"], "pve9: it is no node of this cluster, or was never admitted; expected one of pve1, pve2, pve3"),
-            (["plan", "--fail", "pve9"], "pve9 is no node of this cluster"),
-            (["group", "add", "far", "pve9=1"], "pve9 is no node of this cluster; expected some of pve1, pve2, pve3"),
+            (["set", "vm:999", "--state", "stopped"], "vm:999: there is no such resource. See 'akkaha resource list'"),
+            (["migrate", "vm:100", "pve9"], "pve9 is not a cluster node; expected one of pve1, pve2, pve3"),
+            (["maintenance", "pve9", "--enable"],
+                "pve9: it is not a cluster node, or was never admitted; expected one of pve1, pve2, pve3"),
+            (["plan", "--fail", "pve9"], "pve9 is not a cluster node"),
+            (["group", "add", "far", "pve9=1"],
+                "pve9 is not a cluster node; expected one or more of pve1, pve2, pve3"),
             (["set", "vm:100", "--group", "far"], "there is no group far; expected one of web"),
             (["group", "remove", "far"], "there is no group far; expected one of web"),
-            (["group", "remove", "web"], "web: it is in use by vm:100; expected a group without resources"),
+            (["group", "remove", "web"], "web: it is in use by vm:100. Remove them from the group first"),
             (["add", "vm:200", "--disk", "nowhere:/200.raw"], "nowhere"),
-            (["set", "vm:100", "--state", "stopped", "--digest", $"{digest - 1}"], $"vm:100: it was changed meanwhile; expected the digest {digest}"),
+            (["set", "vm:100", "--state", "stopped", "--digest", $"{digest - 1}"],
+                $"vm:100: it was changed in the meantime (its digest is {digest},"),
         ];
         foreach (var (command, error) in refused)
         {

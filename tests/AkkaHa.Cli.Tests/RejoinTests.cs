@@ -49,8 +49,11 @@ public sealed class RejoinTests : IDisposable
         Assert.False(daemon.HasExited);
         var log = lab.DaemonLog(victim);
         Assert.DoesNotContain("was killed", log, StringComparison.Ordinal);
-        Assert.Equal(2, log.Split($"{victim} joins the cluster").Length + log.Split($"{victim} forms a cluster").Length - 2);
-        Assert.Contains("has put its actor system in quarantine", log, StringComparison.Ordinal);
+        Assert.Equal(
+            2,
+            log.AsSpan().Count($"{victim} is joining the cluster")
+            + log.AsSpan().Count($"{victim} is forming a cluster"));
+        Assert.Contains("quarantined its actor system", log, StringComparison.Ordinal);
         Assert.All(lab.Disks(), disk => Assert.Equal(0u, CanaryDisk.Read(disk).State!.Conflicts));
     }
 

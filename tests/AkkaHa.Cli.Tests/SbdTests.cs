@@ -43,7 +43,8 @@ public sealed class SbdTests : IDisposable
         await lab.Until(
             "pve1", s => (string)s["nodes"]!.AsArray().Single(n => (string)n!["name"]! == "pve3")!["condition"]! == "offline"
                 && s["resources"]!.AsArray().All(r => (string)r!["actual"]! == "started"), "the recovery from pve3");
-        Assert.Contains("an-admin orders this machine to off by its mailbox", lab.DaemonLog("pve3"), StringComparison.Ordinal);
+        Assert.Contains(
+            "an-admin sent 'off' to this host's SBD mailbox", lab.DaemonLog("pve3"), StringComparison.Ordinal);
         Assert.Matches(@"pve3 \S+ power off", (await Akkaha.Run(_scratch.Folder, "lab", "status", "--folder", lab.Folder)).Output);
     }
 

@@ -23,7 +23,7 @@ public sealed class SetupTests : IDisposable
         Assert.True(made.ExitCode == 0, made.Error);
         Assert.Contains("on pve2:  akkaha setup --join pve1", made.Output, StringComparison.Ordinal);
         Assert.Contains(
-            "Shared storage: The storage nfs-vm is not there: /mnt/vm is not mounted", made.Output,
+            "Shared storage: The storage nfs-vm is unavailable: /mnt/vm is not mounted", made.Output,
             StringComparison.Ordinal);
         Assert.Contains("akkaha drill run power-off pve3", made.Output, StringComparison.Ordinal);
         Assert.Contains("it kills its guests after 7 s", made.Output, StringComparison.Ordinal);

@@ -34,7 +34,7 @@ public sealed class TlsTests : IDisposable
             Assert.Equal(1, stranger.ExitCode);
             Assert.Contains("TLS authentication with", stranger.Error, StringComparison.Ordinal);
             Assert.Equal(1, ended.ExitCode);
-            Assert.Contains("It is refused; issue another one", ended.Error, StringComparison.Ordinal);
+            Assert.Contains("It is refused; issue a new one", ended.Error, StringComparison.Ordinal);
             Assert.True(known.ExitCode == 0, known.Error);
         }
         finally

@@ -33,7 +33,7 @@ public sealed class WebPageTests : IDisposable
         await browser.Open("What if", "Nothing is changed");
         await page.Locator(".card.failed").WaitForAsync();
         await Drills(browser);
-        await browser.Open("History", "vm:100 shall be stopped");
+        await browser.Open("History", "set vm:100 to stopped");
 
         await browser.Open("Overview", "guests running on");
         using (var daemon = Process.GetProcessById(lab.DaemonPid("pve1")))
@@ -128,7 +128,7 @@ public sealed class WebPageTests : IDisposable
         await page.SelectOptionAsync("#plan-node", "pve2");
         await page.FillAsync("#plan-cron", "every day");
         await page.ClickAsync("#plan");
-        await browser.Sees("'every day' is no time");
+        await browser.Sees("'every day' is not a cron expression");
         await page.FillAsync("#plan-cron", "0 3 1 * *");
         await page.ClickAsync("#plan");
         await page.ClickAsync("#change-power-off-pve2");

@@ -48,7 +48,7 @@ internal static class ResourceCommands
             long? seen = parsed.GetValue(digest) is { } text ? Digest(text) : null;
             var isDefined = options.AreGiven(parsed);
             if (requested is null && (until is not null || stopWithin is not null))
-                throw new FormatException("--for and --within require --state.");
+                throw new FormatException("No state is given: expected --state with --for or --within.");
             if (requested is null && !isDefined)
             {
                 throw new FormatException(
