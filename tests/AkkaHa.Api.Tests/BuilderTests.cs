@@ -67,7 +67,7 @@ public sealed class BuilderTests : IDisposable
     [InlineData("fencing.devices.p.type = plgu", "or manual or plug")]
     [InlineData("fencing.devices.p.outlet = 9", "akkaha.fencing.devices.p.outlet is 9; expected")]
     [InlineData("fencing.devices.p.outlte = 2", "did you mean akkaha.fencing.devices.p.outlet?")]
-    [InlineData("fencing.devices.p.host = pdu", "akkaha.fencing.devices.p.host is no setting")]
+    [InlineData("fencing.devices.p.host = pdu", "akkaha.fencing.devices.p.host is not a setting")]
     [InlineData("hypervisor.drivers.greeter.greting = x", "did you mean akkaha.hypervisor.drivers.greeter.greeting?")]
     [InlineData("hypervisor.drivers.greter.greeting = x", "did you mean akkaha.hypervisor.drivers.greeter?")]
     [InlineData("watchdog.device = /nonexistent/watchdog", "cannot guard the custom driver 'greeter'")]

@@ -76,7 +76,9 @@ public sealed class EndpointTests
     [InlineData(
         """{ "memoryMib": "much" }""", "the body cannot be read: invalid value at $.memoryMib; see /v1/openapi.json")]
     [InlineData("""{ "disks": [] }""", "vm:100 has no disk; expected at least one")]
-    [InlineData("""{ "disks": [{ "storage": "nfs", "path": "/a", "options": "cache=writeback" }] }""", "the options of the disk nfs:/a are 'cache=writeback': 'cache' is none of")]
+    [InlineData(
+        """{ "disks": [{ "storage": "nfs", "path": "/a", "options": "cache=writeback" }] }""",
+        "the options of the disk nfs:/a are 'cache=writeback': 'cache' is not one of")]
     [InlineData("""{ "nics": [{ "bridge": "vmbr0", "mac": "x" }] }""", "the MAC address of a NIC is 'x'")]
     [InlineData("""{ "startDelaySeconds": -1 }""", "startDelaySeconds is -1; expected seconds, 0 or more")]
     [InlineData("""{ "onStopFailure": "explode" }""", "the body cannot be read: ")]
