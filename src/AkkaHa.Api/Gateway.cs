@@ -25,21 +25,26 @@ internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<obj
         For(http).SendAsync(message, timeout, http.RequestAborted);
 
     /// <summary>What is asked for.</summary>
-    public Task<T> Ask<T>(HttpContext http, object message, TimeSpan? patience = null) =>
-        For(http).AskAsync(() => message, (T reply) => reply, http.RequestAborted, patience);
+    public Task<T> Ask<T>(HttpContext http, IOperatorRequest<T> request) =>
+        For(http).AskAsync(() => request, reply => reply, http.RequestAborted);
 
     /// <summary>Gives an order; returns when it is committed.</summary>
-    public async Task<Committed> Order(HttpContext http, object order, TimeSpan? patience = null) =>
-        new((await Ask<CommandAccepted>(http, order, patience).ConfigureAwait(false)).Index);
+    public async Task<Committed> Order(HttpContext http, IOperatorRequest<CommandAccepted> order) =>
+        new((await Ask(http, order).ConfigureAwait(false)).Index);
 
     /// <inheritdoc cref="Order" />
     public Task<Committed> Give(HttpContext http, LogCommand command) => Order(http, new Submit(command));
 
     private async Task<object> Deliver(HttpContext http, object message, TimeSpan timeout)
     {
-        var needed = Permissions.Needed(message)
-            ?? throw new RefusedException(
-                StatusCodes.Status403Forbidden, $"{message.GetType().Name} is not an operator command");
+        var needed = (message as IOperatorRequest)?.Needs switch
+        {
+            Access.View => Role.Viewer,
+            Access.Operate => Role.Operator,
+            Access.Administer => Role.Admin,
+            _ => throw new RefusedException(
+                StatusCodes.Status403Forbidden, $"{message.GetType().Name} is not an operator command"),
+        };
         var caller = await http.RequireAsync(needed).ConfigureAwait(false);
         var answer = await ask(Signed(message, caller), timeout, http.RequestAborted).ConfigureAwait(false);
         // Orders about votes carry no name.
@@ -48,15 +53,8 @@ internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<obj
         return caller.Role == Role.Admin ? answer : Redaction.WithoutSecrets(answer);
     }
 
-    private static object Signed(object message, Caller caller) => message switch
-    {
-        Submit submit => submit with { By = By(submit.By, caller) },
-        ConfirmOff word => word with { By = By(word.By, caller) },
-        RebalanceRequest request => request with { By = By(request.By, caller) },
-        ChangeConfig change => change with { By = By(change.By, caller) },
-        ChangeNode change => change with { By = By(change.By, caller) },
-        _ => message,
-    };
+    private static object Signed(object message, Caller caller) =>
+        message is IAttributedRequest request ? request.AttributedTo(By(request.By, caller)) : message;
 
     private static (string Subject, string Text)? VoteText(object message) => message switch
     {

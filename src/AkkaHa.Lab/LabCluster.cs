@@ -218,7 +218,7 @@ internal sealed class LabCluster : IAsyncDisposable
 
     /// <summary>Gives a command to a node once; returns when it is committed.</summary>
     /// <exception cref="OperatorException">It was refused, or whether it is committed is not known.</exception>
-    public Task<CommandAccepted> Submit(NodeName node, LogCommand command) => _client.Submit(Plan.Endpoint(node), command, CommandTimeout);
+    public Task<CommandAccepted> Submit(NodeName node, LogCommand command) => _client.Ask(Plan.Endpoint(node), new Submit(command), CommandTimeout);
 
     /// <summary>Gives a command to a node, and again where nobody can say in time whether it is committed: a lab's nodes share one machine, which may be busy.</summary>
     /// <exception cref="OperatorException">It was refused as wrong, or the time ran out.</exception>
@@ -252,7 +252,7 @@ internal sealed class LabCluster : IAsyncDisposable
     public async Task RequireSpare(NodeName victim)
     {
         var witness = Plan.Nodes.First(n => n != victim);
-        if (Spare.Problem(victim, await _client.Plan(Plan.Endpoint(witness), [victim], AskTimeout).ConfigureAwait(false)) is { } problem)
+        if (Spare.Problem(victim, await _client.Ask(Plan.Endpoint(witness), new PlanRequest([victim]), AskTimeout).ConfigureAwait(false)) is { } problem)
             throw new LabException($"{problem} The drill was not started.");
     }
 
@@ -286,7 +286,7 @@ internal sealed class LabCluster : IAsyncDisposable
                 continue;
             try
             {
-                return await _client.Status(Plan.Endpoint(node), timeout).ConfigureAwait(false);
+                return await _client.Ask(Plan.Endpoint(node), StatusRequest.Instance, timeout).ConfigureAwait(false);
             }
             catch (OperatorException)
             {
@@ -301,7 +301,7 @@ internal sealed class LabCluster : IAsyncDisposable
     {
         try
         {
-            return (await _client.Events(Plan.Endpoint(node), 0, AskTimeout).ConfigureAwait(false)).Events;
+            return (await _client.Ask(Plan.Endpoint(node), new EventsRequest(0, EventsRequest.MaxLimit), AskTimeout).ConfigureAwait(false)).Events;
         }
         catch (OperatorException)
         {

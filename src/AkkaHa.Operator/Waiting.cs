@@ -22,7 +22,7 @@ internal sealed class Waiting(OperatorClient client, NodeEndpoint node, TimeSpan
         {
             try
             {
-                var status = await client.Status(node, AskTimeout).ConfigureAwait(false);
+                var status = await client.Ask(node, StatusRequest.Instance, AskTimeout).ConfigureAwait(false);
                 trouble = status.WaitsFor;
                 if (!status.IsStale && wanted(status))
                     return status;

@@ -13,9 +13,6 @@ namespace AkkaHa.Api.Endpoints;
 /// <summary>The cluster and its nodes, their votes, their power and their storages.</summary>
 internal static class ClusterEndpoints
 {
-    // Longer than the node takes to ask fence devices and the voters that are left.
-    private static readonly TimeSpan _forceTimeout = TimeSpan.FromSeconds(25);
-
     public static void Map(IEndpointRouteBuilder api, Gateway gateway, Func<HttpContext, NodeClient> client)
     {
         var cluster = api.MapGroup("/v1").WithTags("cluster");
@@ -58,7 +55,7 @@ internal static class ClusterEndpoints
 
     private static void MapFencing(RouteGroupBuilder api, Gateway gateway, Func<HttpContext, NodeClient> client)
     {
-        api.MapGet("/fencing/test", async Task<FenceTest> (HttpContext http) => Shown.Of(await gateway.Ask<FenceTestReport>(http, LastFenceTestRequest.Instance).ConfigureAwait(false)))
+        api.MapGet("/fencing/test", async Task<FenceTest> (HttpContext http) => Shown.Of(await gateway.Ask(http, LastFenceTestRequest.Instance).ConfigureAwait(false)))
             .WithName("getLastFenceTest")
             .WithSummary("Get the results of this node's last fence test, without running a new one.");
         api.MapPost("/fencing/test", (HttpContext http, FenceTestOrder order, CancellationToken stop) =>
@@ -87,7 +84,7 @@ internal static class ClusterEndpoints
             .WithName("initCluster")
             .WithSummary("Initialize a new cluster without waiting for all configured voters.");
         quorum.MapPost("/expected", (HttpContext http, ExpectedVotes expected) => gateway.Order(
-            http, new ForceExpected(expected.Votes, [.. expected.Dead.Select(n => new NodeName(n))], expected.IKnowTheyAreOff) { IsForced = expected.Force, Disarms = expected.Disarm }, _forceTimeout))
+            http, new ForceExpected(expected.Votes, [.. expected.Dead.Select(n => new NodeName(n))], expected.IKnowTheyAreOff) { IsForced = expected.Force, Disarms = expected.Disarm }))
             .WithName("forceExpectedVotes")
             .WithSummary(
                 "DANGEROUS: lower the expected votes after losing the majority. "
@@ -100,5 +97,5 @@ internal static class ClusterEndpoints
             .WithName("replaceVoter").WithSummary("Transfer a node's vote to its current state log replica.");
     }
 
-    private static Task<Protocol.Operator.ClusterStatus> Status(HttpContext http, Gateway gateway) => gateway.Ask<Protocol.Operator.ClusterStatus>(http, StatusRequest.Instance);
+    private static Task<Protocol.Operator.ClusterStatus> Status(HttpContext http, Gateway gateway) => gateway.Ask(http, StatusRequest.Instance);
 }

@@ -21,7 +21,7 @@ internal static class ResourceEndpoints
         var resources = api.MapGroup("/v1/resources").WithTags("resources");
         resources.MapGet("", async (HttpContext http) =>
         {
-            var status = await gateway.Ask<Protocol.Operator.ClusterStatus>(http, StatusRequest.Instance).ConfigureAwait(false);
+            var status = await gateway.Ask(http, StatusRequest.Instance).ConfigureAwait(false);
             return new ResourceList(status.AnsweredBy.Value, status.IsStale, Shown.Resources(status));
         }).WithName("listResources").WithSummary("List all resources. Without quorum, returns the last known list.");
         resources.MapPost("", (HttpContext http, NewResource resource, CancellationToken stop) =>

@@ -49,7 +49,7 @@ internal static class OperatorCommand
         });
 
     /// <summary>Gives a command and tells where it was committed.</summary>
-    public static Task Give(OperatorClient client, NodeEndpoint endpoint, LogCommand command) => Tell(client.Submit(endpoint, command, StatusCommand.Timeout));
+    public static Task Give(OperatorClient client, NodeEndpoint endpoint, LogCommand command) => Tell(client.Ask(endpoint, new Submit(command)));
 
     /// <summary>Tells where an order was committed.</summary>
     public static async Task Tell(Task<CommandAccepted> order) =>

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
+using AkkaHa.Protocol.Operator;
 using Spectre.Console;
 
 namespace AkkaHa.Cli.Setup;
@@ -78,7 +79,7 @@ internal sealed class FirstStart(string file, TimeProvider time)
             {
                 var endpoint = NodeEndpoint.Of(socket);
                 await using var client = OperatorClient.Start(endpoint);
-                var status = await client.Status(endpoint, Commands.StatusCommand.Timeout).ConfigureAwait(false);
+                var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
                 if (status is { IsStale: false, IsQuorate: true } && status.Nodes.Count(n => n.IsMember && n.IsReachable) == settings.Nodes.Count)
                     return true;
             }

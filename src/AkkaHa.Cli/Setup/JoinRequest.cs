@@ -67,9 +67,9 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
         var entries = string.Join('\n', Entries(cluster));
         var endpoint = NodeEndpoint.Of(cluster);
         await using var client = OperatorClient.Start(endpoint);
-        var shown = await client.ShowConfig(endpoint).ConfigureAwait(false);
+        var shown = await client.Ask(endpoint, new ShowConfig()).ConfigureAwait(false);
         var change = new ChangeConfig { Text = $"{shown.Text.TrimEnd()}\n{entries}\n", BasedOn = shown.Revision };
-        if (ConfigCommand.Print(await client.ChangeConfig(endpoint, change).ConfigureAwait(false), Console.Error) != 0)
+        if (ConfigCommand.Print(await client.Ask(endpoint, change).ConfigureAwait(false), Console.Error) != 0)
             throw new OperatorException($"Not all nodes know {Node} yet. Fix that, and run the same command again.");
         if (Bmc is null && !IsArbiter)
             await Console.Error.WriteLineAsync($"!!  {Node} has no fence device. Add one: akkaha config edit")

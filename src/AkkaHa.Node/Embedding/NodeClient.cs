@@ -12,17 +12,14 @@ namespace AkkaHa.Node.Embedding;
 /// <summary>Translates client calls into actor messages, for the embedding program and the HTTP API alike.</summary>
 internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHaClient
 {
-    // Each device has its own timeout, and a test takes as long as the slowest.
-    private static readonly TimeSpan FenceTestTimeout = TimeSpan.FromMinutes(2);
-
     public Task<Client.ClusterStatus> GetStatusAsync(CancellationToken stop) =>
-        node.AskAsync(() => StatusRequest.Instance, (Protocol.Operator.ClusterStatus reply) => Shown.Of(reply), stop);
+        node.AskAsync(() => StatusRequest.Instance, Shown.Of, stop);
 
     public Task<Client.QuorumStatus> GetQuorumAsync(CancellationToken stop) =>
-        node.AskAsync(() => QuorumRequest.Instance, (Protocol.Operator.QuorumStatus reply) => Shown.Of(reply), stop);
+        node.AskAsync(() => QuorumRequest.Instance, Shown.Of, stop);
 
     public Task<StorageReport> GetStoragesAsync(CancellationToken stop) =>
-        node.AskAsync<StorageStatusReport, StorageReport>(() => StorageStatusRequest.Instance, Shown.Of, stop);
+        node.AskAsync(() => StorageStatusRequest.Instance, Shown.Of, stop);
 
     public async Task<Resource> GetResourceAsync(string id, CancellationToken stop) =>
         Guests.Shown(await FindAsync(id, stop).ConfigureAwait(false));
@@ -73,10 +70,10 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         SubmitAsync(() => new ClearError(ResourceId.Parse(id)), stop);
 
     public Task<Explanation> ExplainAsync(string id, CancellationToken stop) =>
-        node.AskAsync<ExplainReply, Explanation>(() => new ExplainRequest(ResourceId.Parse(id)), Shown.Of, stop);
+        node.AskAsync(() => new ExplainRequest(ResourceId.Parse(id)), Shown.Of, stop);
 
     public Task<Plan> PlanAsync(IEnumerable<string> fail, CancellationToken stop) =>
-        node.AskAsync<PlanReply, Plan>(() => new PlanRequest([.. fail.Select(n => new NodeName(n))]), Shown.Of, stop);
+        node.AskAsync(() => new PlanRequest([.. fail.Select(n => new NodeName(n))]), Shown.Of, stop);
 
     public Task<IReadOnlyDictionary<string, Group>> GetGroupsAsync(CancellationToken stop) =>
         node.AskAsync<ResourceReply, IReadOnlyDictionary<string, Group>>(
@@ -107,7 +104,7 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         SubmitAsync(() => new SetMaintenance(new NodeName(node), enabled), stop);
 
     public Task<RollingMaintenance> GetRollingAsync(CancellationToken stop) =>
-        node.AskAsync<RollingReply, RollingMaintenance>(() => new RollingQuery(), RollingAnswers.Of, stop);
+        node.AskAsync(() => new RollingQuery(), RollingAnswers.Of, stop);
 
     public Task<Committed> StartRollingAsync(NewRollingMaintenance request, CancellationToken stop) =>
         SubmitAsync(() => RollingAnswers.ToCommand(request), stop);
@@ -115,26 +112,25 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
     public Task<Committed> StopRollingAsync(CancellationToken stop) => SubmitAsync(() => StopRolling.ByOperator, stop);
 
     public Task<ClusterActivity> GetActivityAsync(CancellationToken stop) =>
-        node.AskAsync(() => new ActivityQuery(), (ActivityReply reply) => LoadAnswers.Of(reply), stop);
+        node.AskAsync(() => new ActivityQuery(), LoadAnswers.Of, stop);
 
     public Task<IReadOnlyList<GuestProtection>> GetProtectionAsync(CancellationToken stop) =>
-        node.AskAsync(() => new ProtectionQuery(), (ProtectionReply reply) => LoadAnswers.Of(reply), stop);
+        node.AskAsync(() => new ProtectionQuery(), LoadAnswers.Of, stop);
 
     public Task<IReadOnlyList<ChecklistItem>> GetChecklistAsync(CancellationToken stop) =>
-        node.AskAsync(() => new ChecklistQuery(), (ChecklistReply reply) => LoadAnswers.Of(reply), stop);
+        node.AskAsync(() => new ChecklistQuery(), LoadAnswers.Of, stop);
 
     public Task<RebalancePlan> PlanRebalanceAsync(CancellationToken stop) =>
-        node.AskAsync(() => new RebalanceRequest(Applies: false), (RebalanceReply reply) => LoadAnswers.Of(reply), stop);
+        node.AskAsync(() => new RebalanceRequest(Applies: false), LoadAnswers.Of, stop);
 
     public Task<RebalancePlan> RebalanceAsync(CancellationToken stop) =>
-        node.AskAsync(() => new RebalanceRequest(Applies: true), (RebalanceReply reply) => LoadAnswers.Of(reply), stop);
+        node.AskAsync(() => new RebalanceRequest(Applies: true), LoadAnswers.Of, stop);
 
     public Task<Committed> SetArmedAsync(Arming arming, CancellationToken stop) =>
         SubmitAsync(() => new SetArmed(arming.Armed, arming.Armed ? "" : arming.Why), stop);
 
     public Task<FenceTest> TestFencingAsync(FenceTestOrder order, CancellationToken stop) =>
-        node.AskAsync<FenceTestReport, FenceTest>(
-            () => new FenceTestRequest(NameOrNone(order.Node), order.Device), Shown.Of, stop, FenceTestTimeout);
+        node.AskAsync(() => new FenceTestRequest(NameOrNone(order.Node), order.Device), Shown.Of, stop);
 
     public Task<IReadOnlyList<DrillReport>> GetDrillsAsync(CancellationToken stop) =>
         node.AskAsync<DrillReply, IReadOnlyList<DrillReport>>(

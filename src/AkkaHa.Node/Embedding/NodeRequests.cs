@@ -8,19 +8,9 @@ namespace AkkaHa.Node.Embedding;
 /// <param name="ask">Delivers a message for one caller; throws <see cref="TimeoutException"/>.</param>
 internal sealed class NodeRequests(Func<object, TimeSpan, CancellationToken, Task<object>> ask)
 {
-    // Longer than the gateway waits for a CRM, because its answer then explains more than a timeout.
-    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(10);
-
     /// <summary>Requests of the program that embeds the node. The event log records its commands by name.</summary>
     public static NodeRequests InProcess(NodeGateway gateway, string caller) => new((message, timeout, stop) =>
-        gateway.AskAsync(Signed(message, caller), timeout, stop));
-
-    private static object Signed(object message, string caller) => message switch
-    {
-        Submit submit => submit with { By = caller },
-        RebalanceRequest request => request with { By = caller },
-        _ => message,
-    };
+        gateway.AskAsync((message as IAttributedRequest)?.AttributedTo(caller) ?? message, timeout, stop));
 
     /// <summary>Returns the node's reply as it is, even if it is a refusal.</summary>
     public async Task<object> SendAsync(object message, TimeSpan timeout, CancellationToken stop)
@@ -41,9 +31,9 @@ internal sealed class NodeRequests(Func<object, TimeSpan, CancellationToken, Tas
 
     /// <summary>Builds a message from the caller's input, sends it, and converts the reply.</summary>
     public async Task<TResult> AskAsync<TReply, TResult>(
-        Func<object> build, Func<TReply, TResult> convert, CancellationToken stop, TimeSpan? timeout = null)
+        Func<IOperatorRequest<TReply>> build, Func<TReply, TResult> convert, CancellationToken stop)
     {
-        object message;
+        IOperatorRequest message;
         try
         {
             message = build();
@@ -53,9 +43,7 @@ internal sealed class NodeRequests(Func<object, TimeSpan, CancellationToken, Tas
             throw new AkkaHaException(HttpStatusCode.BadRequest, e.Message);
         }
 
-        if (message is FoundGuestsRequest or Submit { TakesOver: true })
-            timeout ??= FoundGuestsRequest.ClientTimeout;
-        return await SendAsync(message, timeout ?? DefaultTimeout, stop).ConfigureAwait(false) switch
+        return await SendAsync(message, message.Timeout, stop).ConfigureAwait(false) switch
         {
             TReply reply => convert(reply),
             CommandRefused refused => throw new AkkaHaException(

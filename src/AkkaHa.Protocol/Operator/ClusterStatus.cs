@@ -5,7 +5,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks a node how the cluster stands.</summary>
-public sealed record StatusRequest
+public sealed record StatusRequest : IOperatorQuery<ClusterStatus>
 {
     /// <summary>The one request.</summary>
     public static StatusRequest Instance { get; } = new();

@@ -8,16 +8,22 @@ namespace AkkaHa.Protocol.Operator;
 public interface IConfigRequest;
 
 /// <summary>Asks for the shared file as the node runs it; answered with <see cref="ConfigText"/>.</summary>
-public sealed record ShowConfig : IConfigRequest;
+public sealed record ShowConfig : IConfigRequest, IOperatorRequest<ConfigText>
+{
+    TimeSpan IOperatorRequest.Timeout => TimeSpan.FromMinutes(1);
+}
 
 /// <summary>The shared file with its secrets hidden.</summary>
 public sealed record ConfigText(long Revision, string Text);
 
 /// <summary>Has one node read its own files again; answered with <see cref="ConfigReport"/>.</summary>
-public sealed record ReloadConfig : IConfigRequest;
+public sealed record ReloadConfig : IConfigRequest, IOperatorRequest<ConfigReport>
+{
+    TimeSpan IOperatorRequest.Timeout => TimeSpan.FromMinutes(1);
+}
 
 /// <summary>Changes the shared files on all nodes; answered with <see cref="ConfigReport"/>.</summary>
-public sealed record ChangeConfig : IConfigRequest
+public sealed record ChangeConfig : IConfigRequest, IOperatorRequest<ConfigReport>, IAttributedRequest
 {
     /// <summary>The new shared file; null keeps the running one.</summary>
     public string? Text { get; init; }
@@ -39,6 +45,10 @@ public sealed record ChangeConfig : IConfigRequest
 
     /// <summary>Who asks.</summary>
     public string By { get; init; } = "";
+
+    TimeSpan IOperatorRequest.Timeout => TimeSpan.FromMinutes(1);
+
+    object IAttributedRequest.AttributedTo(string author) => this with { By = author };
 }
 
 /// <summary>A shared file, named relative to the configuration directory.</summary>
@@ -66,9 +76,14 @@ public sealed record ConfigReport(
 
 /// <summary>Adds a configured node, or takes the next step in removing one.</summary>
 public sealed record ChangeNode(NodeName Node, bool Removes)
+    : IOperatorRequest<CommandAccepted>, IOperatorRequest<NodeChangeProgress>, IAttributedRequest
 {
     /// <summary>Who asks.</summary>
     public string By { get; init; } = "";
+
+    TimeSpan IOperatorRequest.Timeout => TimeSpan.FromMinutes(1);
+
+    object IAttributedRequest.AttributedTo(string author) => this with { By = author };
 }
 
 /// <summary>Answers a step of a removal, which is repeated until the text is empty.</summary>

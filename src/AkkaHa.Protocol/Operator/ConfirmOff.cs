@@ -7,11 +7,13 @@ namespace AkkaHa.Protocol.Operator;
 /// </summary>
 /// <param name="Node">The node.</param>
 /// <param name="Boot">The boot that the operator was shown as lost: the word counts for no later one.</param>
-public sealed record ConfirmOff(NodeName Node, BootId Boot)
+public sealed record ConfirmOff(NodeName Node, BootId Boot) : IOperatorRequest<CommandAccepted>, IAttributedRequest
 {
     /// <summary>Who says it, as USER@HOST: stands in the proof.</summary>
     public string By { get; init; } = "";
 
     /// <summary>Whether the word counts against a fence device that reads the node as on.</summary>
     public bool IsForced { get; init; }
+
+    object IAttributedRequest.AttributedTo(string author) => this with { By = author };
 }

@@ -4,7 +4,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks the CRM for the drills that the state log remembers.</summary>
-public sealed record DrillQuery
+public sealed record DrillQuery : IOperatorQuery<DrillReply>
 {
     /// <summary>The question has no values.</summary>
     public static DrillQuery Instance { get; } = new();

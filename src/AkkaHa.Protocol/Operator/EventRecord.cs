@@ -302,8 +302,10 @@ public sealed record EventRecord(long Sequence, DateTimeOffset At, NodeName Node
 /// <summary>Asks a node for the events that it recorded.</summary>
 /// <param name="Since">Only those after this sequence number.</param>
 /// <param name="Limit">How many at most.</param>
-public sealed record EventsRequest(long Since, int Limit = 1000)
+public sealed record EventsRequest(long Since, int Limit = 1000) : IOperatorQuery<EventsReply>
 {
+    internal const int MaxLimit = 10_000;
+
     /// <summary>The newest ones from this time on; null for the oldest after <see cref="Since"/>.</summary>
     public DateTimeOffset? From { get; init; }
 }
@@ -311,7 +313,7 @@ public sealed record EventsRequest(long Since, int Limit = 1000)
 /// <summary>Asks any node for what the whole cluster has recorded: every node that can be reached adds what it saw.</summary>
 /// <param name="From">Only what happened from this time on.</param>
 /// <param name="Limit">How many at most, the newest ones.</param>
-public sealed record HistoryRequest(DateTimeOffset From, int Limit = 1000);
+public sealed record HistoryRequest(DateTimeOffset From, int Limit = 1000) : IOperatorQuery<EventsReply>;
 
 /// <summary>The events asked for, oldest first.</summary>
 /// <param name="Events">The events.</param>

@@ -6,14 +6,20 @@ namespace AkkaHa.Protocol.Operator;
 /// <summary>Asks a node to read the power of nodes through its fence devices. Changes nothing.</summary>
 /// <param name="Node">Only the devices of this node; null for those of all nodes.</param>
 /// <param name="Device">Only this device; null for all.</param>
-public sealed record FenceTestRequest(NodeName? Node, string? Device)
+public sealed record FenceTestRequest(NodeName? Node, string? Device) : IOperatorRequest<FenceTestReport>
 {
     /// <summary>Nodes ask each other so who they are: no device has that name, so none is read.</summary>
     public static FenceTestRequest WhoAreYou { get; } = new(null, "-");
+
+    // It contacts the fence devices.
+    Access? IOperatorRequest.Needs => Access.Operate;
+
+    // Each device has its own timeout, and a test takes as long as the slowest.
+    TimeSpan IOperatorRequest.Timeout => TimeSpan.FromMinutes(2);
 }
 
 /// <summary>Asks a node for the last test of all its fence devices that it made by itself. Reads no device.</summary>
-public sealed record LastFenceTestRequest
+public sealed record LastFenceTestRequest : IOperatorQuery<FenceTestReport>
 {
     /// <summary>The one request.</summary>
     public static LastFenceTestRequest Instance { get; } = new();

@@ -4,7 +4,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks a node for the guests that run on any node and that HA does not care for.</summary>
-public sealed record FoundGuestsRequest
+public sealed record FoundGuestsRequest : IOperatorQuery<FoundGuestsReport>
 {
     /// <summary>The one request.</summary>
     public static FoundGuestsRequest Instance { get; } = new();
@@ -14,6 +14,8 @@ public sealed record FoundGuestsRequest
 
     /// <summary>How long a client waits for an answer that depends on them.</summary>
     public static TimeSpan ClientTimeout { get; } = 3 * DriverTimeout;
+
+    TimeSpan IOperatorRequest.Timeout => ClientTimeout;
 }
 
 /// <summary>The guests that HA does not care for.</summary>

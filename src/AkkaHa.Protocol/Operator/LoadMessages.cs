@@ -8,7 +8,7 @@ namespace AkkaHa.Protocol.Operator;
 public sealed record LoadRequest;
 
 /// <summary>Asks for the nodes' load and the running migrations.</summary>
-public sealed record ActivityQuery;
+public sealed record ActivityQuery : IOperatorQuery<ActivityReply>;
 
 /// <summary>The newest load of each node, without its guests', and the running migrations.</summary>
 public sealed record ActivityReply(ImmutableList<NodeLoad> Nodes, ImmutableList<MigrationStatus> Migrations);
@@ -17,7 +17,13 @@ public sealed record ActivityReply(ImmutableList<NodeLoad> Nodes, ImmutableList<
 public sealed record MigrationStatus(ResourceId Id, NodeName From, NodeName To, int Percent);
 
 /// <summary>Asks for a plan that evens out the load, and optionally starts it.</summary>
-public sealed record RebalanceRequest(bool Applies, string By = "");
+public sealed record RebalanceRequest(bool Applies, string By = "")
+    : IOperatorRequest<RebalanceReply>, IAttributedRequest
+{
+    Access? IOperatorRequest.Needs => Applies ? Access.Operate : Access.View;
+
+    object IAttributedRequest.AttributedTo(string author) => this with { By = author };
+}
 
 /// <summary>A new plan, or what remains of the running one.</summary>
 public sealed record RebalanceReply(BalancePlan Plan, bool IsRunning);

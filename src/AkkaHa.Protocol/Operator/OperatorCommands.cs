@@ -1,10 +1,12 @@
+using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Log;
+using AkkaHa.Core.State;
 
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Submits an operator's command; answered once it is committed, or with the reason why it is refused.</summary>
 /// <param name="Command">One of the commands that operators may give.</param>
-public sealed record Submit(LogCommand Command)
+public sealed record Submit(LogCommand Command) : IOperatorRequest<CommandAccepted>, IAttributedRequest
 {
     /// <summary>Who gives it, as USER@HOST: recorded with the command.</summary>
     public string By { get; init; } = "";
@@ -13,6 +15,18 @@ public sealed record Submit(LogCommand Command)
     /// Whether it adds a guest that runs already: the hypervisor of the node that the command names lets go of it first, so that nobody but HA can start it.
     /// </summary>
     public bool TakesOver { get; init; }
+
+    Access? IOperatorRequest.Needs => Command switch
+    {
+        _ when !Submissions.MayBeGiven(Command) => null,
+        SetRequested or ClearError or MoveResource or Thaw or StopDrill => Access.Operate,
+        SetMaintenance or BeginLeave or CancelLeave or ReleaseNode or StopRolling => Access.Operate,
+        _ => Access.Administer,
+    };
+
+    TimeSpan IOperatorRequest.Timeout => TakesOver ? FoundGuestsRequest.ClientTimeout : IOperatorRequest.DefaultTimeout;
+
+    object IAttributedRequest.AttributedTo(string author) => this with { By = author };
 }
 
 /// <summary>The command is committed: it survives the loss of any minority of the voters (S4).</summary>

@@ -6,7 +6,7 @@ namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks the CRM for the committed record of a resource, or of all, with the groups and rules.</summary>
 /// <param name="Id">The resource; null for all.</param>
-public sealed record ResourceQuery(ResourceId? Id)
+public sealed record ResourceQuery(ResourceId? Id) : IOperatorQuery<ResourceReply>
 {
     /// <summary>
     /// Asks only for the guests that name a driver. None is sent while their <see cref="ResourceReply.Digest"/> is
@@ -30,7 +30,7 @@ public sealed record ResourceReply(ImmutableList<ResourceRecord> Resources, Immu
 
 /// <summary>Asks the CRM why a resource runs where it does.</summary>
 /// <param name="Id">The resource.</param>
-public sealed record ExplainRequest(ResourceId Id);
+public sealed record ExplainRequest(ResourceId Id) : IOperatorQuery<ExplainReply>;
 
 /// <summary>One node in an explanation.</summary>
 /// <param name="Node">The node.</param>
@@ -53,7 +53,7 @@ public sealed record ExplainReply(ResourceId Id, string Standing, string Why, Im
 
 /// <summary>Asks the CRM what would become of the resources if nodes failed.</summary>
 /// <param name="Fail">The nodes.</param>
-public sealed record PlanRequest(ImmutableSortedSet<NodeName> Fail);
+public sealed record PlanRequest(ImmutableSortedSet<NodeName> Fail) : IOperatorQuery<PlanReply>;
 
 /// <summary>What would become of one resource.</summary>
 /// <param name="Id">The resource.</param>

@@ -4,13 +4,13 @@ using AkkaHa.Core.Decisions.Placement;
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks where each guest would fail over to.</summary>
-public sealed record ProtectionQuery;
+public sealed record ProtectionQuery : IOperatorQuery<ProtectionReply>;
 
 /// <summary>A forecast for each running guest.</summary>
 public sealed record ProtectionReply(ImmutableList<FailoverTarget> Guests);
 
 /// <summary>Asks a node for the checklists of <c>akkaha doctor</c>.</summary>
-public sealed record ChecklistQuery;
+public sealed record ChecklistQuery : IOperatorQuery<ChecklistReply>;
 
 /// <summary>What high availability requires, and what production clusters should have too.</summary>
 public sealed record ChecklistReply(ImmutableList<ReadinessPoint> Minimum, ImmutableList<ReadinessPoint> Production);

@@ -8,7 +8,7 @@ namespace AkkaHa.Protocol.Operator;
 public interface IQuorumRequest;
 
 /// <summary>Write the genesis though not every configured voter answered that it is empty; answered as a <see cref="Submit"/>.</summary>
-public sealed record InitCluster : IQuorumRequest
+public sealed record InitCluster : IQuorumRequest, IOperatorRequest<CommandAccepted>
 {
     /// <summary>The one request.</summary>
     public static InitCluster Instance { get; } = new();
@@ -30,7 +30,8 @@ public enum VoterChange
 /// <summary>Change one voter; answered as a <see cref="Submit"/>.</summary>
 /// <param name="Change">What happens.</param>
 /// <param name="Node">The node.</param>
-public sealed record ChangeVoter(VoterChange Change, NodeName Node) : IQuorumRequest;
+public sealed record ChangeVoter(VoterChange Change, NodeName Node)
+    : IQuorumRequest, IOperatorRequest<CommandAccepted>;
 
 /// <summary>
 /// Begin a new generation with fewer expected votes, where no majority is left; answered as a <see cref="Submit"/>. Dangerous: whoever was left
@@ -39,17 +40,21 @@ public sealed record ChangeVoter(VoterChange Change, NodeName Node) : IQuorumReq
 /// <param name="Votes">How many votes are expected from then on: all but those left out. Given twice, so that a slip shows.</param>
 /// <param name="Dead">The voters that are left out.</param>
 /// <param name="OperatorKnowsOff">Whether the operator swears that they are off; otherwise a fence device must prove it for each.</param>
-public sealed record ForceExpected(int Votes, ImmutableSortedSet<NodeName> Dead, bool OperatorKnowsOff) : IQuorumRequest
+public sealed record ForceExpected(int Votes, ImmutableSortedSet<NodeName> Dead, bool OperatorKnowsOff)
+    : IQuorumRequest, IOperatorRequest<CommandAccepted>
 {
     /// <summary>Whether that holds though a fence device reads one of them as on.</summary>
     public bool IsForced { get; init; }
 
     /// <summary>Whether the new generation begins disarmed, so that an operator can correct what the log lacks before a guest starts.</summary>
     public bool Disarms { get; init; }
+
+    // Longer than the node takes to ask fence devices and the remaining voters.
+    TimeSpan IOperatorRequest.Timeout => TimeSpan.FromSeconds(25);
 }
 
 /// <summary>Asks how votes, replicas and the resolver stand.</summary>
-public sealed record QuorumRequest : IQuorumRequest
+public sealed record QuorumRequest : IQuorumRequest, IOperatorQuery<QuorumStatus>
 {
     /// <summary>The one request.</summary>
     public static QuorumRequest Instance { get; } = new();

@@ -5,7 +5,10 @@ namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks whether guests could start. A gateway answers for all nodes, an LRM for its own.</summary>
 /// <param name="Guests">The guests, with distinct ids. They need not be resources yet.</param>
-public sealed record ReadinessRequest(ImmutableList<ResourceDefinition> Guests);
+public sealed record ReadinessRequest(ImmutableList<ResourceDefinition> Guests) : IOperatorRequest<ReadinessReport>
+{
+    TimeSpan IOperatorRequest.Timeout => FoundGuestsRequest.ClientTimeout;
+}
 
 /// <summary>One node's answer.</summary>
 /// <param name="Node">The node.</param>

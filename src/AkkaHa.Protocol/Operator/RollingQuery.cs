@@ -3,7 +3,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks for the progress of rolling maintenance.</summary>
-public sealed record RollingQuery;
+public sealed record RollingQuery : IOperatorQuery<RollingReply>;
 
 /// <summary>The current or last rolling maintenance.</summary>
 /// <param name="Run">Its committed progress; null if there never was one.</param>

@@ -4,7 +4,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks a node how the storages stand on every node.</summary>
-public sealed record StorageStatusRequest
+public sealed record StorageStatusRequest : IOperatorQuery<StorageStatusReport>
 {
     /// <summary>The one request.</summary>
     public static StorageStatusRequest Instance { get; } = new();

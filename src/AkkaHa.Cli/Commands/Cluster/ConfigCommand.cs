@@ -20,7 +20,7 @@ internal static class ConfigCommand
         Change("apply", "Validate a file on all nodes, and put it and its secrets into effect.", isDryRun: false),
         OperatorCommand.Asking("edit", "Open cluster.conf in $EDITOR, then apply it.", [], [], _ => Edit),
         OperatorCommand.Asking("reload", "Reload one node's configuration files, like 'systemctl reload'.", [], [],
-            _ => async (client, node, _) => Print(await client.ReloadConfig(node).ConfigureAwait(false), Console.Out)),
+            _ => async (client, node, _) => Print(await client.Ask(node, new ReloadConfig()).ConfigureAwait(false), Console.Out)),
     };
 
     /// <summary>Prints a report, and returns the exit code for it.</summary>
@@ -54,7 +54,7 @@ internal static class ConfigCommand
 
     private static async Task<int> Show(OperatorClient client, NodeEndpoint node, CancellationToken stop)
     {
-        var shown = await client.ShowConfig(node).ConfigureAwait(false);
+        var shown = await client.Ask(node, new ShowConfig()).ConfigureAwait(false);
         await Console.Out.WriteAsync(shown.Text.AsMemory(), stop).ConfigureAwait(false);
         return ExitCodes.Ok;
     }
@@ -79,13 +79,13 @@ internal static class ConfigCommand
             var text = parsed.GetValue(file) is { } path ? ReadText(path) : null;
             var change =
                 new ChangeConfig { Text = text, Secrets = secrets, ReadsDisk = secrets.IsEmpty, IsDryRun = isDryRun };
-            return Print(await client.ChangeConfig(node, change).ConfigureAwait(false), Console.Out);
+            return Print(await client.Ask(node, change).ConfigureAwait(false), Console.Out);
         });
     }
 
     private static async Task<int> Edit(OperatorClient client, NodeEndpoint node, CancellationToken stop)
     {
-        var shown = await client.ShowConfig(node).ConfigureAwait(false);
+        var shown = await client.Ask(node, new ShowConfig()).ConfigureAwait(false);
         var directory = Directory.CreateTempSubdirectory("akkaha-config-");
         var path = Path.Combine(directory.FullName, SharedText.FileName);
         await File.WriteAllTextAsync(path, shown.Text, stop).ConfigureAwait(false);
@@ -95,7 +95,7 @@ internal static class ConfigCommand
             if (await TerminalTool.RunAsync("sh", editor, new Dictionary<string, string>()).ConfigureAwait(false) != 0)
                 throw new OperatorException("The editor failed. Nothing was changed.");
             var change = new ChangeConfig { Text = ReadText(path), BasedOn = shown.Revision };
-            var report = change.Text == shown.Text ? null : await client.ChangeConfig(node, change)
+            var report = change.Text == shown.Text ? null : await client.Ask(node, change)
                 .ConfigureAwait(false);
             directory.Delete(recursive: true);
             if (report is not null)

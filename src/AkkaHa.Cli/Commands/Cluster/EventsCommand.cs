@@ -3,6 +3,7 @@ using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
+using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
@@ -36,7 +37,8 @@ internal static class EventsCommand
                 var told = new HashSet<(NodeName, long)>();
                 while (true)
                 {
-                    var reply = await client.History(endpoint, from, StatusCommand.Timeout).ConfigureAwait(false);
+                    var reply = await client.Ask(endpoint, new HistoryRequest(from, EventsRequest.MaxLimit))
+                        .ConfigureAwait(false);
                     foreach (var e in reply.Events.Where(e => (about is null || e.Subject == about) && told.Add((e.Node, e.Sequence))))
                     {
                         if (parsed.GetValue(json))

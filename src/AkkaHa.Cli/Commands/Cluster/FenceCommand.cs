@@ -12,9 +12,6 @@ namespace AkkaHa.Cli.Commands;
 /// <summary><c>akkaha fence status | test | off | on | confirm | approve | history</c>.</summary>
 internal static class FenceCommand
 {
-    /// <summary>A device that hangs is given up by its own timeout; a test of many takes as long as the slowest.</summary>
-    public static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(2);
-
     public static Command Create() => new("fence", "Test fence devices, control power, confirm a node is off.")
     {
         Status(), Test(), Off(), On(), Confirm(), Approve(), History(),
@@ -23,7 +20,7 @@ internal static class FenceCommand
     private static Command Status() => OperatorCommand.Asking(
         "status", "Show the fencing status of each node.", [], [], _ => async (client, endpoint, _) =>
         {
-            var status = await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+            var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
             var table = CommandRunner.Table("node", "condition", "fence", "reason");
             foreach (var n in status.Nodes)
                 table.AddText(n.Name.Value, n.Condition, n.Fence.Length == 0 ? "-" : n.Fence, n.Reason);
@@ -52,8 +49,8 @@ internal static class FenceCommand
             return async (client, endpoint, _) =>
             {
                 // A node that is not there at all is told soon.
-                await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
-                var report = await client.FenceTest(endpoint, request, TestTimeout).ConfigureAwait(false);
+                await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
+                var report = await client.Ask(endpoint, request).ConfigureAwait(false);
                 if (report.Results.IsEmpty)
                 {
                     throw new FormatException(request is { Node: null, Device: null }
@@ -142,14 +139,15 @@ internal static class FenceCommand
 
             return async (client, endpoint, _) =>
             {
-                var status = await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+                var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
                 var node = status.Nodes.FirstOrDefault(n => n.Name == name)
                     ?? throw new FormatException(
                         $"{name} is not a node of this cluster; "
                         + $"expected one of {string.Join(", ", status.Nodes.Select(n => n.Name))}.");
                 if (node.Boot.Length == 0)
                     throw new FormatException($"{name} was never admitted, so there is nothing to confirm.");
-                var accepted = await client.ConfirmOff(endpoint, name, new BootId(parsed.GetValue(boot) ?? node.Boot), parsed.GetValue(force), StatusCommand.Timeout).ConfigureAwait(false);
+                var accepted = await client.Ask(endpoint, new ConfirmOff(name, new BootId(parsed.GetValue(boot) ?? node.Boot)) { IsForced = parsed.GetValue(force) })
+                    .ConfigureAwait(false);
                 await Console.Out.WriteLineAsync(FormattableString.Invariant(
                     $"boot {node.Boot} of {name} is proven off by confirmation, committed by entry {accepted.Index}"))
                     .ConfigureAwait(false);
@@ -162,7 +160,7 @@ internal static class FenceCommand
         "history", "Show one node's log of lost nodes, fencing and fence tests, oldest first.", [], [],
         _ => async (client, endpoint, _) =>
         {
-            var reply = await client.History(endpoint, DateTimeOffset.UnixEpoch, StatusCommand.Timeout)
+            var reply = await client.Ask(endpoint, new HistoryRequest(DateTimeOffset.UnixEpoch, EventsRequest.MaxLimit))
                 .ConfigureAwait(false);
             foreach (var e in reply.Events.Where(
                 e => e.Kind == EventKinds.NodeLost || e.Kind.StartsWith("fence-", StringComparison.Ordinal)))

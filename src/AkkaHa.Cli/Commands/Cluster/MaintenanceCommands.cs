@@ -83,7 +83,7 @@ internal static class MaintenanceCommands
             var made = new ReplaceMachine(Words.Node(parsed.GetValue(target)!));
             return async (client, endpoint, _) =>
             {
-                if (StillServing(await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false), made.Node) is { } refusal)
+                if (StillServing(await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false), made.Node) is { } refusal)
                     throw new OperatorException(refusal);
                 await OperatorCommand.Give(client, endpoint, made).ConfigureAwait(false);
                 await Console.Out.WriteLineAsync(

@@ -13,9 +13,6 @@ namespace AkkaHa.Cli.Commands;
 /// <summary><c>akkaha cluster init</c>, <c>akkaha quorum status | expected</c>, <c>akkaha voter add | remove | replace</c>.</summary>
 internal static class QuorumCommands
 {
-    /// <summary>Longer than the node takes to ask fence devices and the voters that are left.</summary>
-    private static readonly TimeSpan ForceTimeout = TimeSpan.FromSeconds(25);
-
     public static Command Cluster() => new("cluster", "Initialize a new cluster while voters are missing.")
     {
         Order(
@@ -74,7 +71,7 @@ internal static class QuorumCommands
                 return async (client, endpoint, _) =>
                 {
                     if (leftOut is null)
-                        throw new FormatException(WhoIsDead(await client.Quorum(endpoint, StatusCommand.Timeout).ConfigureAwait(false), parsed.GetValue(disarm)));
+                        throw new FormatException(WhoIsDead(await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false), parsed.GetValue(disarm)));
                     // Before it acts: nobody else can tell them.
                     foreach (var warning in VoteProblems.Unaware(leftOut))
                     {
@@ -84,7 +81,7 @@ internal static class QuorumCommands
                             .ConfigureAwait(false);
                     }
                     var order = new ForceExpected(count, leftOut, parsed.GetValue(word)) { IsForced = parsed.GetValue(force), Disarms = parsed.GetValue(disarm) };
-                    await OperatorCommand.Tell(client.Change(endpoint, order, ForceTimeout)).ConfigureAwait(false);
+                    await OperatorCommand.Tell(client.Ask(endpoint, order)).ConfigureAwait(false);
                     return ExitCodes.Ok;
                 };
             });
@@ -112,16 +109,17 @@ internal static class QuorumCommands
         return Order(name, description, [who], parsed => new ChangeVoter(change, new NodeName(parsed.GetValue(who)!)));
     }
 
-    private static Command Order(string name, string description, Argument[] arguments, Func<ParseResult, IQuorumRequest> make) =>
+    private static Command Order(
+        string name, string description, Argument[] arguments, Func<ParseResult, IOperatorRequest<CommandAccepted>> make) =>
         OperatorCommand.Asking(name, description, arguments, [], parsed =>
         {
             var made = make(parsed);
             return async (client, endpoint, _) =>
             {
                 var warning = made is ChangeVoter { Change: VoterChange.Remove, Node: var leaving }
-                    ? RosterCommands.SpareVoteWarning(await client.Quorum(endpoint, StatusCommand.Timeout).ConfigureAwait(false), leaving)
+                    ? RosterCommands.SpareVoteWarning(await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false), leaving)
                     : null;
-                await OperatorCommand.Tell(client.Change(endpoint, made, StatusCommand.Timeout)).ConfigureAwait(false);
+                await OperatorCommand.Tell(client.Ask(endpoint, made)).ConfigureAwait(false);
                 if (warning is not null)
                     await Console.Error.WriteLineAsync(warning).ConfigureAwait(false);
                 return ExitCodes.Ok;
@@ -134,7 +132,7 @@ internal static class QuorumCommands
         const string Description = "Show the voters, their replicas and the split-brain resolver's status.";
         return OperatorCommand.Asking("status", Description, [], [json], parsed => async (client, endpoint, _) =>
         {
-            var status = await client.Quorum(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+            var status = await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false);
             if (parsed.GetValue(json))
                 await Console.Out.WriteLineAsync(Json(status)).ConfigureAwait(false);
             else

@@ -47,7 +47,7 @@ internal static class RollingCommand
             };
             return async (client, endpoint, stop) =>
             {
-                await client.Submit(endpoint, request, StatusCommand.Timeout).ConfigureAwait(false);
+                await client.Ask(endpoint, new Submit(request)).ConfigureAwait(false);
                 Console.WriteLine("Started. It continues without this terminal; see 'akkaha rolling status --wait'.");
                 return parsed.GetValue(detach)
                     ? ExitCodes.Ok
@@ -63,7 +63,7 @@ internal static class RollingCommand
         const string Description = "Show the current or last rolling maintenance. Exit code 1 if it stopped early.";
         return OperatorCommand.Asking("status", Description, [], [wait, json], parsed => async (client, endpoint, stop) =>
         {
-            var reply = await client.Rolling(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+            var reply = await client.Ask(endpoint, new RollingQuery()).ConfigureAwait(false);
             var progress = parsed.GetValue(json) ? Console.Error : Console.Out;
             if (parsed.GetValue(wait))
                 reply = await Follow(client, endpoint, progress, stop).ConfigureAwait(false);
@@ -76,7 +76,7 @@ internal static class RollingCommand
 
     private static Task<RollingReply> Follow(
         OperatorClient client, NodeEndpoint endpoint, TextWriter output, CancellationToken stop) =>
-        ProgressWatch.Follow(() => client.Rolling(endpoint, StatusCommand.Timeout), Progress, output, stop);
+        ProgressWatch.Follow(() => client.Ask(endpoint, new RollingQuery()), Progress, output, stop);
 
     private static string? Progress(RollingReply reply) => reply.Run is { IsActive: true } run
         ? FormattableString.Invariant($"[{run.Done + 1}/{run.Request.Nodes.Count}] {run.Node} {run.Phase.Word()}")

@@ -17,7 +17,7 @@ internal static class RosterCommands
             + "Otherwise run 'akkaha setup --join' on the new node.";
         return OperatorCommand.Asking("add", Description, [name], [], parsed => async (client, endpoint, _) =>
         {
-            await OperatorCommand.Tell(client.AddNode(endpoint, Words.Node(parsed.GetValue(name)!)))
+            await OperatorCommand.Tell(client.Ask<CommandAccepted>(endpoint, new ChangeNode(Words.Node(parsed.GetValue(name)!), Removes: false)))
                 .ConfigureAwait(false);
             return ExitCodes.Ok;
         });
@@ -52,13 +52,13 @@ internal static class RosterCommands
     private static async Task<int> Remove(
         OperatorClient client, NodeEndpoint endpoint, NodeName node, TimeSpan timeout, CancellationToken stop)
     {
-        var quorum = await client.Quorum(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+        var quorum = await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false);
         if (quorum.AnsweredBy == node)
             throw new FormatException($"{node} cannot remove itself. Run this on a node that stays.");
-        await client.RemoveNode(endpoint, node).ConfigureAwait(false);
+        await client.Ask<NodeChangeProgress>(endpoint, new ChangeNode(node, Removes: true)).ConfigureAwait(false);
         if (SpareVoteWarning(quorum, node) is { } warning)
             await Console.Error.WriteLineAsync(warning).ConfigureAwait(false);
-        await Repeat(async () => (await client.RemoveNode(endpoint, node).ConfigureAwait(false)).WaitsFor)
+        await Repeat(async () => (await client.Ask<NodeChangeProgress>(endpoint, new ChangeNode(node, Removes: true)).ConfigureAwait(false)).WaitsFor)
             .ConfigureAwait(false);
 
         var exitCode = ExitCodes.Ok;
@@ -71,7 +71,7 @@ internal static class RosterCommands
         {
             try
             {
-                var report = await client.ChangeConfig(endpoint, new ChangeConfig { Without = node })
+                var report = await client.Ask(endpoint, new ChangeConfig { Without = node })
                     .ConfigureAwait(false);
                 exitCode = ConfigCommand.Print(report, Console.Out);
             }

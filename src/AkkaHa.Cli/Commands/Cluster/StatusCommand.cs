@@ -8,8 +8,6 @@ namespace AkkaHa.Cli.Commands;
 /// <summary><c>akkaha status [--json | --check | --watch]</c>.</summary>
 internal static class StatusCommand
 {
-    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
-
     private static readonly TimeSpan WatchPause = TimeSpan.FromSeconds(2);
 
     public static Command Create()
@@ -31,7 +29,7 @@ internal static class StatusCommand
             await using var client = OperatorClient.Start(endpoint);
             if (parsed.GetValue(watch))
                 return await Watch(client, endpoint, stop).ConfigureAwait(false);
-            var status = await client.Status(endpoint, Timeout).ConfigureAwait(false);
+            var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
             if (parsed.GetValue(check))
                 return await Check(status).ConfigureAwait(false);
             if (parsed.GetValue(json))
@@ -57,7 +55,7 @@ internal static class StatusCommand
         {
             try
             {
-                var status = await client.Status(endpoint, Timeout).ConfigureAwait(false);
+                var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
                 AnsiConsole.Clear();
                 StatusText.Write(Terminal.Page, status);
             }

@@ -20,7 +20,7 @@ internal static class StorageCommand
         "status", "Show each storage's status on each node. Exit code 1 if one is unreachable.", [], [_json],
         parsed => async (client, endpoint, stop) =>
         {
-            var report = await client.Storages(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+            var report = await client.Ask(endpoint, StorageStatusRequest.Instance).ConfigureAwait(false);
             if (parsed.GetValue(_json))
             {
                 await JsonOption.Write(Shown.Of(report)).ConfigureAwait(false);

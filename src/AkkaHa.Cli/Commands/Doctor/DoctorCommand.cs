@@ -54,7 +54,7 @@ internal static class DoctorCommand
         await using var client = OperatorClient.Start(endpoint);
         try
         {
-            return await client.Drills(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+            return await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false);
         }
         catch (OperatorException)
         {

@@ -28,8 +28,8 @@ internal static class FenceCheck
         await using var client = OperatorClient.Start(endpoint);
         try
         {
-            var status = await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
-            var report = await client.FenceTest(endpoint, new FenceTestRequest(null, null), FenceCommand.TestTimeout).ConfigureAwait(false);
+            var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
+            var report = await client.Ask(endpoint, new FenceTestRequest(null, null)).ConfigureAwait(false);
             return
             [
                 .. status.Problems.Where(problem => FalseProofs.IsAlarm(problem) || DeviceDoubts.IsProblem(problem)).Select(problem => new Finding(true, problem)),

@@ -17,7 +17,7 @@ internal static class QemuCheck
         await using var client = OperatorClient.Start(endpoint);
         try
         {
-            var reply = await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
+            var reply = await client.Resources(endpoint, null).ConfigureAwait(false);
             var access = new BridgeAccess();
             return [.. reply.Resources.SelectMany(r => r.Definition.Hardware.Nics).Select(nic => nic.Bridge).Where(bridge => bridge != NicDefinition.UserNetwork)
                 .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)

@@ -3,6 +3,7 @@ using AkkaHa.Core.Membership;
 using AkkaHa.Devices.Network;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
+using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
@@ -15,17 +16,17 @@ internal static class SpareCheck
         await using var client = OperatorClient.Start(endpoint);
         try
         {
-            var status = await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+            var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
             if (status.IsStale)
                 return [new Finding(true, $"Spare capacity is unknown: {status.WaitsFor}.")];
-            var quorum = await client.Quorum(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+            var quorum = await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false);
             var heard = status.Nodes.Where(n => n.IsReachable).Select(n => n.Name).Except(quorum.Voters.Where(v => !v.IsHeard).Select(v => v.Node)).ToImmutableSortedSet();
             var findings = status.Problems.Where(SilentVotes.IsProblem).Concat(VoteProblems.Of(quorum.Electorate.Voters, settings.Voters, heard))
                 .Select(problem => new Finding(true, $"{problem}.")).ToList();
             findings.AddRange(Spare.Blocked(status).Select(problem => new Finding(true, problem)));
             foreach (var node in status.Nodes.Where(n => n.IsMember).Select(n => n.Name))
             {
-                if (Spare.Problem(node, await client.Plan(endpoint, [node], StatusCommand.Timeout).ConfigureAwait(false)) is { } problem)
+                if (Spare.Problem(node, await client.Ask(endpoint, new PlanRequest([node])).ConfigureAwait(false)) is { } problem)
                     findings.Add(new Finding(true, problem));
             }
 

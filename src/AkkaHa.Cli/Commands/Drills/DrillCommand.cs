@@ -8,6 +8,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
+using AkkaHa.Protocol.Operator;
 using Spectre.Console;
 using DrillKind = AkkaHa.Core.State.DrillKind;
 
@@ -53,12 +54,12 @@ internal static class DrillCommand
             var limit = Words.Duration(parsed.GetValue(rto)!, rto.Name);
             return async (client, endpoint, stop) =>
             {
-                var struck = node ?? (await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false)).CrmNode
+                var struck = node ?? (await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false)).CrmNode
                     ?? throw new OperatorException("No CRM is active. Try again in a moment.");
                 if (parsed.GetValue(force))
                     Confirm(struck);
-                var begun = await client.Submit(
-                    endpoint, new BeginDrill(what, struck) { Rto = limit, RisksAll = parsed.GetValue(guests) == "all", IsForced = parsed.GetValue(force) }, StatusCommand.Timeout).ConfigureAwait(false);
+                var begun = await client.Ask(
+                    endpoint, new Submit(new BeginDrill(what, struck) { Rto = limit, RisksAll = parsed.GetValue(guests) == "all", IsForced = parsed.GetValue(force) })).ConfigureAwait(false);
                 var report = await new DrillWatch(client, endpoint, parsed.GetValue(_json) ? _ => { } : Console.Out.WriteLine).UntilOver(begun.Index, stop).ConfigureAwait(false);
                 await Write(report, parsed.GetValue(_json)).ConfigureAwait(false);
                 return report.Result == "PASS" ? ExitCodes.Ok : ExitCodes.Failed;
@@ -114,10 +115,10 @@ internal static class DrillCommand
             return async (client, endpoint, _) =>
             {
                 if (made is not null && parsed.GetValue(_json))
-                    await client.Submit(endpoint, made, StatusCommand.Timeout).ConfigureAwait(false);
+                    await client.Ask(endpoint, new Submit(made)).ConfigureAwait(false);
                 else if (made is not null)
                     await OperatorCommand.Give(client, endpoint, made).ConfigureAwait(false);
-                var schedules = (await client.Drills(endpoint, StatusCommand.Timeout).ConfigureAwait(false)).Schedules;
+                var schedules = (await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false)).Schedules;
                 if (parsed.GetValue(_json))
                 {
                     await JsonOption.Write(Drills.Shown(schedules)).ConfigureAwait(false);
@@ -280,7 +281,7 @@ internal static class DrillCommand
     }
 
     private static async Task<IReadOnlyList<DrillReport>> Reports(OperatorClient client, NodeEndpoint endpoint) =>
-        Drills.Shown((await client.Drills(endpoint, StatusCommand.Timeout).ConfigureAwait(false)).Drills);
+        Drills.Shown((await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false)).Drills);
 
     private static Task Write(DrillReport report, bool json) => json ? JsonOption.Write(report) : Console.Out.WriteLineAsync(DrillText.Markdown(report));
 

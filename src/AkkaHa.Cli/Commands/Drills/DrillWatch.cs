@@ -1,6 +1,7 @@
 using AkkaHa.Client;
 using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
+using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
@@ -26,7 +27,7 @@ internal sealed class DrillWatch(OperatorClient client, NodeEndpoint endpoint, A
         {
             try
             {
-                var report = Drills.Shown((await client.Drills(endpoint, StatusCommand.Timeout).ConfigureAwait(false)).Drills).First(r => r.Id == id);
+                var report = Drills.Shown((await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false)).Drills).First(r => r.Id == id);
                 heardAt = clock.GetTimestamp();
                 foreach (var moment in report.Timeline.Skip(told))
                     tell(FormattableString.Invariant($"{moment.At,8:0.0} s  {moment.Text}"));

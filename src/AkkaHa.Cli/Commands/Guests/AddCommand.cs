@@ -124,7 +124,7 @@ internal sealed class AddCommand
 
     private static async Task<int> List(OperatorClient client, NodeEndpoint endpoint, bool isJson)
     {
-        var report = await client.FoundGuests(endpoint, FoundGuestsRequest.ClientTimeout).ConfigureAwait(false);
+        var report = await client.Ask(endpoint, FoundGuestsRequest.Instance).ConfigureAwait(false);
         if (isJson)
         {
             await JsonOption.Write(Guests.Shown(report)).ConfigureAwait(false);

@@ -6,6 +6,7 @@ using AkkaHa.Devices.Hypervisors.Qemu;
 using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
+using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
@@ -58,7 +59,7 @@ internal static class ConsoleCommand
     {
         var endpoint = NodeEndpoint.Of(settings);
         await using var client = OperatorClient.Start(endpoint);
-        var status = await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+        var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
         return status.Resources.FirstOrDefault(resource => resource.Id == id) switch
         {
             null => $"There is no guest {id}. 'akkaha status' lists the guests.",

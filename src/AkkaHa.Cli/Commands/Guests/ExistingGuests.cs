@@ -41,7 +41,8 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         if (followed.Count > 0 && report.Nodes.Find(node => !node.KnowsDrivers) is { } older)
             throw new OperatorException(
                 $"Nothing was added: upgrade AkkaHa on all nodes first, {older.Node} included.");
-        var readiness = followed.Count == 0 ? null : await client.Readiness(endpoint, followed).ConfigureAwait(false);
+        var readiness = followed.Count == 0 ? null : await client.Ask(endpoint, new ReadinessRequest([.. followed]))
+            .ConfigureAwait(false);
         var (added, code) = (new List<AddResource>(), ExitCodes.Ok);
         foreach (var candidate in candidates)
         {
@@ -93,7 +94,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         }
         else
         {
-            var entry = await client.TakeOver(endpoint, command, FoundGuestsRequest.ClientTimeout)
+            var entry = await client.Ask(endpoint, new Submit(command) { TakesOver = true })
                 .ConfigureAwait(false);
             var runsOn = !guest.IsOff && command.Requested != RequestedState.Stopped ? " and runs on" : "";
             Console.WriteLine($"committed as entry {entry.Index}: {subject} is {id} now{runsOn}");
@@ -142,7 +143,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
     {
         try
         {
-            return await client.FoundGuests(endpoint, FoundGuestsRequest.ClientTimeout).ConfigureAwait(false);
+            return await client.Ask(endpoint, FoundGuestsRequest.Instance).ConfigureAwait(false);
         }
         catch (OperatorException e) when (!IsAll)
         {
@@ -156,7 +157,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
     private async Task<List<Candidate>> ChooseAsync(FoundGuestsReport report)
     {
         var all = report.Nodes.SelectMany(node => node.Guests, (node, guest) => new Copy(node.Node, guest)).ToList();
-        var known = await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
+        var known = await client.Resources(endpoint, null).ConfigureAwait(false);
         var taken = known.Resources.Select(resource => resource.Id.Number)
             .Concat(all.Where(copy => copy.Guest.HasId).Select(copy => copy.Guest.Definition.Id.Number)).ToHashSet();
         if (request.Guest is { } wanted)

@@ -14,7 +14,7 @@ internal static class GuestNames
     {
         var endpoint = node();
         await using var client = OperatorClient.Start(endpoint);
-        return await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+        return await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
     });
 
     /// <summary>The guest with this name.</summary>

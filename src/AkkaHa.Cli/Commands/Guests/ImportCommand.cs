@@ -7,6 +7,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Hypervisors.Proxmox;
 using AkkaHa.Operator;
+using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
@@ -45,7 +46,7 @@ internal static class ImportCommand
             {
                 foreach (var note in guest.Notes)
                     await Console.Out.WriteLineAsync(note).ConfigureAwait(false);
-                var there = await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
+                var there = await client.Resources(endpoint, null).ConfigureAwait(false);
                 if (guest.Group is { } group)
                     await PutGroup(client, endpoint, group, there.Groups).ConfigureAwait(false);
                 await OperatorCommand.Give(client, endpoint, new AddResource(guest.Definition, requested)).ConfigureAwait(false);
@@ -70,7 +71,7 @@ internal static class ImportCommand
     // What an operator has made of it here meanwhile stays.
     private static async Task PutGroup(OperatorClient client, NodeEndpoint endpoint, ResourceGroup group, ImmutableList<ResourceGroup> there)
     {
-        var nodes = (await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false)).Nodes.Select(n => n.Name).ToHashSet();
+        var nodes = (await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false)).Nodes.Select(n => n.Name).ToHashSet();
         var strange = group.Nodes.Keys.Where(n => !nodes.Contains(n)).ToList();
         if (strange.Count > 0 && strange.Count < group.Nodes.Count)
         {

@@ -21,7 +21,7 @@ internal static class MissingDisks
     {
         try
         {
-            var guest = (await client.Resources(endpoint, id, StatusCommand.Timeout).ConfigureAwait(false)).Resources[0];
+            var guest = (await client.Resources(endpoint, id).ConfigureAwait(false)).Resources[0];
             foreach (var warning in CountedDevices.Warnings(guest.Definition))
                 await Console.Error.WriteLineAsync(warning).ConfigureAwait(false);
             if (!endpoint.IsThisHost)
@@ -29,7 +29,7 @@ internal static class MissingDisks
             var missing = await new DeviceThread("disks").RunAsync(() => Of(guest.Definition), Patience, SystemClock.Instance).ConfigureAwait(false);
             if (missing.Count == 0)
                 return;
-            var storages = await client.Storages(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+            var storages = await client.Ask(endpoint, StorageStatusRequest.Instance).ConfigureAwait(false);
             foreach (var disk in missing.Where(use => ShouldBeThere(use.Disk, storages)))
                 await Console.Error.WriteLineAsync(Text(guest.Definition, disk, storages.AnsweredBy)).ConfigureAwait(false);
         }

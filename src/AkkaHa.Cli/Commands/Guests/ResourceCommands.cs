@@ -63,7 +63,7 @@ internal static class ResourceCommands
                 LogCommand made = new SetRequested(resource, requested ?? RequestedState.Started) { Until = until, StopWithin = stopWithin, Digest = seen };
                 if (isDefined)
                 {
-                    var reply = await client.Resources(endpoint, resource, StatusCommand.Timeout).ConfigureAwait(false);
+                    var reply = await client.Resources(endpoint, resource).ConfigureAwait(false);
                     var known = reply.Resources[0];
                     // Made of the committed definition: what was changed since must not be undone by it.
                     made = new SetResource(change(known.Definition))

@@ -14,7 +14,7 @@ internal static class ResourceQueries
     public static Command List() => OperatorCommand.Asking(
         "list", "List the managed guests.", [], [_json], parsed => async (client, endpoint, _) =>
         {
-            var reply = await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
+            var reply = await client.Resources(endpoint, null).ConfigureAwait(false);
             if (parsed.GetValue(_json))
             {
                 await JsonOption.Write<IReadOnlyList<Client.Resource>>([.. reply.Resources.Select(Guests.Shown)])
@@ -43,7 +43,7 @@ internal static class ResourceQueries
             var resource = Words.Resource(parsed.GetValue(id)!);
             return async (client, endpoint, _) =>
             {
-                var reply = await client.Resources(endpoint, resource, StatusCommand.Timeout).ConfigureAwait(false);
+                var reply = await client.Resources(endpoint, resource).ConfigureAwait(false);
                 if (parsed.GetValue(_json))
                 {
                     await JsonOption.Write(Guests.Shown(reply.Resources[0])).ConfigureAwait(false);

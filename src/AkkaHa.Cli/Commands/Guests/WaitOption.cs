@@ -40,7 +40,7 @@ internal sealed class WaitOption
         var told = "";
         while (true)
         {
-            var status = await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+            var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
             var resource = status.Resources.FirstOrDefault(r => r.Id == id);
             var standing = resource is null ? $"{id} is no longer managed" : Progress(resource);
             if (standing != told)

@@ -95,10 +95,10 @@ internal static class ApiCommand
         {
             var change = new ChangeConfig
             {
-                BasedOn = (await client.ShowConfig(endpoint).ConfigureAwait(false)).Revision,
+                BasedOn = (await client.Ask(endpoint, new ShowConfig()).ConfigureAwait(false)).Revision,
                 Secrets = [new(ConfigFiles.SecretPrefix + Path.GetFileName(path), [.. WithUser(path, who, line)])],
             };
-            return ConfigCommand.Print(await client.ChangeConfig(endpoint, change).ConfigureAwait(false), Console.Out);
+            return ConfigCommand.Print(await client.Ask(endpoint, change).ConfigureAwait(false), Console.Out);
         }
         // Signing in to this node must be possible without quorum, and during an upgrade.
         catch (OperatorException e)

@@ -45,7 +45,7 @@ internal static class AffinityCommands
     private static Command List() => OperatorCommand.Asking(
         "list", "List the affinity rules.", [], [_json], parsed => async (client, endpoint, _) =>
         {
-            var reply = await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
+            var reply = await client.Resources(endpoint, null).ConfigureAwait(false);
             if (parsed.GetValue(_json))
             {
                 await JsonOption.Write(Shown.Rules(reply)).ConfigureAwait(false);

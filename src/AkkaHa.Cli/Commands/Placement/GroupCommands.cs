@@ -55,7 +55,7 @@ internal static class GroupCommands
             var given = Group(parsed, name, nodes, restricted, failback);
             return async (client, endpoint, _) =>
             {
-                var reply = await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
+                var reply = await client.Resources(endpoint, null).ConfigureAwait(false);
                 var known = reply.Groups.FirstOrDefault(g => g.Name == given.Name)
                     ?? throw new FormatException($"{given.Name}: there is no such group; expected one of {Names(reply.Groups.Select(g => g.Name.Value))}.");
                 var group = new ResourceGroup(given.Name, given.Nodes.IsEmpty ? known.Nodes : given.Nodes)
@@ -80,7 +80,7 @@ internal static class GroupCommands
         "list", "List the groups. The node with the lowest number is preferred.", [], [_json],
         parsed => async (client, endpoint, _) =>
         {
-            var reply = await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
+            var reply = await client.Resources(endpoint, null).ConfigureAwait(false);
             if (parsed.GetValue(_json))
             {
                 await JsonOption.Write(Shown.Groups(reply)).ConfigureAwait(false);

@@ -22,7 +22,7 @@ internal static class PlacementCommands
             var resource = Words.Resource(parsed.GetValue(id)!);
             return async (client, endpoint, _) =>
             {
-                var reply = await client.Explain(endpoint, resource, StatusCommand.Timeout).ConfigureAwait(false);
+                var reply = await client.Ask(endpoint, new ExplainRequest(resource)).ConfigureAwait(false);
                 if (parsed.GetValue(_json))
                     await JsonOption.Write(Shown.Of(reply)).ConfigureAwait(false);
                 else
@@ -46,7 +46,7 @@ internal static class PlacementCommands
             var nodes = parsed.GetValue(fail)!.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(Words.Node).ToList();
             return async (client, endpoint, _) =>
             {
-                var reply = await client.Plan(endpoint, nodes, StatusCommand.Timeout).ConfigureAwait(false);
+                var reply = await client.Ask(endpoint, new PlanRequest([.. nodes])).ConfigureAwait(false);
                 if (parsed.GetValue(_json))
                     await JsonOption.Write(Shown.Of(reply)).ConfigureAwait(false);
                 else

@@ -3,6 +3,7 @@ using System.CommandLine;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Operator;
+using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
@@ -27,7 +28,7 @@ internal static class PreferCommand
             NodeName? node = parsed.GetValue(target) is var word && word == Nowhere ? null : Words.Node(word!);
             return async (client, endpoint, _) =>
             {
-                var reply = await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
+                var reply = await client.Resources(endpoint, null).ConfigureAwait(false);
                 var known = reply.Resources.FirstOrDefault(r => r.Id == resource) ?? throw new FormatException($"{resource}: there is no such guest; akkaha status lists them.");
                 if (reply.Groups.FirstOrDefault(g => g.Name == known.Definition.Group) is { Restricted: true } restricted)
                 {
@@ -39,7 +40,7 @@ internal static class PreferCommand
                 }
 
                 if (node is { } wanted && reply.Groups.All(g => g.Name != Group(wanted).Name))
-                    await client.Submit(endpoint, new PutGroup(Group(wanted)), StatusCommand.Timeout).ConfigureAwait(false);
+                    await client.Ask(endpoint, new Submit(new PutGroup(Group(wanted)))).ConfigureAwait(false);
                 var definition = known.Definition with { Group = node is { } preferred ? Group(preferred).Name : null, Failback = node is null ? null : true };
                 await OperatorCommand.Give(client, endpoint, new SetResource(definition) { Digest = known.ChangedIndex }).ConfigureAwait(false);
                 await TellPlace(client, endpoint, resource).ConfigureAwait(false);
@@ -53,10 +54,10 @@ internal static class PreferCommand
     {
         try
         {
-            var reply = await client.Explain(endpoint, id, StatusCommand.Timeout).ConfigureAwait(false);
+            var reply = await client.Ask(endpoint, new ExplainRequest(id)).ConfigureAwait(false);
             if (reply.Nodes.Find(n => n.IsCurrent) is not { } here || reply.Nodes.Find(n => n.IsChosen) is not { } best || here == best || Order(best.Priority) >= Order(here.Priority))
                 return;
-            var known = await client.Resources(endpoint, id, StatusCommand.Timeout).ConfigureAwait(false);
+            var known = await client.Resources(endpoint, id).ConfigureAwait(false);
             var definition = known.Resources[0].Definition;
             await Console.Error.WriteLineAsync(definition.Failback ?? known.Groups.FirstOrDefault(g => g.Name == definition.Group)?.Failback ?? false
                 ? $"{id} moves to {best.Node} now."

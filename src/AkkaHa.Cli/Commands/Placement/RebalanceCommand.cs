@@ -17,7 +17,7 @@ internal static class RebalanceCommand
         const string Description = "Plan live migrations that balance CPU and memory use. Respects all rules and N+1.";
         return OperatorCommand.Asking("rebalance", Description, [], [apply, json], parsed => async (client, endpoint, stop) =>
         {
-            var reply = await client.Rebalance(endpoint, parsed.GetValue(apply), StatusCommand.Timeout).ConfigureAwait(false);
+            var reply = await client.Ask(endpoint, new RebalanceRequest(parsed.GetValue(apply))).ConfigureAwait(false);
             var plan = LoadAnswers.Of(reply);
             if (parsed.GetValue(json))
                 await JsonOption.Write(plan).ConfigureAwait(false);
@@ -32,9 +32,9 @@ internal static class RebalanceCommand
     private static async Task Follow(
         OperatorClient client, NodeEndpoint endpoint, RebalancePlan plan, TextWriter output, CancellationToken stop)
     {
-        await ProgressWatch.Follow(() => client.Rebalance(endpoint, false, StatusCommand.Timeout), Progress, output, stop)
+        await ProgressWatch.Follow(() => client.Ask(endpoint, new RebalanceRequest(false)), Progress, output, stop)
             .ConfigureAwait(false);
-        var status = await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+        var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
         var nodes = status.Resources.ToDictionary(guest => guest.Id.ToString(), guest => guest.Node?.Value);
         if (plan.Moves.FirstOrDefault(move => nodes.GetValueOrDefault(move.Id) != move.To) is { } left)
             throw new OperatorException($"Rebalancing stopped before {left.Id} reached {left.To}. See 'akkaha events'.");

@@ -23,7 +23,7 @@ internal sealed class ProxmoxCanary(NodeSettings settings)
     {
         if (id.Kind != ResourceKind.Vm || !settings.Storages.ContainsKey(storage) || !settings.Nodes.ContainsKey(node ?? settings.Node))
             throw new FormatException("A canary needs an id vm:N, and a storage and node that 'akkaha storage status' lists.");
-        await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
+        await client.Resources(endpoint, null).ConfigureAwait(false);
         var (steps, vmid, image) = (new ProxmoxSteps(isDryRun: false), ProxmoxHost.Vmid(id), Path.GetTempFileName());
         var writer = Path.Combine(settings.Hypervisor.RunDirectory, ProxmoxHypervisor.NodeNameFile);
         try
@@ -42,11 +42,11 @@ internal sealed class ProxmoxCanary(NodeSettings settings)
 
         if (node is { } target && target != settings.Node)
             await steps.Run("qm", "migrate", vmid, target.Value).ConfigureAwait(false);
-        var report = await client.FoundGuests(endpoint, FoundGuestsRequest.ClientTimeout).ConfigureAwait(false);
+        var report = await client.Ask(endpoint, FoundGuestsRequest.Instance).ConfigureAwait(false);
         var guest = report.Nodes.SelectMany(each => each.Guests, (_, found) => found.Definition)
             .FirstOrDefault(each => each.Id == id && each.Driver is not null)
             ?? throw new InvalidOperationException($"The node of {id} does not answer. Remove the VM: qm destroy {vmid}");
         var add = new AddResource(guest with { IsCanary = true }, RequestedState.Started) { Node = guest.Driver!.Source };
-        await OperatorCommand.Tell(client.TakeOver(endpoint, add, FoundGuestsRequest.ClientTimeout)).ConfigureAwait(false);
+        await OperatorCommand.Tell(client.Ask(endpoint, new Submit(add) { TakesOver = true })).ConfigureAwait(false);
     }
 }

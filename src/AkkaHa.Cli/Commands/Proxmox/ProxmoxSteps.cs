@@ -1,6 +1,7 @@
 using AkkaHa.Devices.Hypervisors.Proxmox;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Operator;
+using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
@@ -31,7 +32,7 @@ internal sealed class ProxmoxSteps(bool isDryRun)
     public async Task<int> Finish(OperatorClient client, NodeEndpoint endpoint, string script, string result)
     {
         var (view, code) = (ProxmoxView.Read(Host), ExitCodes.Ok);
-        var status = await client.Status(endpoint, StatusCommand.Timeout).ConfigureAwait(false);
+        var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
         foreach (var node in status.Nodes.Where(node => node.Condition != "arbiter").Select(node => node.Name.Value))
         {
             try

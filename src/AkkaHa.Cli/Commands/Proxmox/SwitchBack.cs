@@ -2,6 +2,7 @@ using AkkaHa.Cli.Import;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Operator;
+using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
@@ -11,7 +12,7 @@ internal static class SwitchBack
     public static async Task<int> Run(OperatorClient client, NodeEndpoint endpoint, ProxmoxSteps steps)
     {
         var view = steps.ReadQuorate();
-        var known = await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
+        var known = await client.Resources(endpoint, null).ConfigureAwait(false);
         if (known.IsStale)
             throw new InvalidOperationException("Nothing was changed: no CRM answers. See: akkaha status");
         var guests = known.Resources.FindAll(guest => guest.Definition.Driver?.Name == DriverDefinition.Proxmox);
@@ -32,7 +33,7 @@ internal static class SwitchBack
         foreach (var guest in guests)
         {
             var remove = new RemoveResource(guest.Id) { Purge = true };
-            await steps.Do($"remove {guest.Id} from AkkaHa", () => client.Submit(endpoint, remove, StatusCommand.Timeout))
+            await steps.Do($"remove {guest.Id} from AkkaHa", () => client.Ask(endpoint, new Submit(remove)))
                 .ConfigureAwait(false);
             if (handed.Contains(guest) && guest.Requested is RequestedState.Started or RequestedState.Stopped)
             {

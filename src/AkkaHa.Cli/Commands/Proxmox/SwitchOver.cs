@@ -20,7 +20,7 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, P
     public async Task<int> Run(bool acceptsDataLoss, CancellationToken stop)
     {
         var (view, ha) = (steps.ReadQuorate(), ProxmoxHa.Read(Folder));
-        var known = await client.Resources(endpoint, null, StatusCommand.Timeout).ConfigureAwait(false);
+        var known = await client.Resources(endpoint, null).ConfigureAwait(false);
         var guests = await Plan(view, ha, acceptsDataLoss).ConfigureAwait(false);
         // Guests that an interrupted run has added are still listed there, as ignored.
         var all = view.HaResources.Select(IdOf).Intersect(known.Resources.Select(guest => guest.Id))
@@ -57,8 +57,8 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, P
 
     private async Task<List<AddResource>> Plan(ProxmoxView view, ProxmoxHa ha, bool acceptsDataLoss)
     {
-        var report = await client.FoundGuests(endpoint, FoundGuestsRequest.ClientTimeout).ConfigureAwait(false);
-        var storages = (await client.Storages(endpoint, StatusCommand.Timeout).ConfigureAwait(false)).Storages;
+        var report = await client.Ask(endpoint, FoundGuestsRequest.Instance).ConfigureAwait(false);
+        var storages = (await client.Ask(endpoint, StorageStatusRequest.Instance).ConfigureAwait(false)).Storages;
         var found = report.Nodes.SelectMany(node => node.Guests, (_, guest) => guest.Definition).ToList();
         var (guests, problems, states) = (new List<AddResource>(), new List<string>(), ManagerStates());
         foreach (var resource in view.HaResources.Where(resource => view.IsHaManaged(IdOf(resource))))
@@ -112,7 +112,7 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, P
                 stop.ThrowIfCancellationRequested();
                 await steps.Do(
                     $"add {guest.Definition.Id} on {guest.Node}",
-                    () => client.TakeOver(endpoint, guest, FoundGuestsRequest.ClientTimeout)).ConfigureAwait(false);
+                    () => client.Ask(endpoint, new Submit(guest) { TakesOver = true })).ConfigureAwait(false);
                 unowned.Remove(guest.Definition.Id);
             }
         }
@@ -150,7 +150,7 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, P
         : null;
 
     private Task Give(string what, LogCommand command) =>
-        steps.Do(what, () => client.Submit(endpoint, command, StatusCommand.Timeout));
+        steps.Do(what, () => client.Ask(endpoint, new Submit(command)));
 
     private static ResourceId IdOf(ProxmoxSection resource) => ResourceId.Parse($"{resource.Type}:{resource.Name}");
 
