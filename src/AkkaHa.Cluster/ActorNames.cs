@@ -1,7 +1,7 @@
 namespace AkkaHa.Cluster;
 
 /// <summary>The names of a node's top-level actors: part of the protocol between nodes.</summary>
-public static class ActorNames
+internal static class ActorNames
 {
     /// <summary>Finds or forms a cluster.</summary>
     public const string Bootstrap = "bootstrap";

@@ -8,7 +8,7 @@ namespace AkkaHa.Protocol;
 /// Writes and reads every AkkaHa message and journal event as protobuf. What is read is chosen by manifest from a fixed list;
 /// an unknown manifest or a malformed body is an error, and no type named by a peer is ever looked up.
 /// </summary>
-public sealed class AkkaHaSerializer : SerializerWithStringManifest
+internal sealed class AkkaHaSerializer : SerializerWithStringManifest
 {
     /// <summary>The serializer's number on the wire and in journals.</summary>
     public const int Id = 7300;

@@ -17,7 +17,7 @@ using AkkaCluster = Akka.Cluster.Cluster;
 namespace AkkaHa.Cluster.Bootstrap;
 
 /// <summary>Asks what a node waits for before it is part of a quorate cluster.</summary>
-public sealed record BootstrapStatusRequest
+internal sealed record BootstrapStatusRequest
 {
     /// <summary>The one request.</summary>
     public static BootstrapStatusRequest Instance { get; } = new();
@@ -27,7 +27,7 @@ public sealed record BootstrapStatusRequest
 /// <param name="Standing">Where it stands.</param>
 /// <param name="Votes">The votes that it hears, its own included.</param>
 /// <param name="WaitsFor">What it waits for, as a sentence; empty in a quorate cluster.</param>
-public sealed record BootstrapStatus(FormationStanding Standing, int Votes, string WaitsFor)
+internal sealed record BootstrapStatus(FormationStanding Standing, int Votes, string WaitsFor)
 {
     /// <summary>The newest voters that the node knows.</summary>
     public required Electorate Electorate { get; init; }
@@ -43,7 +43,7 @@ public sealed record BootstrapStatus(FormationStanding Standing, int Votes, stri
 /// Carries out <see cref="Formation"/>: brings the node into a cluster, answers others that look for one, and ends the actor system if the
 /// cluster it is in stays without a majority of the votes; the node then starts a new one and looks again.
 /// </summary>
-public sealed class BootstrapActor : ReceiveActor, IWithTimers
+internal sealed class BootstrapActor : ReceiveActor, IWithTimers
 {
     private const string DrillRescue = "drill-rescue";
     private static readonly TimeSpan AskOthersEvery = TimeSpan.FromSeconds(1);

@@ -10,7 +10,7 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.ConfigSync;
 
 /// <summary>Installs committed configuration files, passes them to nodes that are behind, and reports drift.</summary>
-public sealed class ConfigActor : ReceiveActor, IWithTimers
+internal sealed class ConfigActor : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 

@@ -48,4 +48,4 @@ public sealed record ConfigScan(ConfigGossip Gossip, ImmutableList<string> Probl
 public sealed record ConfigProposal(ConfigRevision Base, ImmutableList<ConfigFile> Files, ConfigChange Change);
 
 /// <summary>Published on the event stream after the reloadable properties of the node's context have changed.</summary>
-public sealed record SettingsReloaded(bool HasNewFenceDevices);
+internal sealed record SettingsReloaded(bool HasNewFenceDevices);

@@ -24,7 +24,7 @@ namespace AkkaHa.Cluster.Crm;
 /// The cluster resource manager: a singleton that leads the state log, proposes what <see cref="Manager"/> decides,
 /// and carries out what is committed. It holds no rules, and routes each message to the part that handles it.
 /// </summary>
-public sealed class CrmActor : ReceiveActor, IWithTimers
+internal sealed class CrmActor : ReceiveActor, IWithTimers
 {
     private readonly NodeContext _node;
     private readonly IActorRef _membership;

@@ -18,7 +18,7 @@ namespace AkkaHa.Cluster.Downing;
 /// Carries <see cref="VoteMajority"/> out on one member: tells it what the failure detector hears, exchanges reports and confirmations with
 /// the resolvers of the others, and downs whom it says. It holds no rule of its own.
 /// </summary>
-public sealed class ResolverActor : ReceiveActor, IWithTimers
+internal sealed class ResolverActor : ReceiveActor, IWithTimers
 {
     /// <summary>The role of nodes that may host the CRM.</summary>
     public const string CrmRole = "crm";

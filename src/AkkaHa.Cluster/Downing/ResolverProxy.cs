@@ -6,7 +6,7 @@ namespace AkkaHa.Cluster.Downing;
 /// Where the resolvers of other members find this node's. The cluster itself starts the resolver, and starts it anew if it fails, under a
 /// path that is no part of its API; this actor has a fixed one.
 /// </summary>
-public sealed class ResolverProxy : ReceiveActor
+internal sealed class ResolverProxy : ReceiveActor
 {
     private IActorRef? _resolver;
 

@@ -8,7 +8,7 @@ namespace AkkaHa.Cluster.Downing;
 /// Downs members by <see cref="Core.Membership.VoteMajority"/>. Enabled with
 /// <c>akka.cluster.downing-provider-class = "AkkaHa.Cluster.Downing.VoteMajorityProvider, AkkaHa.Cluster"</c>; the actor system must be made with a <see cref="NodeSetup"/>.
 /// </summary>
-public sealed class VoteMajorityProvider : IDowningProvider
+internal sealed class VoteMajorityProvider : IDowningProvider
 {
     /// <summary>What <c>downing-provider-class</c> is to be set to.</summary>
     public const string ClassName = "AkkaHa.Cluster.Downing.VoteMajorityProvider, AkkaHa.Cluster";

@@ -24,7 +24,7 @@ public sealed record DriverContext(
 }
 
 /// <summary>Runs a node's background work for guests that name a driver: replication and readiness checks.</summary>
-public sealed class DriverServices : IAsyncDisposable
+internal sealed class DriverServices : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly List<DefinitionSync> _syncs;

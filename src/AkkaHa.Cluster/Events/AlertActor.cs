@@ -7,7 +7,7 @@ using AkkaHa.Devices.Events;
 namespace AkkaHa.Cluster.Events;
 
 /// <summary>Has events told to people, one after the other. When more come than can be told, the oldest that wait are left out, and the log says so.</summary>
-public sealed class AlertActor : ReceiveActor
+internal sealed class AlertActor : ReceiveActor
 {
     private const int MaxWaiting = 100;
 

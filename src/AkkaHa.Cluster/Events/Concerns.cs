@@ -38,7 +38,7 @@ public sealed class Concerns(Func<IReadOnlyList<string>> look)
 }
 
 /// <summary>Keeps a node's concerns up to date, and records each new one as an event.</summary>
-public sealed class ConcernActor : ReceiveActor, IWithTimers
+internal sealed class ConcernActor : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 

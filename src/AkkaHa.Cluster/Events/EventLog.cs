@@ -22,7 +22,7 @@ public sealed record RecordEvent(string Kind, string Subject, string Text, Epoch
 /// Keeps the newest events of this node in memory and all within the retention in the node's event store, and answers
 /// <see cref="EventsRequest"/>. A store that fails costs the events on it, never the work of the node.
 /// </summary>
-public sealed class EventLog : ReceiveActor, IWithTimers, IWithUnboundedStash
+internal sealed class EventLog : ReceiveActor, IWithTimers, IWithUnboundedStash
 {
     private const int MaxEvents = 10_000;
 

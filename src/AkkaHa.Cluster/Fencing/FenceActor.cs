@@ -13,7 +13,7 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Fencing;
 
 /// <summary>Carries one <see cref="FencePursuit"/> out: uses the node's fence devices and calls the other nodes, as it says. It holds no rule of its own.</summary>
-public sealed class FenceActor : ReceiveActor, IWithTimers
+internal sealed class FenceActor : ReceiveActor, IWithTimers
 {
     private sealed record Use(NodeName Node, int Level, IFenceDevice Device);
 

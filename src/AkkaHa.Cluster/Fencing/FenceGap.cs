@@ -6,7 +6,7 @@ using AkkaHa.Devices.Fencing;
 namespace AkkaHa.Cluster.Fencing;
 
 /// <summary>Finds nodes that fencing was left out for: when one of them fails, nothing but a person proves it off, and its guests wait for that person.</summary>
-public static class FenceGap
+internal static class FenceGap
 {
     /// <summary>Those nodes, as <see cref="DeviceDoubts.LeftOut"/> says.</summary>
     /// <param name="levels">For each node its fence devices.</param>

@@ -8,7 +8,7 @@ namespace AkkaHa.Cluster.Fencing;
 /// <param name="Open">The committed, open attempts.</param>
 /// <param name="Epoch">The epoch of the CRM that asks.</param>
 /// <param name="Until">Until when, on the monotonic clock, that CRM has authority: a device is not asked later.</param>
-public sealed record PursueFences(ImmutableList<FenceTask> Open, Epoch Epoch, TimeSpan Until)
+internal sealed record PursueFences(ImmutableList<FenceTask> Open, Epoch Epoch, TimeSpan Until)
 {
     /// <summary>The first entry of this epoch: attempts before it were begun in an earlier one.</summary>
     public long LeadsSince { get; init; } = -1;
@@ -26,12 +26,12 @@ public sealed record PowerEnded(PowerResult Result);
 
 /// <summary>A fence attempt reached a proof; the CRM commits it.</summary>
 /// <param name="Proof">The proof.</param>
-public sealed record FenceProven(Proof Proof);
+internal sealed record FenceProven(Proof Proof);
 
 /// <summary>How a fence attempt stands, for people.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Text">What is tried, or why it failed and when it is tried again.</param>
-public sealed record FenceProgress(NodeName Node, string Text);
+internal sealed record FenceProgress(NodeName Node, string Text);
 
 /// <summary>
 /// The CRM has authority now: a fence actor that is due may begin its next level. Without it no device is asked, so a CRM that lost its

@@ -9,7 +9,7 @@ using AkkaHa.Protocol.Fencing;
 namespace AkkaHa.Cluster.Fencing;
 
 /// <summary>Uses this node's fence devices for the CRM, when that one does not reach its own.</summary>
-public sealed class FenceRelayActor : ReceiveActor
+internal sealed class FenceRelayActor : ReceiveActor
 {
     private readonly NodeContext _node;
     private readonly SortedDictionary<NodeName, CancellationTokenSource> _underWay = [];

@@ -13,7 +13,7 @@ namespace AkkaHa.Cluster.Fencing;
 /// <content>
 /// Holds what devices have read against the nodes that answer, or whose hosts do. They are called after the reading: one that answered before may have lost its power since.
 /// </content>
-public sealed partial class FenceTestActor
+internal sealed partial class FenceTestActor
 {
     private sealed record CallEnds(int Number);
 

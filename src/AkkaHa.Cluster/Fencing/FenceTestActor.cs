@@ -21,7 +21,7 @@ namespace AkkaHa.Cluster.Fencing;
 /// Where the devices of two nodes are crossed, nothing shows it while both are on. As soon as one of them is off, the device of the other one reads off though
 /// that one answers. It is not believed any more from then on, and the log remembers that.
 /// </remarks>
-public sealed partial class FenceTestActor : ReceiveActor, IWithTimers
+internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
 {
     private sealed record TestAll
     {

@@ -8,7 +8,7 @@ namespace AkkaHa.Cluster.Fencing;
 /// Keeps one <see cref="FenceActor"/> for each open fence attempt, and one <see cref="PowerActor"/> for each open order to switch power. An actor that crashes is started again and resumes the attempt;
 /// one whose attempt ended is stopped.
 /// </summary>
-public sealed class FencingSupervisor : ReceiveActor
+internal sealed class FencingSupervisor : ReceiveActor
 {
     private readonly NodeContext _node;
     private readonly IActorRef _events;

@@ -7,7 +7,7 @@ using AkkaHa.Devices.Fencing;
 namespace AkkaHa.Cluster.Fencing;
 
 /// <summary>Uses the devices of a node as one <see cref="PowerPursuit"/> says.</summary>
-public sealed class PowerActor : ReceiveActor
+internal sealed class PowerActor : ReceiveActor
 {
     private sealed record Switched(ImmutableList<IFenceDevice> Devices, ImmutableList<FenceOutcome> Outcomes);
 

@@ -8,7 +8,7 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Fencing;
 
 /// <summary>Records what this node's sentry sees on its SBD disks. It obeys nothing: the sentry does, with or without an actor system.</summary>
-public sealed class SentryActor : ReceiveActor
+internal sealed class SentryActor : ReceiveActor
 {
     private readonly NodeContext _node;
     private IDisposable? _watch;

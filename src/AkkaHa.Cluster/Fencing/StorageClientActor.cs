@@ -8,7 +8,7 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Fencing;
 
 /// <summary>Registers the storage clients of this node's guests, one guest at a time.</summary>
-public sealed class StorageClientActor : ReceiveActor
+internal sealed class StorageClientActor : ReceiveActor
 {
     private sealed record Registered(GuestInstance Instance, string? Error);
 

@@ -23,7 +23,7 @@ namespace AkkaHa.Cluster.Gateway;
 /// replica, read-only and marked stale, and says what the node waits for.
 /// </summary>
 /// <remarks>Every step of an answer is a message of its own, so that a simulation decides about its order as well.</remarks>
-public sealed class GatewayActor : ReceiveActor
+internal sealed class GatewayActor : ReceiveActor
 {
     private sealed record Formed(IActorRef Asker, BootstrapStatus Bootstrap);
 

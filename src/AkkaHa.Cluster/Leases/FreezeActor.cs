@@ -8,7 +8,7 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Leases;
 
 /// <summary>Records as events that this node is frozen, that it has resumed, and which guests it had to kill.</summary>
-public sealed class FreezeActor : ReceiveActor, IWithTimers
+internal sealed class FreezeActor : ReceiveActor, IWithTimers
 {
     private readonly NodeContext _node;
     private readonly FreezeKeeper _keeper;

@@ -7,7 +7,7 @@ namespace AkkaHa.Cluster.Leases;
 /// A voter's grants (<see cref="GrantLedger"/>). It waits for no disk, so that a slow one costs no node its lease, and answers whoever asks,
 /// member of the cluster or not. It grants nothing before its replica has told it what the log says.
 /// </summary>
-public sealed class GrantActor : ReceiveActor
+internal sealed class GrantActor : ReceiveActor
 {
     private readonly NodeContext _node;
     private GrantLedger _ledger;

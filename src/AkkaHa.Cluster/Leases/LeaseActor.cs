@@ -10,7 +10,7 @@ namespace AkkaHa.Cluster.Leases;
 /// Renews this boot's lease with the voters (<see cref="LeaseHolder"/>), and gets a fresh round for whoever is about to start a guest (<see cref="LeaseRounds{T}"/>). What a
 /// lease's end means is enforced by the process's lease guard, not here.
 /// </summary>
-public sealed class LeaseActor : ReceiveActor, IWithTimers
+internal sealed class LeaseActor : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan RestartAskInterval = TimeSpan.FromMilliseconds(100);
 

@@ -9,7 +9,7 @@ namespace AkkaHa.Cluster.Leases;
 /// Starts what looks after the guests of this node. Where the daemon before left them a lease for its restart, that one is to last until a cluster is there that
 /// grants the next: of many daemons that are restarted at once, the first may be back long before the others. It is cut before anything is told of this node.
 /// </summary>
-public sealed class TakeOverActor : ReceiveActor, IWithTimers
+internal sealed class TakeOverActor : ReceiveActor, IWithTimers
 {
     private sealed record Look
     {

@@ -9,7 +9,7 @@ using AkkaHa.Protocol.Lrm;
 namespace AkkaHa.Cluster.Lrm;
 
 /// <content>What resources there are: the hypervisor has to know, to recognize copies that somebody has started or is moving here by hand.</content>
-public sealed partial class LrmActor
+internal sealed partial class LrmActor
 {
     private ImmutableArray<ResourceDefinition>? _definitions;
     private long _digest;

@@ -8,7 +8,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Cluster.Lrm;
 
 /// <content>What this node breaks of its own for a drill.</content>
-public sealed partial class LrmActor
+internal sealed partial class LrmActor
 {
     private void OnBlow(DrillBlow blow)
     {

@@ -13,7 +13,7 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Lrm;
 
 /// <content>Guests that run here and that HA does not care for: found when somebody asks, and handed over when HA gets them.</content>
-public sealed partial class LrmActor
+internal sealed partial class LrmActor
 {
     private ImmutableList<ResourceId> _killedUnjoined = [];
 

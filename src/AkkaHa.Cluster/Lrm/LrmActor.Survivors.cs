@@ -6,7 +6,7 @@ using AkkaHa.Devices.Hypervisors;
 namespace AkkaHa.Cluster.Lrm;
 
 /// <content>The search for what lives here already, before the first report.</content>
-public sealed partial class LrmActor
+internal sealed partial class LrmActor
 {
     private ImmutableList<Survivor> _survivors = [];
     private int _unsettled;

@@ -28,7 +28,7 @@ namespace AkkaHa.Cluster.Lrm;
 /// The session is this actor's, not the process's: with the actor go the tokens it knew, and an order that it refused once must not be
 /// taken by its successor.
 /// </remarks>
-public sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnboundedStash
+internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnboundedStash
 {
     private readonly NodeContext _node;
     private readonly Session _session;

@@ -4,7 +4,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Cluster.Lrm;
 
 /// <summary>The daemon is being stopped: asks the LRM to leave cleanly, if nothing runs here.</summary>
-public sealed record LeaveRequest
+internal sealed record LeaveRequest
 {
     /// <summary>The one request.</summary>
     public static LeaveRequest Instance { get; } = new();
@@ -13,10 +13,10 @@ public sealed record LeaveRequest
 /// <summary>How that ended.</summary>
 /// <param name="IsCommitted">Whether it is committed that the node has left, running nothing.</param>
 /// <param name="Doubt">Why it cannot be told whether a guest runs here, as a sentence; null where that is known.</param>
-public sealed record LeaveReply(bool IsCommitted, string? Doubt = null);
+internal sealed record LeaveReply(bool IsCommitted, string? Doubt = null);
 
 /// <summary>Asks the LRM of this node for the guests that it knows.</summary>
-public sealed record GuestsRequest
+internal sealed record GuestsRequest
 {
     /// <summary>The one request.</summary>
     public static GuestsRequest Instance { get; } = new();
@@ -24,4 +24,4 @@ public sealed record GuestsRequest
 
 /// <summary>The guests that live on this node, and those that it was ordered about.</summary>
 /// <param name="Guests">Where each stands.</param>
-public sealed record GuestsReply(ImmutableSortedDictionary<ResourceId, GuestReport> Guests);
+internal sealed record GuestsReply(ImmutableSortedDictionary<ResourceId, GuestReport> Guests);

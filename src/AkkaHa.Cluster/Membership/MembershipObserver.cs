@@ -19,7 +19,7 @@ namespace AkkaHa.Cluster.Membership;
 /// The cluster calls a member unreachable for all as soon as one member does not hear it. Lost packets that hold up a few streams so make nearly everybody
 /// unreachable though each node hears a majority; what counts here is whom this node hears itself.
 /// </remarks>
-public sealed class MembershipObserver : ReceiveActor, IWithTimers
+internal sealed class MembershipObserver : ReceiveActor, IWithTimers
 {
     private sealed record LookAgain : INoSerializationVerificationNeeded
     {

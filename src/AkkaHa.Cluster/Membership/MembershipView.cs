@@ -5,7 +5,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Cluster.Membership;
 
 /// <summary>Asks for the <see cref="MembershipView"/> now and after every change; ends when the subscriber stops.</summary>
-public sealed record WatchMembership
+internal sealed record WatchMembership
 {
     /// <summary>The one request.</summary>
     public static WatchMembership Instance { get; } = new();

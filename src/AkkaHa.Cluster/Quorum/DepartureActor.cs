@@ -19,7 +19,7 @@ public sealed record DepartureRequest(bool IsLogged, TimeSpan Patience) : INoSer
 public sealed record MayDepart(ImmutableSortedSet<NodeName> Dependents) : INoSerializationVerificationNeeded;
 
 /// <summary>Has a daemon that is being stopped stay as long as <see cref="StoppedDaemon"/> says.</summary>
-public sealed class DepartureActor : ReceiveActor, IWithTimers
+internal sealed class DepartureActor : ReceiveActor, IWithTimers
 {
     private sealed record Look
     {

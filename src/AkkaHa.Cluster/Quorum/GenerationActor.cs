@@ -19,7 +19,7 @@ namespace AkkaHa.Cluster.Quorum;
 /// is enough. Then it leads the log just long enough to write the new generation. Lives as long as the command.
 /// </summary>
 /// <remarks>It switches nothing off: a node without quorum fences nobody.</remarks>
-public sealed class GenerationActor : ReceiveActor, IWithTimers
+internal sealed class GenerationActor : ReceiveActor, IWithTimers
 {
     private sealed record LookAgain : INoSerializationVerificationNeeded
     {

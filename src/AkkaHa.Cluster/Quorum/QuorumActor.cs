@@ -6,7 +6,7 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Quorum;
 
 /// <summary>Answers what operators ask about votes and order by hand, on every node, also on one without quorum.</summary>
-public sealed class QuorumActor : ReceiveActor
+internal sealed class QuorumActor : ReceiveActor
 {
     private readonly NodeContext _node;
     private readonly IActorRef _crm;

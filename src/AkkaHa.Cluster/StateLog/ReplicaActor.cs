@@ -12,7 +12,7 @@ namespace AkkaHa.Cluster.StateLog;
 /// This node's replica of the state log: a <see cref="Replica"/> whose events are on disk before its answers go out. It answers nothing
 /// before its recovery is complete and its start is counted.
 /// </summary>
-public sealed class ReplicaActor : ReceivePersistentActor
+internal sealed class ReplicaActor : ReceivePersistentActor
 {
     /// <summary>The replica's id in its journal.</summary>
     public const string Id = "akkaha-statelog";

@@ -7,7 +7,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Cluster.StateLog;
 
 /// <summary>Asks this node's replica how it stands.</summary>
-public sealed record ReplicaStatusRequest
+internal sealed record ReplicaStatusRequest
 {
     /// <summary>The one request.</summary>
     public static ReplicaStatusRequest Instance { get; } = new();
@@ -18,14 +18,14 @@ public sealed record ReplicaStatusRequest
 /// <param name="Configuration">The newest configuration in its log; null before genesis.</param>
 /// <param name="Learns">Why it has no vote; null if it has one.</param>
 /// <param name="Committed">The state that its committed entries make: what a node without a CRM can still tell, marked stale.</param>
-public sealed record ReplicaStatus(Epoch PromisedEpoch, Configuration? Configuration, LearnerReason? Learns, ClusterState Committed)
+internal sealed record ReplicaStatus(Epoch PromisedEpoch, Configuration? Configuration, LearnerReason? Learns, ClusterState Committed)
 {
     /// <inheritdoc cref="Replica.Disarms" />
     public bool Disarms { get; init; }
 }
 
 /// <summary>Asks this node's replica for its <see cref="ReplicaConfiguration"/>.</summary>
-public sealed record ReplicaConfigurationRequest
+internal sealed record ReplicaConfigurationRequest
 {
     /// <summary>The one request.</summary>
     public static ReplicaConfigurationRequest Instance { get; } = new();
@@ -34,7 +34,7 @@ public sealed record ReplicaConfigurationRequest
 /// <summary>Who votes, as this node's replica knows it. Published on the event stream of the actor system with every change.</summary>
 /// <param name="Configuration">The newest configuration in its log, committed or not; null before genesis.</param>
 /// <param name="IsSound">Whether the replica is up and no learner.</param>
-public sealed record ReplicaConfiguration(Configuration? Configuration, bool IsSound)
+internal sealed record ReplicaConfiguration(Configuration? Configuration, bool IsSound)
 {
     /// <summary>The newest configuration that it knows as committed; null if it knows of none.</summary>
     public Configuration? Committed { get; init; }

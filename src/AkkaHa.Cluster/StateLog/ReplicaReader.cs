@@ -9,10 +9,10 @@ namespace AkkaHa.Cluster.StateLog;
 /// <summary>What a journal of the state log recovers to.</summary>
 /// <param name="Replica">The replica, not started; null if the journal cannot be read.</param>
 /// <param name="Error">Why it cannot be read; null if it can.</param>
-public sealed record ReadReplica(Replica? Replica, string? Error);
+internal sealed record ReadReplica(Replica? Replica, string? Error);
 
 /// <summary>Reads the journal of a replica and tells what it recovers to. Writes nothing but what is to come behind a backup.</summary>
-public sealed class ReplicaReader : ReceivePersistentActor
+internal sealed class ReplicaReader : ReceivePersistentActor
 {
     private readonly IActorRef _asker;
     private readonly List<JournalEvent> _journal = [];

@@ -16,7 +16,7 @@ namespace AkkaHa.Cluster.Storage;
 /// Probes this node's storages, each at its own pace, and tells the LRM and the operators how they stand (<see cref="StorageHealth"/>). A storage that hangs holds its own
 /// probe and nothing else.
 /// </summary>
-public sealed class StorageActor : ReceiveActor, IWithTimers
+internal sealed class StorageActor : ReceiveActor, IWithTimers
 {
     private sealed record Due(IStorageProbe Probe);
 

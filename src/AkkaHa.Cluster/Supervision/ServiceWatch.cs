@@ -11,7 +11,7 @@ namespace AkkaHa.Cluster.Supervision;
 /// Asks the services of this node now and then whether they still take messages (<see cref="ServiceSilence{T}"/>), and tells of those that hang. Whoever owns the actor
 /// system starts all of them anew where that helps.
 /// </summary>
-public sealed class ServiceWatch : ReceiveActor, IWithTimers
+internal sealed class ServiceWatch : ReceiveActor, IWithTimers
 {
     private static readonly string _crm = $"/user/{ActorNames.CrmManager}/{ActorNames.CrmSingleton}";
     private static readonly string _lrm = $"/user/{ActorNames.Lrm}/manager";

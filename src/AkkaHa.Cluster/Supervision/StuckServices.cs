@@ -5,7 +5,7 @@ using AkkaHa.Core.Node;
 namespace AkkaHa.Cluster.Supervision;
 
 /// <summary>Tells the owner of an actor system when one of its services hangs.</summary>
-public static class StuckServices
+internal static class StuckServices
 {
     /// <summary>Watches the services of a node.</summary>
     /// <param name="system">The node's actors.</param>

@@ -13,7 +13,7 @@ namespace AkkaHa.Core.Decisions;
 /// <param name="Placed">Guests that the log places there; what may be left of one that does not run is ended.</param>
 /// <param name="Unwatched">Guests that HA did not watch.</param>
 /// <param name="AsOf">The newest log index that the CRM knows as committed; the answers repeat it.</param>
-public sealed record GuestSearch(Session Session, ImmutableList<ResourceDefinition> Placed, ImmutableList<ResourceDefinition> Unwatched, long AsOf)
+internal sealed record GuestSearch(Session Session, ImmutableList<ResourceDefinition> Placed, ImmutableList<ResourceDefinition> Unwatched, long AsOf)
 {
     /// <summary>The name of the question: <see cref="SearchRound"/>.</summary>
     public long Round { get; init; } = -1;

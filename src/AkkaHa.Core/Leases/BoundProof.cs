@@ -9,7 +9,7 @@ namespace AkkaHa.Core.Leases;
 /// <param name="Boot">The boot.</param>
 /// <param name="DenialIndex">The committed denial.</param>
 /// <param name="Terms">The terms that it was admitted on.</param>
-public sealed record BoundCase(Boot Boot, long DenialIndex, LeaseTerms Terms)
+internal sealed record BoundCase(Boot Boot, long DenialIndex, LeaseTerms Terms)
 {
     /// <summary>Whether the boot checks heartbeat areas for its denial.</summary>
     public bool HasAreas { get; init; }
@@ -22,7 +22,7 @@ public sealed record BoundCase(Boot Boot, long DenialIndex, LeaseTerms Terms)
 /// <param name="Case">The boot.</param>
 /// <param name="Configuration">The newest configuration in the CRM's log.</param>
 /// <param name="Epoch">The epoch of the CRM: answers to an earlier one of its epochs count for nothing.</param>
-public sealed record BoundProof(BoundCase Case, Configuration Configuration, Epoch Epoch)
+internal sealed record BoundProof(BoundCase Case, Configuration Configuration, Epoch Epoch)
 {
     private ImmutableSortedDictionary<NodeName, BoundAnswer> Answers { get; init; } = ImmutableSortedDictionary<NodeName, BoundAnswer>.Empty;
 

@@ -6,7 +6,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Leases;
 
 /// <summary>What is done next for boots whose self-fence bound is waited for.</summary>
-public abstract record BoundStep
+internal abstract record BoundStep
 {
     private BoundStep()
     {
@@ -26,7 +26,7 @@ public abstract record BoundStep
 /// Waits for the self-fence bound of denied boots (<see cref="BoundProof"/>), beside all devices and from the denial on. What it knows can be lost: the clocks that count are
 /// the voters'.
 /// </summary>
-public sealed record BoundPursuit
+internal sealed record BoundPursuit
 {
     private static readonly TimeSpan _askInterval = TimeSpan.FromMilliseconds(250);
 

@@ -14,7 +14,7 @@ namespace AkkaHa.Core.Leases;
 /// <param name="By">Who says it.</param>
 /// <param name="Configuration">The newest configuration in the CRM's log.</param>
 /// <param name="Epoch">The CRM's epoch.</param>
-public sealed record Confirmation(BoundCase Case, string By, Configuration Configuration, Epoch Epoch)
+internal sealed record Confirmation(BoundCase Case, string By, Configuration Configuration, Epoch Epoch)
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(1);
 

@@ -9,7 +9,7 @@ namespace AkkaHa.Core.Leases;
 /// </summary>
 /// <param name="Node">The voter's node.</param>
 /// <param name="StartedAt">When it started to remember.</param>
-public sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
+internal sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
 {
     /// <summary>The longest time to live that a lease can have.</summary>
     public static TimeSpan LongestLease { get; } = TimeSpan.FromMinutes(10);

@@ -9,7 +9,7 @@ namespace AkkaHa.Core.Leases;
 /// <param name="SentAt">When its request was first sent.</param>
 /// <param name="Until">When the lease that it gives ends.</param>
 /// <param name="Promised">The highest epoch that any voter who answered has promised.</param>
-public sealed record LeaseGranted(long Number, TimeSpan SentAt, TimeSpan Until, Epoch Promised);
+internal sealed record LeaseGranted(long Number, TimeSpan SentAt, TimeSpan Until, Epoch Promised);
 
 /// <summary>
 /// A boot's side of its lease. Each round has a number of its own and is sent once; the lease ends <c>node-ttl</c> after the sending of the
@@ -17,7 +17,7 @@ public sealed record LeaseGranted(long Number, TimeSpan SentAt, TimeSpan Until, 
 /// </summary>
 /// <param name="Boot">The boot.</param>
 /// <param name="NodeTtl">How long a lease lasts.</param>
-public sealed record LeaseHolder(Boot Boot, TimeSpan NodeTtl)
+internal sealed record LeaseHolder(Boot Boot, TimeSpan NodeTtl)
 {
     private const int MaxOpenRounds = 16;
 

@@ -32,7 +32,7 @@ public sealed record RollEntry(Boot Boot, long? DenialIndex, LeaseTerms Terms, l
 /// <param name="Promised">The highest epoch that the voter promised.</param>
 /// <param name="CommitIndex">Up to where the voter knows entries as committed: those are the same in every log.</param>
 /// <param name="Nodes">The nodes that were ever admitted.</param>
-public sealed record LeaseRoll(
+internal sealed record LeaseRoll(
     VoterIdentity Self, Configuration Configuration, Epoch Promised, long CommitIndex, ImmutableSortedDictionary<NodeName, RollEntry> Nodes)
 {
     /// <summary>The configurations before that one, oldest first, back to the newest that is known as committed.</summary>

@@ -9,7 +9,7 @@ namespace AkkaHa.Core.Leases;
 /// Follows a replica's log with the state that all of its entries make, committed or not. An entry's index and epoch name it and everything
 /// before it, so each entry is applied once, and a truncation takes back what it cut.
 /// </summary>
-public sealed record TailState
+internal sealed record TailState
 {
     private TailState()
     {

@@ -18,7 +18,7 @@ public readonly record struct Acknowledgement(Guid Replica, Epoch Epoch, long In
 }
 
 /// <summary>What is remembered of several voters.</summary>
-public static class Acknowledgements
+internal static class Acknowledgements
 {
     /// <summary>The most that either of them remembers of each voter; of another replica on the same node the newer word counts.</summary>
     public static ImmutableSortedDictionary<NodeName, Acknowledgement> MergedWith(

@@ -8,7 +8,7 @@ namespace AkkaHa.Core.Log;
 /// its disk has taken a write: one that takes nothing in would keep the others from a majority.
 /// </summary>
 /// <param name="AskedAt">When its replica was asked first who it is, on the monotonic clock.</param>
-public sealed record NewVoter(TimeSpan AskedAt)
+internal sealed record NewVoter(TimeSpan AskedAt)
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(3);
 

@@ -8,7 +8,7 @@ namespace AkkaHa.Core.Log;
 /// What a replica writes first that an operator has restored. It has forgotten what it acknowledged since the backup, so it has no vote: a majority that is
 /// there gives it one anew, and where none is left, an operator goes on with it (<c>quorum expected</c>).
 /// </summary>
-public static class Restoration
+internal static class Restoration
 {
     /// <summary>The events that come behind those of the backup.</summary>
     /// <param name="backup">The replica as the backup has it.</param>

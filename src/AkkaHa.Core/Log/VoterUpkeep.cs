@@ -4,7 +4,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.Log;
 
 /// <summary>What a leader does next about a voter that turned out to be a learner.</summary>
-public abstract record VoterRepair
+internal abstract record VoterRepair
 {
     private VoterRepair()
     {
@@ -18,7 +18,7 @@ public abstract record VoterRepair
 }
 
 /// <summary>Gives nodes whose replica was lost their vote back, one at a time, while a majority is sound.</summary>
-public static class VoterUpkeep
+internal static class VoterUpkeep
 {
     /// <summary>What can be done now: all spoilt replicas are reset, and one of the others gets its node's vote.</summary>
     public static IEnumerable<VoterRepair> Next(Leader leader, TimeSpan now)

@@ -5,7 +5,7 @@ namespace AkkaHa.Core.Membership;
 /// <summary>Whether a node that is in a cluster has a reason to leave it and look for another one.</summary>
 /// <param name="QuorateAt">When the cluster last had a majority of the votes; when the node came into it, if it never had.</param>
 /// <param name="OutdatedSince">Since when others tell of a newer generation; null while nobody does.</param>
-public sealed record ClusterStay(TimeSpan QuorateAt, TimeSpan? OutdatedSince = null)
+internal sealed record ClusterStay(TimeSpan QuorateAt, TimeSpan? OutdatedSince = null)
 {
     private static readonly TimeSpan OutdatedFor = TimeSpan.FromSeconds(5);
 

@@ -7,7 +7,7 @@ namespace AkkaHa.Core.Membership;
 /// What one step may change: add one voter, remove one, or give one voter's node another replica. Larger steps would let majorities
 /// of the old and the new voters decide past each other.
 /// </summary>
-public static class ConfigurationChange
+internal static class ConfigurationChange
 {
     /// <summary>Says why the voters may not become these in one step; null if they may.</summary>
     public static string? Refuse(Configuration current, ImmutableSortedDictionary<NodeName, Voter> next)

@@ -9,7 +9,7 @@ namespace AkkaHa.Core.Membership;
 /// </summary>
 /// <param name="IsHeard">Whether it counts as heard.</param>
 /// <param name="SilentSince">Since when its heartbeats stay out; null while they come.</param>
-public readonly record struct Hearing(bool IsHeard, TimeSpan? SilentSince)
+internal readonly record struct Hearing(bool IsHeard, TimeSpan? SilentSince)
 {
     /// <summary>Whether it is heard by answers alone.</summary>
     public bool IsStalled => IsHeard && SilentSince is not null;

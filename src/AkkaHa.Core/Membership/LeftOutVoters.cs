@@ -6,7 +6,7 @@ namespace AkkaHa.Core.Membership;
 /// <summary>What one level of a node's fence devices has read.</summary>
 /// <param name="On">The words of a device that reads power; null if none does.</param>
 /// <param name="Doubt">The words of those that do not read off; null if all do.</param>
-public sealed record LevelReading(string? On, string? Doubt)
+internal sealed record LevelReading(string? On, string? Doubt)
 {
     /// <summary>What the devices of a level say together: only if all read off, and all are believed, nothing is in doubt.</summary>
     /// <param name="readings">Whether each device reads off, or power, and its words; null where it cannot tell.</param>
@@ -22,7 +22,7 @@ public sealed record LevelReading(string? On, string? Doubt)
 /// What the fence devices say of the voters that an operator leaves out for good. One level that reads off proves a voter off. Where a device reads power, guests may
 /// run, whatever anybody says.
 /// </summary>
-public sealed record LeftOutVoters
+internal sealed record LeftOutVoters
 {
     private sealed record Standing(int Silent, string? Doubt, string? On);
 

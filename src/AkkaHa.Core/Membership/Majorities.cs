@@ -1,7 +1,7 @@
 namespace AkkaHa.Core.Membership;
 
 /// <summary>The arithmetic of majorities.</summary>
-public static class Majorities
+internal static class Majorities
 {
     /// <summary>The smallest number of votes that any two sets of which must share a voter.</summary>
     /// <param name="expectedVotes">All votes that exist, present or not; at least 1.</param>

@@ -5,7 +5,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.Membership;
 
 /// <summary>What an operator may force where no majority of the votes is left.</summary>
-public static class NewGeneration
+internal static class NewGeneration
 {
     /// <summary>How long such a command may take before it is given up.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);

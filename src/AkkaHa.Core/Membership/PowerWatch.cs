@@ -8,7 +8,7 @@ namespace AkkaHa.Core.Membership;
 /// <remarks>
 /// This only makes a decision earlier that rests on confirmations all the same. Whether the node is dead is proven afterwards, as for any other.
 /// </remarks>
-public sealed record PowerWatch
+internal sealed record PowerWatch
 {
     /// <summary>So many members read, the first ones that can: a management controller bears few sessions.</summary>
     public const int Readers = 2;

@@ -6,7 +6,7 @@ namespace AkkaHa.Core.Membership;
 /// <summary>
 /// Votes of nodes that are here, and whose replicas of the state log answer nothing: they cannot write, and what needs a majority does not get theirs.
 /// </summary>
-public static class SilentVotes
+internal static class SilentVotes
 {
     private const string Lead = "SILENT VOTE: ";
 

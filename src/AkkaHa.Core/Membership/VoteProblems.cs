@@ -5,7 +5,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.Membership;
 
 /// <summary>What operators must know of the votes, and what to type next.</summary>
-public static class VoteProblems
+internal static class VoteProblems
 {
     private const string NotKnown = " not know yet that ";
 

@@ -4,7 +4,7 @@ namespace AkkaHa.Core.Model;
 /// Something that can never be true was found true: a fault of the program or of a disk that gave back old data. Whoever meets it
 /// must stop acting on that state; it is never caught to go on.
 /// </summary>
-public sealed class InvariantViolation : Exception
+internal sealed class InvariantViolation : Exception
 {
     [ThreadStatic]
     private static Action<string>? _witness;

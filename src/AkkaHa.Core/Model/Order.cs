@@ -4,7 +4,7 @@ namespace AkkaHa.Core.Model;
 /// <param name="Session">The session that shall carry it out; every other one refuses it.</param>
 /// <param name="Id">The resource.</param>
 /// <param name="Token">The token of the committed entry behind it.</param>
-public abstract record Order(Session Session, ResourceId Id, Token Token)
+internal abstract record Order(Session Session, ResourceId Id, Token Token)
 {
     /// <summary>The epoch of the CRM that gives it: void where a majority has promised a higher one.</summary>
     public Epoch Epoch { get; init; }

@@ -10,7 +10,7 @@ namespace AkkaHa.Core.Node;
 /// </summary>
 /// <param name="Dependents">The nodes with guests whose leases could be renewed no more.</param>
 /// <param name="MayGoAtOnce">False where others that are being stopped may still need the vote to get their longer leases, or where it counts on an arbiter to stay.</param>
-public sealed record Departure(ImmutableSortedSet<NodeName> Dependents, bool MayGoAtOnce)
+internal sealed record Departure(ImmutableSortedSet<NodeName> Dependents, bool MayGoAtOnce)
 {
     /// <summary>Nobody needs it.</summary>
     public static Departure Free { get; } = new([], MayGoAtOnce: true);

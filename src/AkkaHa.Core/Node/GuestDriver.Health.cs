@@ -4,7 +4,7 @@ using GuestStep = AkkaHa.Core.Node.Step<AkkaHa.Core.Node.GuestDriver, AkkaHa.Cor
 namespace AkkaHa.Core.Node;
 
 /// <content>A guest that hangs is reset, then ended here, so that it is started elsewhere. What never runs again is ended, since it keeps the disks locked for all.</content>
-public sealed partial record GuestDriver
+internal sealed partial record GuestDriver
 {
     /// <summary>Whether this node can ask guests whether they are well.</summary>
     public bool ChecksHealth { get; init; }

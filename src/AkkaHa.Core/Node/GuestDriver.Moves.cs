@@ -4,7 +4,7 @@ using GuestStep = AkkaHa.Core.Node.Step<AkkaHa.Core.Node.GuestDriver, AkkaHa.Cor
 namespace AkkaHa.Core.Node;
 
 /// <content>The guest's part in a live migration, on either side.</content>
-public sealed partial record GuestDriver
+internal sealed partial record GuestDriver
 {
     /// <summary>How often a destination looks whether the guest has arrived whole before its copy is ended: ten seconds.</summary>
     private const int ArrivalLooks = 100;

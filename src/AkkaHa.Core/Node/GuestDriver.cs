@@ -10,7 +10,7 @@ namespace AkkaHa.Core.Node;
 /// </summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Node">This node.</param>
-public sealed partial record GuestDriver(ResourceId Id, NodeName Node)
+internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
 {
     // Then another node is worth a try.
     private static readonly TimeSpan HypervisorPatience = TimeSpan.FromSeconds(30);

@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.Node;
 
 /// <summary>What the part that drives one guest wants done.</summary>
-public abstract record GuestEffect
+internal abstract record GuestEffect
 {
     /// <summary>Tell the local resource manager how the guest stands.</summary>
     public sealed record Tell(GuestReport Guest) : GuestEffect;

@@ -39,7 +39,7 @@ public enum HealthStep
 
 /// <summary>What is known of a running guest's health. Resetting and giving up are decided here, from answers and the time alone.</summary>
 /// <param name="Since">When the guest was started, adopted or reset, on the monotonic clock.</param>
-public sealed record GuestHealth(TimeSpan Since)
+internal sealed record GuestHealth(TimeSpan Since)
 {
     /// <summary>Whether a check has passed since.</summary>
     public bool HasPassed { get; init; }

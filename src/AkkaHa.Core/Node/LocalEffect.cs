@@ -4,7 +4,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.Node;
 
 /// <summary>What the local resource manager wants done.</summary>
-public abstract record LocalEffect
+internal abstract record LocalEffect
 {
     /// <summary>Report everything to the CRM.</summary>
     public sealed record Report : LocalEffect;

@@ -8,7 +8,7 @@ using LocalStep = AkkaHa.Core.Node.Step<AkkaHa.Core.Node.LocalManager, AkkaHa.Co
 namespace AkkaHa.Core.Node;
 
 /// <content>What is made of guests that live here and that nobody has ordered, and of those that are missing.</content>
-public sealed partial record LocalManager
+internal sealed partial record LocalManager
 {
     /// <summary>How soon a look comes again while a copy waits here for a guest that somebody moves by hand.</summary>
     public static readonly TimeSpan ArrivalPause = TimeSpan.FromMilliseconds(500);

@@ -9,7 +9,7 @@ namespace AkkaHa.Core.Node;
 /// a node that leaves cleanly has proven by it that nothing runs there. So nothing is known to run, every guest of HA was asked for, and the lease has ended for good, before
 /// it is said. Where any of that fails, the node goes on as before.
 /// </content>
-public sealed partial record LocalManager
+internal sealed partial record LocalManager
 {
     /// <summary>How long it is waited for that the leave is committed. Without a majority nobody commits it.</summary>
     public static readonly TimeSpan LeavePatience = TimeSpan.FromSeconds(3);

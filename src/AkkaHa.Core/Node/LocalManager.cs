@@ -11,7 +11,7 @@ namespace AkkaHa.Core.Node;
 /// session, and tokens that are not above the highest one it knows for the resource.
 /// </summary>
 /// <param name="Session">Its session: with it go the tokens that it knew.</param>
-public sealed partial record LocalManager(Session Session)
+internal sealed partial record LocalManager(Session Session)
 {
     private ImmutableSortedDictionary<ResourceId, Order> Waiting { get; init; } = ImmutableSortedDictionary<ResourceId, Order>.Empty;
 

@@ -9,7 +9,7 @@ namespace AkkaHa.Core.Node;
 /// <param name="IsLogged">Whether the log is to tell that it goes: by a lease for its restart, or a clean leave.</param>
 /// <param name="StoppedAt">Since when it is being stopped, on the monotonic clock.</param>
 /// <param name="Patience">How long it can stay for others.</param>
-public sealed record StoppedDaemon(NodeName Self, bool IsLogged, TimeSpan StoppedAt, TimeSpan Patience)
+internal sealed record StoppedDaemon(NodeName Self, bool IsLogged, TimeSpan StoppedAt, TimeSpan Patience)
 {
     // Since when no guest needs its vote.
     private TimeSpan? FreeSince { get; init; }

@@ -21,7 +21,7 @@ public enum SurvivorStep
 /// <summary>A guest that lived here before this session began, perhaps in the middle of a start or of a migration.</summary>
 /// <param name="Guest">What the hypervisor says of it.</param>
 /// <param name="Stage">Where its migration away from here stands; null while that is not known.</param>
-public sealed record Survivor(RunningGuest Guest, MigrationStage? Stage = null)
+internal sealed record Survivor(RunningGuest Guest, MigrationStage? Stage = null)
 {
     /// <summary>How long the first report waits for a kill. A node that reports nothing is fenced with all its guests, and a guest's command may hang for longer than that takes.</summary>
     public static readonly TimeSpan KillPatience = TimeSpan.FromSeconds(8);

@@ -9,7 +9,7 @@ namespace AkkaHa.Core.State;
 /// Applies log entries to the cluster's state. It is total and deterministic: every replica that applies the same entries holds the same state,
 /// and an entry that does not fit the state it meets is refused rather than half applied.
 /// </summary>
-public static class ClusterStateMachine
+internal static class ClusterStateMachine
 {
     /// <summary>Applies the next entry.</summary>
     /// <exception cref="InvariantViolation">The entry is not the next one: entries were lost or applied twice.</exception>

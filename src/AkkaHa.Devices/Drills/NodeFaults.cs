@@ -9,7 +9,7 @@ namespace AkkaHa.Devices.Drills;
 /// <summary>The faults of a Linux host, by <c>nft</c> and signals.</summary>
 /// <param name="peers">The names or addresses of the other nodes.</param>
 /// <param name="tools">Runs the tools.</param>
-public sealed class NodeFaults(IReadOnlyCollection<string> peers, IToolRunner tools) : INodeFaults
+internal sealed class NodeFaults(IReadOnlyCollection<string> peers, IToolRunner tools) : INodeFaults
 {
     private const string Table = "akkaha_drill";
 

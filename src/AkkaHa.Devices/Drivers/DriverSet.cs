@@ -5,7 +5,7 @@ using AkkaHa.Devices.Hypervisors.ByHand;
 namespace AkkaHa.Devices.Hypervisors;
 
 /// <summary>Several drivers behind one gate. A guest goes to the driver that it names, or else to the first.</summary>
-public sealed class DriverSet
+internal sealed class DriverSet
     : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, IGuestRepair, ICopyFinder
 {
     private readonly IReadOnlyList<IHypervisor> _drivers;

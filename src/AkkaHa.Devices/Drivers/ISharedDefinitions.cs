@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Devices.Hypervisors;
 
 /// <summary>The definitions of a platform that shares them between its nodes, and assigns each to one.</summary>
-public interface ISharedDefinitions : IDefinitionStore
+internal interface ISharedDefinitions : IDefinitionStore
 {
     /// <summary>Polled on every node. Null while this node's information may be outdated.</summary>
     /// <param name="id">The guest.</param>

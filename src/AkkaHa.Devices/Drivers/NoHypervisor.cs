@@ -4,7 +4,7 @@ namespace AkkaHa.Devices.Hypervisors;
 
 /// <summary>What an arbiter has in a hypervisor's place: it runs no guests, and refuses to start any.</summary>
 /// <param name="node">The node, for messages.</param>
-public sealed class NoHypervisor(NodeName node) : IHypervisor
+internal sealed class NoHypervisor(NodeName node) : IHypervisor
 {
     /// <inheritdoc />
     public string Kind => "none";

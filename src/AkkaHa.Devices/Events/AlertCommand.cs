@@ -23,7 +23,7 @@ public interface IAlert
 /// <param name="kinds">The kinds of events that are told.</param>
 /// <param name="timeout">After this the command is killed, and counts as failed.</param>
 /// <param name="tools">Runs it.</param>
-public sealed class AlertCommand(IReadOnlyList<string> command, IReadOnlySet<string> kinds, TimeSpan timeout, IToolRunner tools) : IAlert
+internal sealed class AlertCommand(IReadOnlyList<string> command, IReadOnlySet<string> kinds, TimeSpan timeout, IToolRunner tools) : IAlert
 {
     /// <inheritdoc />
     public bool Tells(string kind) => kinds.Contains(kind);

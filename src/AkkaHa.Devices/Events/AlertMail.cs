@@ -10,7 +10,7 @@ namespace AkkaHa.Devices.Events;
 /// <param name="timeout">After this sendmail is killed, and counts as failed.</param>
 /// <param name="tools">Runs it.</param>
 /// <param name="program">The program: every mail server brings one.</param>
-public sealed class AlertMail(string recipients, IReadOnlySet<string> kinds, TimeSpan timeout, IToolRunner tools, string program = AlertMail.Sendmail) : IAlert
+internal sealed class AlertMail(string recipients, IReadOnlySet<string> kinds, TimeSpan timeout, IToolRunner tools, string program = AlertMail.Sendmail) : IAlert
 {
     /// <summary>What mail servers call it.</summary>
     public const string Sendmail = "sendmail";

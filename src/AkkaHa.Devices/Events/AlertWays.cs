@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Devices.Events;
 
 /// <summary>Tells each event on several ways at once: one that fails keeps no other from telling it.</summary>
-public sealed class AlertWays(IReadOnlyCollection<IAlert> ways) : IAlert
+internal sealed class AlertWays(IReadOnlyCollection<IAlert> ways) : IAlert
 {
     /// <inheritdoc />
     public bool Tells(string kind) => ways.Any(way => way.Tells(kind));

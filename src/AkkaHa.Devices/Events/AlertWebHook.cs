@@ -9,7 +9,7 @@ namespace AkkaHa.Devices.Events;
 /// <param name="address">The address. It may hold a secret, so nothing but its host is ever told.</param>
 /// <param name="kinds">The kinds of events that are told.</param>
 /// <param name="timeout">For one event.</param>
-public sealed class AlertWebHook(Uri address, IReadOnlySet<string> kinds, TimeSpan timeout) : IAlert, IDisposable
+internal sealed class AlertWebHook(Uri address, IReadOnlySet<string> kinds, TimeSpan timeout) : IAlert, IDisposable
 {
     private readonly HttpClient _http = new() { Timeout = timeout };
 

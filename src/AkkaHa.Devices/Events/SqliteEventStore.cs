@@ -9,7 +9,7 @@ namespace AkkaHa.Devices.Events;
 /// <param name="file">The file; made if it is missing.</param>
 /// <param name="retention">How many events are kept.</param>
 /// <param name="time">The clock of the timeouts.</param>
-public sealed class SqliteEventStore(string file, int retention, TimeProvider time) : IEventStore
+internal sealed class SqliteEventStore(string file, int retention, TimeProvider time) : IEventStore
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 

@@ -10,7 +10,7 @@ namespace AkkaHa.Devices.Fencing;
 /// <param name="device">The device.</param>
 /// <param name="owners">Takes what the device tells, and says whether that is the node.</param>
 /// <param name="time">The clock.</param>
-public sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, TimeProvider time) : IFenceDevice
+internal sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, TimeProvider time) : IFenceDevice
 {
     // A fence reads, switches and reads again within a moment: one answer serves them all.
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(3);

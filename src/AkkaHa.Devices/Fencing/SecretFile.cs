@@ -1,7 +1,7 @@
 namespace AkkaHa.Devices.Fencing;
 
 /// <summary>A secret stands in a file that only its owner can read; anything else is refused before it is used.</summary>
-public static class SecretFile
+internal static class SecretFile
 {
     private const UnixFileMode Others =
         UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.OtherRead | UnixFileMode.OtherWrite;

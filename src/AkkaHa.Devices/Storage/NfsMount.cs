@@ -3,7 +3,7 @@ namespace AkkaHa.Devices.Storage;
 /// <summary>The options of an NFS mount that decide what the server keeps of a dead client.</summary>
 /// <param name="Version">The protocol version, such as <c>3</c> or <c>4.2</c>.</param>
 /// <param name="HasServerLocks">Whether byte-range locks reach the server.</param>
-public sealed record NfsMount(string Version, bool HasServerLocks)
+internal sealed record NfsMount(string Version, bool HasServerLocks)
 {
     /// <summary>The mount that a path is on; null if that is not NFS. It touches no storage.</summary>
     /// <param name="path">An absolute path. Links are not followed.</param>

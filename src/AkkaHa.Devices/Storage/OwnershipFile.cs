@@ -11,7 +11,7 @@ namespace AkkaHa.Devices.Storage;
 /// The owner records on a storage, updated by compare-and-swap: <c>vm-101.owner</c> for a guest, and <c>disk-….owner</c>
 /// for a disk under any of its names. They are the last defence behind the log and fencing, never a proof.
 /// </summary>
-public sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, TimeProvider time)
+internal sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, TimeProvider time)
 {
     private const int ShortestPauseMs = 20;
 

@@ -6,7 +6,7 @@ using AkkaHa.Devices.Storage.Ceph;
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>Finds the shared storages that this host already has. It changes nothing.</summary>
-public static class StorageDiscovery
+internal static class StorageDiscovery
 {
     private const string KeyringPrefix = "ceph.client.";
 

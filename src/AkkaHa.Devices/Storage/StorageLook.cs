@@ -6,7 +6,7 @@ using AkkaHa.Devices.Storage.Iscsi;
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>Looks whether a storage is there, and writes nothing to it.</summary>
-public static class StorageLook
+internal static class StorageLook
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
 

@@ -10,7 +10,7 @@ namespace AkkaHa.Devices.Storage;
 /// Writes and reads a small record on a storage, past the caches where the file system allows it, in a process of its own: a mount that
 /// hangs holds that process and nothing else. While one still hangs, no further is started.
 /// </summary>
-public sealed class StorageProbe(StorageDefinition storage, NodeName node, IToolRunner tools, TimeProvider time) : IStorageProbe
+internal sealed class StorageProbe(StorageDefinition storage, NodeName node, IToolRunner tools, TimeProvider time) : IStorageProbe
 {
     private const int RecordLength = 4096;
 

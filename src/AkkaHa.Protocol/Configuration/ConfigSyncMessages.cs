@@ -15,14 +15,14 @@ public sealed record ConfigBundle(ConfigRevision Revision, ImmutableList<ConfigF
 public sealed record StageConfig(ConfigBundle Bundle, ConfigRevision Committed, bool IsDryRun);
 
 /// <summary>Has a node install staged files that are now committed; answered with a result.</summary>
-public sealed record InstallConfig(ConfigRevision Revision);
+internal sealed record InstallConfig(ConfigRevision Revision);
 
 /// <summary>A node's revision, and a digest of each part that all nodes should have alike.</summary>
 public sealed record ConfigGossip(
     NodeName Node, ConfigRevision Revision, ImmutableSortedDictionary<string, string> Digests);
 
 /// <summary>Asks the CRM for <see cref="CommittedConfig"/>.</summary>
-public sealed record CommittedConfigRequest;
+internal sealed record CommittedConfigRequest;
 
 /// <summary>The committed revision, the generation of the votes, and the removed nodes that may now leave.</summary>
-public sealed record CommittedConfig(ConfigRevision Revision, long Generation, ImmutableList<NodeName> Retired);
+internal sealed record CommittedConfig(ConfigRevision Revision, long Generation, ImmutableList<NodeName> Retired);

@@ -10,7 +10,7 @@ namespace AkkaHa.Protocol.Fencing;
 /// <param name="Devices">The names of the devices.</param>
 /// <param name="IsReading">Whether nothing is to be switched.</param>
 /// <param name="Permit">What the member has answered a moment ago; 0 at first. So an order that was long on its way switches nothing.</param>
-public sealed record FenceRelay(long Number, NodeName Node, ImmutableList<string> Devices, bool IsReading, long Permit)
+internal sealed record FenceRelay(long Number, NodeName Node, ImmutableList<string> Devices, bool IsReading, long Permit)
 {
     /// <summary>Whether it withdraws the earlier orders about the node, as one without devices does.</summary>
     public bool Withdraws => Devices.IsEmpty;
@@ -23,4 +23,4 @@ public sealed record FenceRelay(long Number, NodeName Node, ImmutableList<string
 /// <param name="Number">The number of the order.</param>
 /// <param name="Permit">With what the order is to be given again at once; 0 where it was carried out.</param>
 /// <param name="Words">What its devices say, in the order in which they were named.</param>
-public sealed record FenceRelayed(long Number, long Permit, ImmutableList<DeviceWord> Words);
+internal sealed record FenceRelayed(long Number, long Permit, ImmutableList<DeviceWord> Words);

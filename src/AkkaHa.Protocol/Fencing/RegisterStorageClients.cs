@@ -5,4 +5,4 @@ namespace AkkaHa.Protocol.Fencing;
 
 /// <summary>The CRM asks a node to record on the storages which clients its running guests are.</summary>
 /// <param name="Instances">The guests.</param>
-public sealed record RegisterStorageClients(ImmutableList<GuestInstance> Instances);
+internal sealed record RegisterStorageClients(ImmutableList<GuestInstance> Instances);

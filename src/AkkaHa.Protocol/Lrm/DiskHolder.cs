@@ -6,9 +6,9 @@ namespace AkkaHa.Protocol.Lrm;
 /// <param name="Guest">The other guest.</param>
 /// <param name="Boot">Where it was started.</param>
 /// <param name="Disk">What it calls the disk.</param>
-public sealed record DiskHolderQuestion(ResourceId Guest, Boot Boot, string Disk);
+internal sealed record DiskHolderQuestion(ResourceId Guest, Boot Boot, string Disk);
 
 /// <summary>The answer.</summary>
 /// <param name="Question">What was asked.</param>
 /// <param name="MayRun">Whether a copy of that guest may be alive there with that disk.</param>
-public sealed record DiskHolderAnswer(DiskHolderQuestion Question, bool MayRun);
+internal sealed record DiskHolderAnswer(DiskHolderQuestion Question, bool MayRun);

@@ -7,12 +7,12 @@ namespace AkkaHa.Protocol.Lrm;
 
 /// <summary>The LRM of a node without a vote, where the log is not, asks the CRM what guests there are.</summary>
 /// <param name="Digest">The digest of what it was told last; 0 if it was told nothing.</param>
-public sealed record KnownGuestsRequest(long Digest);
+internal sealed record KnownGuestsRequest(long Digest);
 
 /// <summary>What guests there are: by their identities and disks a node recognizes copies that somebody has started or moved there by hand.</summary>
 /// <param name="Digest">Another one where the guests or their definitions are others.</param>
 /// <param name="Guests">All guests that HA cares for.</param>
-public sealed record KnownGuests(long Digest, ImmutableArray<ResourceDefinition> Guests)
+internal sealed record KnownGuests(long Digest, ImmutableArray<ResourceDefinition> Guests)
 {
     /// <summary>The answer to a request; null where the node knows all already.</summary>
     public static KnownGuests? Answer(ClusterState committed, KnownGuestsRequest request)

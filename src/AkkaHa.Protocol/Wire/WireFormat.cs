@@ -5,7 +5,7 @@ namespace AkkaHa.Protocol.Wire;
 /// <summary>
 /// Messages as nodes and their operators write them: protobuf, under a manifest from a fixed list. No type named by a peer is ever looked up.
 /// </summary>
-public static class WireFormat
+internal static class WireFormat
 {
     private static readonly FrozenDictionary<Type, Codec> _byType = Codecs.All.ToFrozenDictionary(c => c.Type);
     private static readonly FrozenDictionary<string, Codec> _byManifest = Codecs.All.ToFrozenDictionary(c => c.Manifest);

@@ -5,7 +5,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Audit;
 
 /// <summary>Migrations by hand whose source has not ended, or was not the guest's owner. A source may stand still for hours while the guest runs elsewhere, and either node may be lost meanwhile.</summary>
-public static class MigrationsByHand
+internal static class MigrationsByHand
 {
     /// <summary>The log keeps what the two nodes say of them.</summary>
     internal static IEnumerable<LogCommand> Decide(ClusterState state, Observations seen)

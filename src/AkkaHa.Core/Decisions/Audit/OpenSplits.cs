@@ -7,7 +7,7 @@ namespace AkkaHa.Core.Decisions.Audit;
 
 /// <summary>The resources that several nodes run at once. Once every copy but the right one has ended, their disks can be checked.</summary>
 /// <param name="Ids">The resources.</param>
-public sealed record OpenSplits(ImmutableSortedSet<ResourceId> Ids)
+internal sealed record OpenSplits(ImmutableSortedSet<ResourceId> Ids)
 {
     /// <summary>Those that a CRM finds when it begins to lead.</summary>
     public static OpenSplits Of(ClusterState committed) => new([.. committed.Resources.Values.Where(r => r.IsSplit).Select(r => r.Id)]);

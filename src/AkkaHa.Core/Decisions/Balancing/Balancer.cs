@@ -8,7 +8,7 @@ namespace AkkaHa.Core.Decisions.Balancing;
 /// Plans a rebalance greedily: between the two nodes that differ most, it migrates the guest that narrows their gap
 /// most. The true minimum of migrations is NP-hard.
 /// </summary>
-public sealed class Balancer
+internal sealed class Balancer
 {
     private const float MemoryCeiling = 0.9f;
 

@@ -5,13 +5,13 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Balancing;
 
 /// <summary>A host's newest measurement, and the average of what it uses beside its managed guests.</summary>
-public sealed record HostHistory(NodeLoad Newest, Usage Overhead, TimeSpan At);
+internal sealed record HostHistory(NodeLoad Newest, Usage Overhead, TimeSpan At);
 
 /// <summary>
 /// Moving averages of the measured load. A guest's average follows it to another node. An average per host would lag
 /// behind a migration, and the next plan would correct the same imbalance again.
 /// </summary>
-public sealed record LoadHistory(
+internal sealed record LoadHistory(
     ImmutableSortedDictionary<NodeName, HostHistory> Hosts, ImmutableDictionary<ResourceId, Usage> Guests)
 {
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);

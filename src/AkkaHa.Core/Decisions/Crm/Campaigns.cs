@@ -6,7 +6,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.Decisions.Crm;
 
 /// <summary>What a CRM does next about its epoch.</summary>
-public abstract record CampaignStep
+internal abstract record CampaignStep
 {
     private CampaignStep()
     {
@@ -29,12 +29,12 @@ public abstract record CampaignStep
 /// <param name="Voters">The voters that the node's settings name: they count before genesis.</param>
 /// <param name="AuthorityTtl">How long after its last majority round a CRM has authority.</param>
 /// <param name="ResignAfter">How long a CRM may be without authority before it gives its place up.</param>
-public sealed record CampaignSettings(NodeName Self, ImmutableSortedSet<NodeName> Voters, TimeSpan AuthorityTtl, TimeSpan ResignAfter);
+internal sealed record CampaignSettings(NodeName Self, ImmutableSortedSet<NodeName> Voters, TimeSpan AuthorityTtl, TimeSpan ResignAfter);
 
 /// <summary>When a CRM tries to win an epoch, and when it makes room for another.</summary>
 /// <param name="Settings">What that depends on.</param>
 /// <param name="StartedAt">When it began, on the monotonic clock.</param>
-public sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
+internal sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
 {
     // The number of the highest epoch that it has heard of or tried.
     private long Highest { get; init; }

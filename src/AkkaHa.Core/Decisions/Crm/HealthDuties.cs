@@ -5,7 +5,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Crm;
 
 /// <summary>Which guests each node is to look after: those that HA runs, never one that it is to leave alone.</summary>
-public static class HealthDuties
+internal static class HealthDuties
 {
     /// <summary>For every node that is online its checks; none of them while the cluster is disarmed.</summary>
     public static ImmutableSortedDictionary<NodeName, ImmutableSortedDictionary<ResourceId, HealthCheck>> Of(ClusterState state)

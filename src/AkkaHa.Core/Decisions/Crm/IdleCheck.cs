@@ -4,7 +4,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Crm;
 
 /// <summary>Tells a cluster in which nothing is under way: what time alone may bring about there is never urgent.</summary>
-public static class IdleCheck
+internal static class IdleCheck
 {
     /// <summary>Whether every node is here and every resource stands as it is requested.</summary>
     public static bool IsIdle(ClusterState committed, Observations seen)

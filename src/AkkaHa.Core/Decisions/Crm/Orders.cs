@@ -12,7 +12,7 @@ namespace AkkaHa.Core.Decisions.Crm;
 /// What the committed state asks of the world. Level-triggered: an order stands until a report answers it, so a lost message or a new CRM
 /// changes nothing but the time it takes.
 /// </summary>
-public static class Orders
+internal static class Orders
 {
     /// <summary>The orders that members have not answered yet.</summary>
     public static ImmutableList<Order> Outstanding(ClusterState committed, Observations seen)

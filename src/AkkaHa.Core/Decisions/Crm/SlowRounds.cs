@@ -8,11 +8,11 @@ namespace AkkaHa.Core.Decisions.Crm;
 /// <summary>A round that takes too long.</summary>
 /// <param name="Subject">The resource it is about, or the CRM's node.</param>
 /// <param name="Text">What takes so long, and what it waits for.</param>
-public sealed record SlowRound(string Subject, string Text);
+internal sealed record SlowRound(string Subject, string Text);
 
 /// <summary>Notices, once each, the commits and orders that take too long. What it remembers can be lost with its CRM.</summary>
 /// <param name="StopTimeout">How long a guest may take to shut down where nothing else is said.</param>
-public sealed record SlowRounds(TimeSpan StopTimeout)
+internal sealed record SlowRounds(TimeSpan StopTimeout)
 {
     /// <summary>How long a commit may take.</summary>
     public static readonly TimeSpan CommitLimit = TimeSpan.FromSeconds(5);

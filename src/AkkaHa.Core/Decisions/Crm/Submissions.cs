@@ -12,7 +12,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Crm;
 
 /// <summary>What operators may give to the log, and what is wrong with it beyond what the log itself can tell.</summary>
-public static class Submissions
+internal static class Submissions
 {
     /// <summary>Whether a command is one that operators give.</summary>
     public static bool MayBeGiven(LogCommand command) => command is

@@ -9,10 +9,10 @@ namespace AkkaHa.Core.Decisions.Crm;
 /// <summary>A guest that should run and does not.</summary>
 /// <param name="Id">The guest.</param>
 /// <param name="Text">What it waits for.</param>
-public sealed record WaitingGuest(ResourceId Id, string Text);
+internal sealed record WaitingGuest(ResourceId Id, string Text);
 
 /// <summary>Notices, once each, the guests that should run and find no node for a while. What it remembers can be lost with its CRM.</summary>
-public sealed record WaitingGuests
+internal sealed record WaitingGuests
 {
     /// <summary>How long a guest may wait before people are told.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);

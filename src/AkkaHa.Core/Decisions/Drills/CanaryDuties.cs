@@ -5,7 +5,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Drills;
 
 /// <summary>Canaries count on their disks, and notice when somebody else does: read before a fault and after it, they prove that nothing ran twice.</summary>
-public static class CanaryDuties
+internal static class CanaryDuties
 {
     // A storage that hangs tells nothing.
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(15);

@@ -11,7 +11,7 @@ namespace AkkaHa.Core.Decisions.Drills;
 /// <param name="Drill">The drill, by its log entry.</param>
 /// <param name="Kind">What is to be broken.</param>
 /// <param name="Lasts">After how long it ends at the latest; zero to end it now, where that can be.</param>
-public sealed record DrillBlow(Session Session, long Drill, DrillKind Kind, TimeSpan Lasts)
+internal sealed record DrillBlow(Session Session, long Drill, DrillKind Kind, TimeSpan Lasts)
 {
     // A blow that comes late would hit a cluster that has gone on.
     private static readonly TimeSpan Moment = TimeSpan.FromSeconds(10);

@@ -5,7 +5,7 @@ using Cronos;
 namespace AkkaHa.Core.Decisions.Drills;
 
 /// <summary>When scheduled drills are due, and whether the cluster is well enough for them.</summary>
-public static class DrillCalendar
+internal static class DrillCalendar
 {
     /// <summary>When it is due next; null for never.</summary>
     public static DateTimeOffset? Next(DrillSchedule schedule) =>

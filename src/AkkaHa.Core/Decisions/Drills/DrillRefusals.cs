@@ -9,7 +9,7 @@ namespace AkkaHa.Core.Decisions.Drills;
 /// <summary>
 /// Why no drill is begun now. It is to show what the cluster does about a fault, and not to be one: the others must be well, and do without the node.
 /// </summary>
-public static class DrillRefusals
+internal static class DrillRefusals
 {
     /// <summary>The reason; null where nothing speaks against it.</summary>
     public static string? Of(ClusterState state, BeginDrill command, Observations seen, ManagerSettings settings)

@@ -10,7 +10,7 @@ namespace AkkaHa.Core.Decisions.Drills;
 /// node does it that has heard of the drill. Power that comes on proves nothing and starts nothing, so no majority is needed. A voter that was left out of
 /// a new generation stays off: it could form the old majority.
 /// </summary>
-public static class DrillRescue
+internal static class DrillRescue
 {
     // What is off for longer may be off on purpose by now.
     private static readonly TimeSpan ValidFor = TimeSpan.FromHours(1);

@@ -10,7 +10,7 @@ namespace AkkaHa.Core.Decisions.Drills;
 /// How the open drill goes on: guests move away, the fault is committed, watched and taken back, guests return. It comes after all other decisions and
 /// holds none of them up.
 /// </summary>
-public static class DrillSteps
+internal static class DrillSteps
 {
     /// <summary>How long guests may take to move away, and to come back.</summary>
     public static readonly TimeSpan MoveLimit = TimeSpan.FromMinutes(15);

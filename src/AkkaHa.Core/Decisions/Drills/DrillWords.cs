@@ -4,7 +4,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Drills;
 
 /// <summary>What people read of drills.</summary>
-public static class DrillWords
+internal static class DrillWords
 {
     /// <summary>A kind as people write it.</summary>
     public static string Name(DrillKind kind) => kind switch

@@ -5,7 +5,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Failures;
 
 /// <summary>Which boots are admitted and which sessions opened, by the reports of the members.</summary>
-public static class Admissions
+internal static class Admissions
 {
     /// <summary>The node that an entry has brought back online. An order that it could not read while it was fenced is to be withdrawn, or it would obey with new guests.</summary>
     public static NodeName? Returned(LogCommand command, ClusterState before, ClusterState after) =>

@@ -6,7 +6,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Failures;
 
 /// <summary>Whose power the CRM has read while it waits for nodes to come back: one that has none does not.</summary>
-public sealed record AwaitedPower
+internal sealed record AwaitedPower
 {
     /// <summary>
     /// How often in a row the devices must read off. There is time: a controller that reads off for some seconds after a reset of its own costs no node whose daemon

@@ -9,7 +9,7 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// Fence devices that read a node as off while it was alive: their cables or addresses are crossed, or they tell what is not so. What such a device says proves
 /// nothing, and what it switches may be another node.
 /// </summary>
-public static class DeviceDoubts
+internal static class DeviceDoubts
 {
     private const string Lead = "A FENCE DEVICE IS NOT BELIEVED: ";
 

@@ -8,7 +8,7 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// <param name="Use">The device, and the node that it is to switch.</param>
 /// <param name="ProvesOff">Whether it can prove a node off.</param>
 /// <param name="IsOff">Whether it reads off.</param>
-public readonly record struct DeviceReading(DeviceUse Use, bool ProvesOff, bool IsOff)
+internal readonly record struct DeviceReading(DeviceUse Use, bool ProvesOff, bool IsOff)
 {
     /// <summary>Whether it reads on.</summary>
     public bool IsOn { get; init; }
@@ -41,7 +41,7 @@ public readonly record struct DeviceReading(DeviceUse Use, bool ProvesOff, bool 
 /// any more.
 /// </summary>
 /// <param name="Contradicted">Those that have done so once, or go on with it.</param>
-public sealed record DeviceReadings(ImmutableSortedSet<DeviceUse> Contradicted)
+internal sealed record DeviceReadings(ImmutableSortedSet<DeviceUse> Contradicted)
 {
     /// <summary>
     /// Whether a test tells how a node reads that is away: it has been for so long that it has no power left from an orderly end, and all devices that prove it off were

@@ -7,7 +7,7 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// Boots that were declared dead and answer all the same. What ran there was started elsewhere on the strength of that proof, so disks may have had two
 /// writers: nothing that can happen to a cluster is worse, and whoever runs it has to be told.
 /// </summary>
-public static class FalseProofs
+internal static class FalseProofs
 {
     private const string Alarm = "FALSE PROOF: ";
 

@@ -19,7 +19,7 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// <param name="Levels">The names of the devices of each level.</param>
 /// <param name="RetryMin">The first pause.</param>
 /// <param name="RetryMax">The longest pause.</param>
-public sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<ImmutableList<string>> Levels, TimeSpan RetryMin, TimeSpan RetryMax)
+internal sealed record FencePursuit(NodeName Self, NodeName Target, ImmutableList<ImmutableList<string>> Levels, TimeSpan RetryMin, TimeSpan RetryMax)
 {
     /// <summary>A node that was called and has not answered for so long is taken for silent.</summary>
     public static readonly TimeSpan CallPatience = TimeSpan.FromSeconds(1);

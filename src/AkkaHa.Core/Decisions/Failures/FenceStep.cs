@@ -5,7 +5,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Failures;
 
 /// <summary>What a <see cref="FencePursuit"/> does next.</summary>
-public abstract record FenceStep
+internal abstract record FenceStep
 {
     private FenceStep()
     {
@@ -49,7 +49,7 @@ public abstract record FenceStep
 /// <param name="Fence">The attempt as the committed state has it now, with how the other nodes stand.</param>
 /// <param name="Refusals">For each level why its devices must not be used for the node; null where they may.</param>
 /// <param name="Apart">For each level the offline nodes that its devices are known not to look at.</param>
-public sealed record FenceSight(
+internal sealed record FenceSight(
     TimeSpan Now, FenceTask Fence, ImmutableList<string?> Refusals, ImmutableList<ImmutableSortedSet<NodeName>> Apart)
 {
     /// <summary>Whether the node itself answers on the network.</summary>
@@ -59,13 +59,13 @@ public sealed record FenceSight(
 /// <summary>A level of this node's devices as another member reaches them.</summary>
 /// <param name="By">The member.</param>
 /// <param name="Devices">Their names.</param>
-public sealed record RelayedLevel(NodeName By, ImmutableList<string> Devices);
+internal sealed record RelayedLevel(NodeName By, ImmutableList<string> Devices);
 
 /// <summary>What a device said when it switched a node off, or when it was read.</summary>
 /// <param name="IsOff">Whether that proves the node off: switched and read back, or read, by a device that proves.</param>
 /// <param name="IsOn">Whether it reads on.</param>
 /// <param name="Detail">The same for people.</param>
-public sealed record DeviceWord(bool IsOff, bool IsOn, string Detail)
+internal sealed record DeviceWord(bool IsOff, bool IsOn, string Detail)
 {
     /// <summary>The word of a device that was to switch a node off. Only one that can prove a node off reads it off.</summary>
     /// <param name="isDone">Whether it has done so.</param>
@@ -83,7 +83,7 @@ public sealed record DeviceWord(bool IsOff, bool IsOn, string Detail)
 /// <param name="Means">By what the device switches.</param>
 /// <param name="ReadsMachine">Whether it reads the power of the machine itself.</param>
 /// <param name="Word">What it said.</param>
-public sealed record PowerWord(NodeName Node, int Level, string Means, bool ReadsMachine, DeviceWord Word)
+internal sealed record PowerWord(NodeName Node, int Level, string Means, bool ReadsMachine, DeviceWord Word)
 {
     /// <summary>Whether the machine has power. A plug may be of one of two power supplies: what the machine's own controller says counts more.</summary>
     public bool IsMachineOn => ReadsMachine && Word.IsOn;

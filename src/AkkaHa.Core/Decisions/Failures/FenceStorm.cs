@@ -7,7 +7,7 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// Many nodes lost at once are more often a fault of the network, or of whoever looks, than so many dead nodes. Above a limit no device is used
 /// before an operator says so; denials and the self-fence bound go on.
 /// </summary>
-public static class FenceStorm
+internal static class FenceStorm
 {
     /// <summary>Losses further apart than this are no storm.</summary>
     public static readonly TimeSpan Window = TimeSpan.FromMinutes(1);

@@ -6,7 +6,7 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// A host that answers at its node's address is on, whatever a device reads or a person says. Its kernel answers without the daemon, and that is when it matters: nothing
 /// ends the guests of a dead daemon. Silence proves nothing.
 /// </summary>
-public static class HostAnswers
+internal static class HostAnswers
 {
     /// <summary>How long an answer is waited for where a failover waits, too. A host in the same network needs a millisecond.</summary>
     public static readonly TimeSpan ShortPatience = TimeSpan.FromMilliseconds(100);

@@ -8,7 +8,7 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// Which nodes are lost, computed from the log and the membership: an admitted boot without a member or a newer incarnation, at once if it was
 /// downed or an operator has named it as dead, after a grace if it left or the CRM is new.
 /// </summary>
-public static class LostNodes
+internal static class LostNodes
 {
     /// <summary>The commands that take lost boots for lost, and start fencing those that are.</summary>
     public static IEnumerable<LogCommand> Decide(ClusterState state, Observations seen, ManagerSettings settings)

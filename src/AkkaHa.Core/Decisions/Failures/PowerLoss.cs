@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.Decisions.Failures;
 
 /// <summary>What follows from an answer of a silent node's fence devices.</summary>
-public enum PowerLossStep
+internal enum PowerLossStep
 {
     /// <summary>Nothing yet: other levels are still being read.</summary>
     Wait,
@@ -27,7 +27,7 @@ public enum PowerLossStep
 /// </summary>
 /// <param name="Levels">How many levels are read.</param>
 /// <param name="Times">How often in a row a level must read off.</param>
-public sealed record PowerLoss(int Levels, int Times)
+internal sealed record PowerLoss(int Levels, int Times)
 {
     /// <summary>Nothing has come for so long: the reading is given up.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);

@@ -8,7 +8,7 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// Carries out one order to switch the power of a node that runs nothing. On: every device of the node, the last level first, since outlets come
 /// before the management controller behind them. Off: level by level until all devices of one read off. Neither proves anything.
 /// </summary>
-public sealed record PowerPursuit
+internal sealed record PowerPursuit
 {
     private const int Rounds = 3;
 

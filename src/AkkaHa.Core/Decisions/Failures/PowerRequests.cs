@@ -6,7 +6,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Failures;
 
 /// <summary>Which nodes are switched on or off beside the fencing of lost ones.</summary>
-public static class PowerRequests
+internal static class PowerRequests
 {
     /// <summary>The open orders. A node that was admitted meanwhile has none: it is on, and may run guests.</summary>
     public static ImmutableList<PowerTask> Open(ClusterState committed) =>

@@ -4,7 +4,7 @@ namespace AkkaHa.Core.Decisions.Failures;
 
 /// <summary>Whether a host that is taken for off has power again, by one reading of its fence devices and one probe of its address.</summary>
 /// <param name="Awaited">How many of them have not answered yet.</param>
-public sealed record PowerReturn(int Awaited)
+internal sealed record PowerReturn(int Awaited)
 {
     /// <summary>How long the devices may take. A controller without mains never answers, and must not keep guests from starting.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);

@@ -7,7 +7,7 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// What a member has answered to orders to switch a node off for the CRM. An order may have been on its way for long, and the node may run guests again: only one
 /// that is given again at once, with the permit, switches anything, and only once.
 /// </summary>
-public sealed record RelayPermits
+internal sealed record RelayPermits
 {
     private static readonly TimeSpan ValidFor = TimeSpan.FromSeconds(1);
 

@@ -4,7 +4,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Failures;
 
 /// <summary>Whether the cluster can do without a node that is to be switched off, or to lose its connections.</summary>
-public static class RemainingVotes
+internal static class RemainingVotes
 {
     /// <summary>
     /// Whether the nodes that are left have a majority of the votes. One that the log has given up goes, too, though it may still be heard.

@@ -6,7 +6,7 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// <summary>A fence device in its part for one node.</summary>
 /// <param name="Node">The node that it is to switch.</param>
 /// <param name="Device">What the device is called.</param>
-public readonly record struct DeviceUse(NodeName Node, string Device) : IComparable<DeviceUse>
+internal readonly record struct DeviceUse(NodeName Node, string Device) : IComparable<DeviceUse>
 {
     /// <inheritdoc />
     public int CompareTo(DeviceUse other) => (Node.CompareTo(other.Node), string.CompareOrdinal(Device, other.Device)) is (0, var byDevice) ? byDevice : Node.CompareTo(other.Node);
@@ -16,7 +16,7 @@ public readonly record struct DeviceUse(NodeName Node, string Device) : ICompara
 /// What the tests of a node's fence devices have shown. One bad answer is no news yet: a busy host or controller answers late now and then, so the device is
 /// tested again first.
 /// </summary>
-public sealed record TestedDevices
+internal sealed record TestedDevices
 {
     /// <summary>After how long the devices are tested again while something is wrong. A node that has been away for so long has no power left from an orderly end.</summary>
     public static readonly TimeSpan AgainSoon = TimeSpan.FromMinutes(1);

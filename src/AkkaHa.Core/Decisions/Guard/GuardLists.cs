@@ -9,12 +9,12 @@ namespace AkkaHa.Core.Decisions.Guard;
 /// <param name="Digest">The digest of the list on its disk.</param>
 /// <param name="IsEnforcing">Whether its hook is installed and was seen to fire.</param>
 /// <param name="Copies">The guests found there after the list was stored; null if the host did not scan.</param>
-public sealed record GuardReport(Boot Boot, long Digest, bool IsEnforcing, ImmutableSortedSet<ResourceId>? Copies);
+internal sealed record GuardReport(Boot Boot, long Digest, bool IsEnforcing, ImmutableSortedSet<ResourceId>? Copies);
 
 /// <summary>The reply to a <see cref="GuardReport"/>.</summary>
 /// <param name="List">The list to store; null to keep the present one.</param>
 /// <param name="IsSettled">Whether the committed acknowledgements match the report.</param>
-public sealed record GuardReply(ImmutableList<GuardEntry>? List, bool IsSettled);
+internal sealed record GuardReply(ImmutableList<GuardEntry>? List, bool IsSettled);
 
 /// <summary>
 /// Keeps the guards' lists current. What the log records as acknowledged is always on the host's disk: an entry is

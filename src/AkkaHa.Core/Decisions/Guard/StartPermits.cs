@@ -11,7 +11,7 @@ namespace AkkaHa.Core.Decisions.Guard;
 /// <param name="Boot">The host. It reports a copy of the guest from before it asks until the attempt ends.</param>
 /// <param name="Id">The guest.</param>
 /// <param name="IsMigration">Whether the guest arrives by live migration.</param>
-public sealed record PermitRequest(Boot Boot, ResourceId Id, bool IsMigration);
+internal sealed record PermitRequest(Boot Boot, ResourceId Id, bool IsMigration);
 
 /// <summary>The answer to a <see cref="PermitRequest"/>.</summary>
 /// <param name="Commands">What must be committed before the start is permitted.</param>

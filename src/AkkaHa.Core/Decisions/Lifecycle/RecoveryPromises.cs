@@ -5,7 +5,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Lifecycle;
 
 /// <summary>Which guests are, or were, away for longer than they are promised (<c>--rto</c>).</summary>
-public static class RecoveryPromises
+internal static class RecoveryPromises
 {
     /// <summary>A sentence for each.</summary>
     /// <param name="state">The committed state.</param>

@@ -8,14 +8,14 @@ namespace AkkaHa.Core.Decisions.Maintenance;
 /// <param name="Session">The session that is told; every other one refuses it.</param>
 /// <param name="IsArmed">Whether the lease counts.</param>
 /// <param name="Index">The committed disarming; for armed, the newest entry that the CRM knows as committed.</param>
-public sealed record LeaseRule(Session Session, bool IsArmed, long Index);
+internal sealed record LeaseRule(Session Session, bool IsArmed, long Index);
 
 /// <summary>
 /// Lets guests live without leases while the cluster is disarmed, for work on the network that the leases need. The
 /// log says first that a boot may do so, then the boot is told; the log takes it back only after the boot has answered that it goes by its lease
 /// again and follows no earlier disarming. In between no time proves it dead.
 /// </summary>
-public static class Disarming
+internal static class Disarming
 {
     private const string Disarmed = "the cluster is disarmed";
 

@@ -5,7 +5,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Maintenance;
 
 /// <summary>How far a node is emptied, for people and for who waits to switch it off.</summary>
-public static class Evacuations
+internal static class Evacuations
 {
     /// <summary>What is still alive there; empty once the node can go.</summary>
     public static IReadOnlyList<ResourceId> Left(ClusterState state, NodeRecord node) =>

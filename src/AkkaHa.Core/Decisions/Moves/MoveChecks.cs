@@ -5,7 +5,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Moves;
 
 /// <summary>Whether a move can begin now: what the committed state and placement say against it.</summary>
-public static class MoveChecks
+internal static class MoveChecks
 {
     // More than any node has.
     private const double NoLimit = 1e6;

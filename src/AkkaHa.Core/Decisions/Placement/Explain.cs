@@ -16,7 +16,7 @@ public sealed record Explanation(ResourceRecord Resource, string Standing, Immut
 }
 
 /// <summary>Explains placements.</summary>
-public static class Explain
+internal static class Explain
 {
     /// <summary>The explanation for a resource; null where there is none of that id.</summary>
     public static Explanation? Of(ClusterState state, Observations seen, PlacementSettings settings, ResourceId id)

@@ -4,7 +4,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Placement;
 
 /// <content>Whether a node can run a resource, alone and with all that belongs with it.</content>
-public sealed partial class PlacementRound
+internal sealed partial class PlacementRound
 {
     private Obstacle Check(ResourceRecord resource, NodeSlot slot, RuleView view, ResourceGroup? group)
     {

@@ -4,7 +4,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Placement;
 
 /// <content>How good a node is for a resource.</content>
-public sealed partial class PlacementRound
+internal sealed partial class PlacementRound
 {
     private Rank RankOf(ResourceRecord resource, NodeSlot slot, RuleView view, ResourceGroup? group)
     {

@@ -4,7 +4,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Placement;
 
 /// <content>What keeps a resource from a node, in words.</content>
-public sealed partial class PlacementRound
+internal sealed partial class PlacementRound
 {
     /// <summary>The same as a sentence; null where the node can run it.</summary>
     public string? Refusal(ResourceRecord resource, NodeName node)

@@ -5,7 +5,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Placement;
 
 /// <content>What the rules say of a resource, under what is placed already.</content>
-public sealed partial class PlacementRound
+internal sealed partial class PlacementRound
 {
     private RuleView ViewOf(ResourceRecord resource)
     {

@@ -8,7 +8,7 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// one pass over the resources; each further question costs one over the nodes.
 /// </summary>
 /// <remarks>What keeps a resource from a node, and the words for it, how good a node is, and what the rules say stand in files of their own.</remarks>
-public sealed partial class PlacementRound
+internal sealed partial class PlacementRound
 {
     private readonly ClusterState _state;
     private readonly Observations _seen;

@@ -9,15 +9,15 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// <param name="Resource">The resource.</param>
 /// <param name="From">The node that it is bound to now; null where it waits for one already.</param>
 /// <param name="Decision">Where it would go, or why nowhere.</param>
-public sealed record PlannedMove(ResourceId Resource, NodeName? From, PlacementDecision Decision);
+internal sealed record PlannedMove(ResourceId Resource, NodeName? From, PlacementDecision Decision);
 
 /// <summary>What would become of the cluster if nodes failed now.</summary>
 /// <param name="KeepsQuorum">Whether the others would still have a majority of the votes; without it nothing is started.</param>
 /// <param name="Moves">What would be started elsewhere, and what would not fit.</param>
-public sealed record FailurePlan(bool KeepsQuorum, ImmutableList<PlannedMove> Moves);
+internal sealed record FailurePlan(bool KeepsQuorum, ImmutableList<PlannedMove> Moves);
 
 /// <summary>Plays a failure through on the state that stands, and changes nothing.</summary>
-public static class WhatIf
+internal static class WhatIf
 {
     /// <summary>What would move where if these nodes were proven dead now.</summary>
     public static FailurePlan Fail(ClusterState state, Observations seen, PlacementSettings settings, ImmutableSortedSet<NodeName> nodes)

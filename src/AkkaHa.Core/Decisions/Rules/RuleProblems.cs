@@ -4,7 +4,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Rules;
 
 /// <summary>What operators must know of rules and requests though nothing fails: rules that are not kept now, and what HA was told to leave alone.</summary>
-public static class RuleProblems
+internal static class RuleProblems
 {
     /// <summary>Each problem as a sentence, rules first.</summary>
     public static IEnumerable<string> Of(ClusterState state)

@@ -9,7 +9,7 @@ namespace AkkaHa.Core.Decisions.Storages;
 /// What becomes of guests whose node has lost one of their storages. Where no other node could run one, it is left as it is: a
 /// storage that is away from all comes back to guests that still wait for it.
 /// </summary>
-public static class StorageFailures
+internal static class StorageFailures
 {
     /// <summary>The guests that are to leave their nodes.</summary>
     public static IEnumerable<LeaveStorage> Decide(ClusterState state, Observations seen, PlacementSettings settings)

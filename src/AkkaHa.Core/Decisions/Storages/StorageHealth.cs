@@ -7,7 +7,7 @@ namespace AkkaHa.Core.Decisions.Storages;
 /// <summary>What people are told of a storage.</summary>
 /// <param name="IsGood">Whether it is reached again; else it is not, or what runs on it is given up.</param>
 /// <param name="Text">The sentence.</param>
-public sealed record StorageNews(bool IsGood, string Text);
+internal sealed record StorageNews(bool IsGood, string Text);
 
 /// <summary>
 /// Whether a node takes a storage for available, with hysteresis: one slow answer does not move guests, one good one does not bring a flapping
@@ -16,7 +16,7 @@ public sealed record StorageNews(bool IsGood, string Text);
 /// <param name="Node">The node.</param>
 /// <param name="Storage">The storage's name.</param>
 /// <param name="IsShared">Whether every node sees the same content there.</param>
-public sealed record StorageHealth(NodeName Node, string Storage, bool IsShared)
+internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShared)
 {
     /// <summary>What it is taken for; null before the first probe.</summary>
     public bool? IsAvailable { get; private init; }

@@ -6,7 +6,7 @@ namespace AkkaHa.Core.Model;
 /// Models of processors that guests see. Beside QEMU's own there are the levels of the x86-64 psABI, which distributions are built for:
 /// QEMU's own default is below <c>x86-64-v2</c>, and RHEL 9 does not start on it.
 /// </summary>
-public static class CpuModel
+internal static class CpuModel
 {
     /// <summary>Follows a level on hosts that accelerate AES-GCM. No level includes these flags.</summary>
     internal const string Aes = ",+aes,+pclmulqdq";

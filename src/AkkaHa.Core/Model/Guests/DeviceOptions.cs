@@ -6,7 +6,7 @@ namespace AkkaHa.Core.Model;
 /// What QEMU is told of a disk or a card beside what the model names, in QEMU's own words: <c>serial=DATA01,readonly=on</c>. A comma within a
 /// value is doubled. Only what leaves image locks, caches and the way to the disk alone may be said.
 /// </summary>
-public static partial class DeviceOptions
+internal static partial class DeviceOptions
 {
     // How QEMU treats the image.
     private static readonly string[] _image = ["readonly", "snapshot", "size", "discard", "detect-zeroes", "werror", "rerror"];

@@ -7,7 +7,7 @@ namespace AkkaHa.Core.Model;
 /// QEMU's machine types. <c>pc</c> and <c>q35</c> mean another hardware after each upgrade of QEMU: Windows then looks for drivers, and no guest
 /// migrates between a new QEMU and an old one. So a guest keeps a versioned type.
 /// </summary>
-public static partial class MachineType
+internal static partial class MachineType
 {
     /// <summary>The type that a guest is pinned to.</summary>
     /// <param name="wanted">What its definition says; null for what the nodes are set to.</param>

@@ -5,4 +5,4 @@ namespace AkkaHa.Core.Model;
 /// <param name="IsHere">Whether its definition is on this node.</param>
 /// <param name="IsNewlyStarted">Whether it has just begun to run here.</param>
 /// <param name="HasOtherManager">Whether the platform's own HA manages it.</param>
-public sealed record PlatformStatus(bool Exists, bool IsHere, bool IsNewlyStarted, bool HasOtherManager);
+internal sealed record PlatformStatus(bool Exists, bool IsHere, bool IsNewlyStarted, bool HasOtherManager);

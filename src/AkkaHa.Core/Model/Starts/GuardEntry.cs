@@ -10,7 +10,7 @@ namespace AkkaHa.Core.Model;
 /// <param name="Id">The resource.</param>
 /// <param name="Uuid">The guest's UUID.</param>
 /// <param name="Disks">The disks that no other guest may write.</param>
-public sealed record GuardEntry(ResourceId Id, Guid Uuid, ImmutableArray<string> Disks)
+internal sealed record GuardEntry(ResourceId Id, Guid Uuid, ImmutableArray<string> Disks)
 {
     private static readonly ConditionalWeakTable<ResourceDefinition, GuardEntry> _known = [];
 

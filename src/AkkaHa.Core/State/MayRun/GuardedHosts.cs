@@ -17,7 +17,7 @@ public sealed record AcknowledgeGuard(NodeName Node, ImmutableSortedSet<long> Ad
     : LogCommand;
 
 /// <summary>Which hosts cannot start which guests without the CRM's permit.</summary>
-public static class GuardedHosts
+internal static class GuardedHosts
 {
     /// <summary>
     /// Whether the host has no copy of the guest and cannot start one, even after a reboot or with its daemon down.

@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.State;
 
 /// <summary>Why a resource cannot be moved, as far as the committed state tells; what is feasible now is placement's to say.</summary>
-public static class MoveRefusals
+internal static class MoveRefusals
 {
     /// <summary>The reason against; null where the move can begin.</summary>
     public static string? Of(ClusterState state, MoveResource command)

@@ -8,7 +8,7 @@ namespace AkkaHa.Core.State;
 /// Strict rules and restricted groups that no placement can meet, whatever node is up. Nodes that are merely down are no contradiction: they
 /// come back.
 /// </summary>
-public static class Contradictions
+internal static class Contradictions
 {
     /// <summary>Every contradiction as a sentence without its end, in a fixed order.</summary>
     public static ImmutableSortedSet<string> Of(ClusterState state) => Of(state, state.Affinity.SelectMany(r => r.Resources).Distinct());

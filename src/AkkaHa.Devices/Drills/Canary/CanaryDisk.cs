@@ -7,15 +7,15 @@ namespace AkkaHa.Devices.Canary;
 /// <param name="Writer">The node.</param>
 /// <param name="FirstCounter">The first state of the stretch that the ring still holds.</param>
 /// <param name="LastCounter">The last one.</param>
-public sealed record CanaryStretch(string Writer, uint FirstCounter, uint LastCounter);
+internal sealed record CanaryStretch(string Writer, uint FirstCounter, uint LastCounter);
 
 /// <summary>What a canary's disk tells: who wrote, how often, and whether two ever wrote at once.</summary>
 /// <param name="State">The present state; null if no canary ever ran from it.</param>
 /// <param name="Writers">The writers in their order, as far back as the ring goes.</param>
-public sealed record CanaryReport(CanaryState? State, IReadOnlyList<CanaryStretch> Writers);
+internal sealed record CanaryReport(CanaryState? State, IReadOnlyList<CanaryStretch> Writers);
 
 /// <summary>Makes and reads the disks of canary guests.</summary>
-public static class CanaryDisk
+internal static class CanaryDisk
 {
     private const long SizeBytes = 1024 * 1024;
     private const string BootSectorResource = "AkkaHa.Devices.Canary.canary.bin";

@@ -20,7 +20,7 @@ public interface ICanaryReader
 /// <summary>Reads the disks as this host sees them: the files, devices and RBD images of shared storages.</summary>
 /// <param name="timeout">How long all of them together may take.</param>
 /// <param name="time">The clock.</param>
-public sealed class CanaryReader(TimeSpan timeout, TimeProvider time) : ICanaryReader
+internal sealed class CanaryReader(TimeSpan timeout, TimeProvider time) : ICanaryReader
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 

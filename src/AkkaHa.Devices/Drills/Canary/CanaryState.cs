@@ -12,7 +12,7 @@ namespace AkkaHa.Devices.Canary;
 /// <param name="IsClean">Whether the guest shut down in order.</param>
 /// <param name="Conflicts">How often a guest found that somebody else had written in between: proof of two running copies.</param>
 /// <param name="Boots">How often the guest has started from this disk.</param>
-public sealed record CanaryState(uint Counter, string Writer, bool IsClean, uint Conflicts, uint Boots)
+internal sealed record CanaryState(uint Counter, string Writer, bool IsClean, uint Conflicts, uint Boots)
 {
     /// <summary>Bytes in a sector.</summary>
     public const int SectorSize = 512;

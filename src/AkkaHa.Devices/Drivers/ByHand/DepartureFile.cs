@@ -5,7 +5,7 @@ using AkkaHa.Devices.Host;
 namespace AkkaHa.Devices.Hypervisors.ByHand;
 
 /// <summary>Keeps a node's <see cref="Departures"/> for the next daemon of its boot: one line for each guest, such as <c>vm:101 ByHand</c>.</summary>
-public static class DepartureFile
+internal static class DepartureFile
 {
     /// <summary>The departures that the daemon before has left, kept from now on.</summary>
     /// <param name="runDirectory">The run directory of the node's guests.</param>

@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Devices.Hypervisors.Commands;
 
 /// <content>Starts that a command has left to libvirt, which may carry them out at any time.</content>
-public sealed partial class CommandHypervisor
+internal sealed partial class CommandHypervisor
 {
     private const string RestartLibvirt =
         "Restart libvirt there (libvirtd or virtqemud); running guests are not affected.";

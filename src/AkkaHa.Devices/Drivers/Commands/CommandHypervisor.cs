@@ -10,7 +10,7 @@ namespace AkkaHa.Devices.Hypervisors.Commands;
 /// Runs guests by commands of the host: an operator's own, or an OCF resource agent. Such a command cannot spawn a guest paused, so the spawn only
 /// takes it into the records, and the start itself is the continuation, which the VM host begins under its gate's lock.
 /// </summary>
-public sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
+internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
 {
     // A busy host lets a single question take too long.
     private const int DoubtsToTell = 3;

@@ -2,7 +2,7 @@ namespace AkkaHa.Devices.Hypervisors.Commands;
 
 /// <summary>Guests that commands run.</summary>
 /// <param name="RunDirectory">Where the records of guests are kept; must be lost with the boot (a tmpfs) or name a folder of this boot.</param>
-public sealed record CommandSettings(string RunDirectory)
+internal sealed record CommandSettings(string RunDirectory)
 {
     /// <summary>Where they are kept as well: a folder of this boot that stays when a service manager empties the run directory.</summary>
     public string? SecondDirectory { get; init; }

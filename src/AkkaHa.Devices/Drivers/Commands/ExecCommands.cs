@@ -8,7 +8,7 @@ namespace AkkaHa.Devices.Hypervisors.Commands;
 /// not run (as init scripts say it); anything else is an error with its cause on standard error.
 /// </summary>
 /// <param name="command">Program and leading arguments; everybody on the machine can read them, so never a secret.</param>
-public sealed class ExecCommands(IReadOnlyList<string> command) : GuestCommands
+internal sealed class ExecCommands(IReadOnlyList<string> command) : GuestCommands
 {
     private const int StatusNotRunning = 3;
 

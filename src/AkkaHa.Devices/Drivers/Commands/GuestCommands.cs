@@ -4,7 +4,7 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Commands;
 
 /// <summary>What a command is asked to do with a guest.</summary>
-public enum GuestAction
+internal enum GuestAction
 {
     /// <summary>Start it; done when it runs.</summary>
     Start,
@@ -36,7 +36,7 @@ public enum GuestStatus
 }
 
 /// <summary>How one kind of command is called and understood.</summary>
-public abstract class GuestCommands
+internal abstract class GuestCommands
 {
     /// <summary>The type in the configuration: <c>exec</c>, <c>ocf</c>.</summary>
     public abstract string Kind { get; }

@@ -5,7 +5,7 @@ namespace AkkaHa.Devices.Hypervisors.Commands;
 /// <summary>What is kept of a guest that a command runs: enough to ask for it and to stop it, also after the daemon was restarted.</summary>
 /// <param name="Definition">What was started.</param>
 /// <param name="Token">The token of the start.</param>
-public sealed record GuestRecord(VmDefinition Definition, Token Token)
+internal sealed record GuestRecord(VmDefinition Definition, Token Token)
 {
     /// <summary>Whether its start has come to its end: before that the command may still be at work, though the daemon that called it is gone.</summary>
     public bool HasStarted { get; init; }

@@ -5,7 +5,7 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Commands;
 
 /// <summary>Compares what is configured for an OCF agent with what the agent says of itself (<c>meta-data</c>).</summary>
-public static class OcfAgentCheck
+internal static class OcfAgentCheck
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
     private static readonly string[] NeededActions = ["start", "stop", "monitor"];

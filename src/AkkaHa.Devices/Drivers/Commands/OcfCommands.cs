@@ -11,7 +11,7 @@ namespace AkkaHa.Devices.Hypervisors.Commands;
 /// Its parameters; in a value <c>{name}</c>, <c>{uuid}</c>, <c>{disk}</c> (the boot disk) and <c>{memory}</c> (MiB) stand for those of the guest.
 /// </param>
 /// <param name="root">Where the agents' own library lives.</param>
-public sealed class OcfCommands(string agent, IReadOnlyDictionary<string, string> parameters, string root = OcfCommands.DefaultRoot) : GuestCommands
+internal sealed class OcfCommands(string agent, IReadOnlyDictionary<string, string> parameters, string root = OcfCommands.DefaultRoot) : GuestCommands
 {
     /// <summary>Where the agents' own library lives.</summary>
     public const string DefaultRoot = "/usr/lib/ocf";

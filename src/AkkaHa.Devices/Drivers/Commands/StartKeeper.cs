@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Hypervisors.Commands;
 /// A process that stays the ancestor of all that a start leaves running, and ends with the last of it. <c>su -</c> and <c>sudo</c> drop environment and session, so nothing else
 /// tells whose orphan a launcher is. The keeper is a subreaper (prctl(2)); that is set between fork and exec, where .NET runs no code, so Perl does it.
 /// </summary>
-public static class StartKeeper
+internal static class StartKeeper
 {
     /// <summary>What the keeper is run by.</summary>
     public const string Interpreter = "perl";

@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Hypervisors.Embedded;
 /// <param name="Node">This node; written into the disk by each guest.</param>
 /// <param name="RunDirectory">Where pidfiles, sockets and logs of the guests are. Kept short: a socket's path has at most 107 bytes.</param>
 /// <param name="Command">Program and leading arguments of a guest: <c>AkkaHa.Lab embedded-guest</c>.</param>
-public sealed record EmbeddedSettings(NodeName Node, string RunDirectory, IReadOnlyList<string> Command)
+internal sealed record EmbeddedSettings(NodeName Node, string RunDirectory, IReadOnlyList<string> Command)
 {
     /// <summary>How long its processes may take to answer.</summary>
     public QmpTimeouts Timeouts { get; init; } = new();

@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Guard;
 /// <summary>The files that a node's daemon shares with its start guard.</summary>
 /// <param name="DataDirectory">Holds the list of managed guests, which must survive a reboot.</param>
 /// <param name="RunDirectory">Holds the socket and the pending starts.</param>
-public sealed record GuardFiles(string DataDirectory, string RunDirectory)
+internal sealed record GuardFiles(string DataDirectory, string RunDirectory)
 {
     /// <summary>The list: one line per guest, with its id, its UUID and its percent-encoded disks.</summary>
     public string List => Path.Combine(DataDirectory, "guarded-guests");

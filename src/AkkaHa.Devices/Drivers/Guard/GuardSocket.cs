@@ -5,7 +5,7 @@ using AkkaHa.Devices.Network;
 namespace AkkaHa.Devices.Guard;
 
 /// <summary>The socket between the guard and the daemon: one request line, then "ok" or a reason on one line.</summary>
-public sealed class GuardSocket : IDisposable
+internal sealed class GuardSocket : IDisposable
 {
     /// <summary>Asks for a permit to start the guest whose id follows.</summary>
     public const string Start = "start";

@@ -1,7 +1,7 @@
 namespace AkkaHa.Devices.Guard;
 
 /// <summary>A platform's hook, as the daemon sees it.</summary>
-public interface IGuardHook
+internal interface IGuardHook
 {
     /// <summary>Whether the hook is in place for this node.</summary>
     bool IsInstalled { get; }

@@ -8,7 +8,7 @@ namespace AkkaHa.Devices.Guard;
 /// <param name="uri">The connection to libvirt.</param>
 /// <param name="tools">Runs virsh.</param>
 /// <param name="path">The script's location.</param>
-public sealed class LibvirtHook(GuardFiles files, string uri, IToolRunner tools, string path = LibvirtHook.DefaultPath)
+internal sealed class LibvirtHook(GuardFiles files, string uri, IToolRunner tools, string path = LibvirtHook.DefaultPath)
     : IGuardHook
 {
     /// <summary>Libvirt 6.5 and later runs every script in this directory, so the administrator's hooks stay.</summary>

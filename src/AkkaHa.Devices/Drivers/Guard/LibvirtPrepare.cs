@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Guard;
 /// <param name="files">The node's files.</param>
 /// <param name="time">The clock.</param>
 /// <param name="configuration">Libvirt's configuration directory.</param>
-public sealed class LibvirtPrepare(GuardFiles files, TimeProvider time, string configuration = "/etc/libvirt")
+internal sealed class LibvirtPrepare(GuardFiles files, TimeProvider time, string configuration = "/etc/libvirt")
 {
     private static readonly TimeSpan MarkerLifetime = TimeSpan.FromSeconds(10);
 

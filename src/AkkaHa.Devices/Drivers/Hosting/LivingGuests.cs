@@ -10,7 +10,7 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors;
 
 /// <summary>Tells whether guests live without any hypervisor's driver, which may be configured otherwise by now, hang or be gone.</summary>
-public static class LivingGuests
+internal static class LivingGuests
 {
     /// <summary>Whether a guest of any type may live by a run directory. What cannot be read throws.</summary>
     /// <param name="runDirectory">The run directory.</param>

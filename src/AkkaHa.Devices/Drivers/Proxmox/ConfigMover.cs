@@ -47,7 +47,7 @@ internal sealed class ConfigMover(ProxmoxCluster cluster)
 }
 
 /// <summary>Reaches another Proxmox node as Proxmox does.</summary>
-public static class ProxmoxSsh
+internal static class ProxmoxSsh
 {
     /// <summary>The command that runs a script as root on a node that is online.</summary>
     public static ToolCommand Command(ProxmoxHost host, ProxmoxView view, string node, string script, TimeSpan timeout)

@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.Hypervisors.Proxmox;
 /// <summary>A value of a Proxmox file with options: <c>nfs:100/vm-100-disk-0.qcow2,cache=none,size=8G</c>.</summary>
 /// <param name="Main">What stands there without a name; empty if nothing does.</param>
 /// <param name="Options">The rest by name.</param>
-public sealed record ProxmoxValue(string Main, ImmutableSortedDictionary<string, string> Options)
+internal sealed record ProxmoxValue(string Main, ImmutableSortedDictionary<string, string> Options)
 {
     /// <summary>Splits a value.</summary>
     public static ProxmoxValue Parse(string text)
@@ -30,7 +30,7 @@ public sealed record ProxmoxValue(string Main, ImmutableSortedDictionary<string,
 }
 
 /// <summary>A section of a file such as <c>storage.cfg</c>: <c>TYPE: NAME</c>, and the properties in the indented lines below.</summary>
-public sealed record ProxmoxSection(string Type, string Name, ImmutableSortedDictionary<string, string> Properties)
+internal sealed record ProxmoxSection(string Type, string Name, ImmutableSortedDictionary<string, string> Properties)
 {
     /// <summary>A property; null if it is not set.</summary>
     public string? Property(string name) => Properties.GetValueOrDefault(name);
@@ -40,7 +40,7 @@ public sealed record ProxmoxSection(string Type, string Name, ImmutableSortedDic
 }
 
 /// <summary>Reads the kinds of files that a Proxmox host keeps its guests, storages and HA settings in.</summary>
-public static partial class ProxmoxFile
+internal static partial class ProxmoxFile
 {
     private const string Pending = "[PENDING]";
 

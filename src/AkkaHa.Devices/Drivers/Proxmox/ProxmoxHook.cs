@@ -12,7 +12,7 @@ namespace AkkaHa.Devices.Hypervisors.Proxmox;
 /// <param name="files">The node's files.</param>
 /// <param name="program">The path of <c>akkaha</c>.</param>
 /// <param name="tools">Runs the script for a test.</param>
-public sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string program, IToolRunner tools) : IGuardHook
+internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string program, IToolRunner tools) : IGuardHook
 {
     private const string Snippets = ":snippets/";
     private const string Plain = "local" + Snippets + "akkaha-guard";

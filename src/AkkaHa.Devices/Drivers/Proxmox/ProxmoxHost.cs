@@ -5,7 +5,7 @@ namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
 /// <summary>Where Proxmox VE keeps its programs and files.</summary>
 /// <param name="Root">A prefix of all paths; empty on a real host.</param>
-public sealed record ProxmoxHost(string Root = "")
+internal sealed record ProxmoxHost(string Root = "")
 {
     /// <summary>The mount point of pmxcfs. Calls there block while corosync's membership changes.</summary>
     public string Etc => Root + "/etc/pve";

@@ -8,7 +8,7 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
 /// <summary>Runs the VMs and containers of Proxmox VE in place, through <c>qm</c> and <c>pct</c>.</summary>
-public sealed class ProxmoxHypervisor
+internal sealed class ProxmoxHypervisor
     : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, ICopyFinder
 {
     /// <summary>The <see cref="DriverDefinition.Content"/> of a guest that may fail over to a ZFS replica.</summary>

@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Hypervisors.Proxmox;
 /// <param name="Name">Its name.</param>
 /// <param name="Type">Its type: <c>nfs</c>, <c>rbd</c>, <c>lvmthin</c>.</param>
 /// <param name="Properties">What else is said of it.</param>
-public sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedDictionary<string, string> Properties)
+internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedDictionary<string, string> Properties)
 {
     private const string Images = "images";
 

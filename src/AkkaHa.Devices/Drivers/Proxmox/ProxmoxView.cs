@@ -9,7 +9,7 @@ namespace AkkaHa.Devices.Hypervisors.Proxmox;
 /// <param name="Node">The node in whose directory it is. Only that node can start the guest.</param>
 /// <param name="Version">Changes with each write.</param>
 /// <param name="Keys">Its settings, without snapshots and pending changes.</param>
-public sealed record ProxmoxConfig(
+internal sealed record ProxmoxConfig(
     ResourceId Id, string Node, long Version, ImmutableSortedDictionary<string, string> Keys)
 {
     /// <summary>The operation that has locked the guest, such as <c>backup</c>.</summary>
@@ -26,7 +26,7 @@ public sealed record ProxmoxConfig(
 /// <param name="Storages">Its storages.</param>
 /// <param name="Replications">Its replication jobs.</param>
 /// <param name="HaResources">The resources of ha-manager.</param>
-public sealed record ProxmoxView(
+internal sealed record ProxmoxView(
     string Self,
     bool IsQuorate,
     IReadOnlyDictionary<string, string> Online,

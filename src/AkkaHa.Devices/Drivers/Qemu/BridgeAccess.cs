@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.Hypervisors.Qemu;
 /// </summary>
 /// <param name="rulesFile">The helper's rules.</param>
 /// <param name="interfaces">The folder with the host's network interfaces.</param>
-public sealed class BridgeAccess(string rulesFile = BridgeAccess.RulesFile, string interfaces = "/sys/class/net")
+internal sealed class BridgeAccess(string rulesFile = BridgeAccess.RulesFile, string interfaces = "/sys/class/net")
 {
     /// <summary>Where the helper of a packaged QEMU reads its rules.</summary>
     public const string RulesFile = "/etc/qemu/bridge.conf";

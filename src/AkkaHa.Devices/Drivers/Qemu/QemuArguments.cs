@@ -1,7 +1,7 @@
 namespace AkkaHa.Devices.Hypervisors.Qemu;
 
 /// <summary>Judges arguments for QEMU that people give beside what AkkaHa gives itself.</summary>
-public static class QemuArguments
+internal static class QemuArguments
 {
     // What would start the guest from elsewhere than its disks, or hide it from the next daemon. QEMU takes each with one dash or two.
     private static readonly string[] _names =

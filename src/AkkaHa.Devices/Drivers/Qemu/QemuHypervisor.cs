@@ -5,7 +5,7 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Qemu;
 
 /// <summary>Runs guests with QEMU and migrates them live.</summary>
-public sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, TimeProvider time)
+internal sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, TimeProvider time)
     : QmpHypervisor(new QemuProgram(settings, tools), settings.RunDirectory, settings.Timeouts, time, settings.Cgroup), ILiveMigration
 {
     private readonly QemuMigration _migration = new(settings, time);

@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Hypervisors.Qemu;
 /// <summary>QEMU on this node.</summary>
 /// <param name="Node">This node; told to each guest (<c>-fw_cfg</c>), so that a disk can say who wrote it.</param>
 /// <param name="RunDirectory">Where pidfiles, sockets and logs of the guests are. Kept short: a socket's path has at most 107 bytes.</param>
-public sealed record QemuSettings(NodeName Node, string RunDirectory)
+internal sealed record QemuSettings(NodeName Node, string RunDirectory)
 {
     /// <summary>The program; <c>qemu-system-i386</c> is enough for small guests.</summary>
     public string Program { get; init; } = "qemu-system-x86_64";

@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 namespace AkkaHa.Devices.Hypervisors.Qemu;
 
 /// <summary>Connects a terminal to a guest's serial port.</summary>
-public static partial class SerialConsole
+internal static partial class SerialConsole
 {
     private const byte Escape = 0x1D; // Ctrl+]
 

@@ -9,7 +9,7 @@ namespace AkkaHa.Devices.Hypervisors.Qmp;
 /// <param name="root">Where control groups are mounted.</param>
 /// <param name="name">The group of this node's guests, below the root of each hierarchy.</param>
 /// <param name="memoryOverheadBytes">What the hypervisor may take beside the guest's memory.</param>
-public sealed class GuestCgroup(string root, string name, long memoryOverheadBytes)
+internal sealed class GuestCgroup(string root, string name, long memoryOverheadBytes)
 {
     private const long BytesPerMib = 1024 * 1024;
     private const int PeriodMicroseconds = 100_000;

@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.Hypervisors.Qmp;
 /// </summary>
 /// <param name="RunDirectory">The node's run directory.</param>
 /// <param name="Name">The guest's name, <c>vm-101</c>.</param>
-public sealed record GuestFiles(string RunDirectory, string Name)
+internal sealed record GuestFiles(string RunDirectory, string Name)
 {
     // sockaddr_un has 108 bytes with the closing zero.
     private const int SocketPathLimit = 107;

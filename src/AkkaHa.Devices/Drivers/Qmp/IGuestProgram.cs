@@ -5,7 +5,7 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Qmp;
 
 /// <summary>A program that is a guest and speaks QMP: QEMU, or the embedded guest.</summary>
-public interface IGuestProgram
+internal interface IGuestProgram
 {
     /// <summary>The hypervisor's type in the configuration.</summary>
     string Kind { get; }

@@ -22,13 +22,13 @@ public sealed class QmpException(string message, bool isClosed = false) : Except
 /// <summary>Something a guest's process told without being asked.</summary>
 /// <param name="Name">For example <c>SHUTDOWN</c>.</param>
 /// <param name="Data">What came with it.</param>
-public sealed record QmpEvent(string Name, JsonObject Data);
+internal sealed record QmpEvent(string Name, JsonObject Data);
 
 /// <summary>
 /// A connection in the QEMU Machine Protocol over a Unix socket. Commands may overlap; replies are matched by id, events come between
 /// them. The end of the connection is told at once.
 /// </summary>
-public sealed class QmpClient : IDisposable
+internal sealed class QmpClient : IDisposable
 {
     private const int SolSocket = 1;
     private const int SoPeerCred = 17;

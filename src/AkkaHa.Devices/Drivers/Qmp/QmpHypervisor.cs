@@ -11,7 +11,7 @@ namespace AkkaHa.Devices.Hypervisors.Qmp;
 /// Runs guests that are processes and speak QMP. Death is learnt from the kernel (pidfd), events and commands go over the guest's socket,
 /// and guests of an earlier daemon are found in the process table.
 /// </summary>
-public abstract class QmpHypervisor : IHypervisor, IGuestControl
+internal abstract class QmpHypervisor : IHypervisor, IGuestControl
 {
     private static readonly TimeSpan LastEventsWait = TimeSpan.FromMilliseconds(30);
     private static readonly TimeSpan QuitTimeout = TimeSpan.FromSeconds(2);

@@ -9,7 +9,7 @@ namespace AkkaHa.Devices.Fencing.Agents;
 /// Switches nodes with a ClusterLabs fence agent: parameters go to its standard input as <c>key=value</c> lines, the exit code tells the
 /// end (0 done, or on; 2 off, for <c>status</c>; 1 any error).
 /// </summary>
-public sealed class AgentDevice : IFenceDevice
+internal sealed class AgentDevice : IFenceDevice
 {
     private const int StatusOff = 2;
 

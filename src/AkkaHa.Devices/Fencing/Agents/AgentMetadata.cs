@@ -7,12 +7,12 @@ namespace AkkaHa.Devices.Fencing.Agents;
 /// <param name="Name">Its name.</param>
 /// <param name="IsRequired">Whether the agent cannot work without it.</param>
 /// <param name="Obsoletes">The older name it replaces, if any.</param>
-public sealed record AgentParameter(string Name, bool IsRequired, string? Obsoletes);
+internal sealed record AgentParameter(string Name, bool IsRequired, string? Obsoletes);
 
 /// <summary>What a fence agent says of itself (<c>action=metadata</c>).</summary>
 /// <param name="Parameters">By name.</param>
 /// <param name="Actions">The actions it knows.</param>
-public sealed record AgentMetadata(IReadOnlyDictionary<string, AgentParameter> Parameters, IReadOnlySet<string> Actions)
+internal sealed record AgentMetadata(IReadOnlyDictionary<string, AgentParameter> Parameters, IReadOnlySet<string> Actions)
 {
     /// <summary>The parameter that names the outlet, if the agent has one.</summary>
     public AgentParameter? Plug => Parameters.GetValueOrDefault("plug") ?? Parameters.GetValueOrDefault("port");

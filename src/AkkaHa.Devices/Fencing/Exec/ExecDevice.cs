@@ -5,7 +5,7 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Fencing.Exec;
 
 /// <summary>Switches nodes with a command of the operator's own.</summary>
-public sealed class ExecDevice : IFenceDevice
+internal sealed class ExecDevice : IFenceDevice
 {
     private const int StatusOff = 2;
 

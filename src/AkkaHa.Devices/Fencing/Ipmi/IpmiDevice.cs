@@ -5,7 +5,7 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Fencing.Ipmi;
 
 /// <summary>Switches a node through its BMC over IPMI. Proves off: the chassis' power state is read back.</summary>
-public sealed class IpmiDevice : IFenceDevice
+internal sealed class IpmiDevice : IFenceDevice
 {
     // What ipmitool prints for a BMC that lacks a command, as some lack 'mc guid'. Asking again would only delay a fence.
     private const string UnknownCommand = "IPMI command failed: Invalid command";

@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.Fencing.Manual;
 /// A person. The device itself switches nothing and proves nothing: it says what is to be done, and the operator's word
 /// (<c>akkaha fence confirm</c>) is a proof of its own, committed by the CRM.
 /// </summary>
-public sealed class ManualDevice(string name) : IFenceDevice
+internal sealed class ManualDevice(string name) : IFenceDevice
 {
     /// <inheritdoc />
     public string Name => name;

@@ -8,7 +8,7 @@ namespace AkkaHa.Devices.Fencing.Sbd;
 /// Orders a node through its mailbox on shared disks to switch itself off. A message hastens the death of a node that can still read its
 /// disks; it proves nothing, for nobody answers (the self-fence bound, or a new boot, is the proof).
 /// </summary>
-public sealed class SbdDevice : IFenceDevice
+internal sealed class SbdDevice : IFenceDevice
 {
     private readonly SbdSettings _settings;
     private readonly TimeProvider _time;

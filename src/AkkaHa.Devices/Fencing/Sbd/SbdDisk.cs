@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.Fencing.Sbd;
 /// One SBD disk, in the on-disk format of the <c>sbd</c> tool: sector 0 the header, then for each slot a sector with its owner and one
 /// with its mailbox. Every write is read back.
 /// </summary>
-public sealed class SbdDisk(string path, TimeSpan ioTimeout, TimeProvider time)
+internal sealed class SbdDisk(string path, TimeSpan ioTimeout, TimeProvider time)
 {
     private readonly SectorFile _file = new(path, ioTimeout, time);
 

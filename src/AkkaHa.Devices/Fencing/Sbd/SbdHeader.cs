@@ -5,7 +5,7 @@ namespace AkkaHa.Devices.Fencing.Sbd;
 /// <summary>What the first sector of an SBD disk says (version 2.1, as the <c>sbd</c> tool writes it).</summary>
 /// <param name="Uuid">The disk's own id.</param>
 /// <param name="SectorSize">Bytes in a sector.</param>
-public sealed record SbdHeader(Guid Uuid, int SectorSize)
+internal sealed record SbdHeader(Guid Uuid, int SectorSize)
 {
     /// <summary>Slots on a disk.</summary>
     public const int Slots = 255;

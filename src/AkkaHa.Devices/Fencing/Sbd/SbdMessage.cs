@@ -25,7 +25,7 @@ public sealed record SbdMessage(SbdCommand Command, string Sender)
 /// <param name="Index">Which one.</param>
 /// <param name="Node">Whose it is; compared without regard to case.</param>
 /// <param name="Message">What is in its mailbox.</param>
-public sealed record SbdSlot(int Index, string Node, SbdMessage Message);
+internal sealed record SbdSlot(int Index, string Node, SbdMessage Message);
 
 /// <summary>The texts of the format: at most 63 bytes and a closing zero.</summary>
 internal static class SbdText

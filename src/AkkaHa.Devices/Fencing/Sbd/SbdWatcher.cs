@@ -19,7 +19,7 @@ public abstract record SbdSight
 /// Watches the own mailbox on every disk, as each node does for its life. What was ordered before this boot is cleared at the start,
 /// unless guests of this boot live here already (a restarted daemon): then it is obeyed.
 /// </summary>
-public sealed class SbdWatcher(SbdSettings settings, TimeProvider time, Action<SbdSight> onSight)
+internal sealed class SbdWatcher(SbdSettings settings, TimeProvider time, Action<SbdSight> onSight)
 {
     private static readonly TimeSpan PauseWithoutHeader = TimeSpan.FromSeconds(1);
 

@@ -10,7 +10,7 @@ namespace AkkaHa.Devices.SelfFence;
 /// <param name="open">Opens the area in a directory.</param>
 /// <param name="bootTime">CLOCK_BOOTTIME.</param>
 /// <param name="extend">Told until when the watchdog may be fed.</param>
-public sealed class DaemonStandIn(
+internal sealed class DaemonStandIn(
     IFreezeStore store, Func<string, IHeartbeatArea> open, Func<TimeSpan> bootTime, Action<TimeSpan> extend)
 {
     // A running daemon sends a deadline with every heartbeat.

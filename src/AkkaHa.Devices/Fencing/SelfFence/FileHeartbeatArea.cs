@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.SelfFence;
 /// <summary>A heartbeat area in a file under <c>.akkaha</c> on a shared file system.</summary>
 /// <param name="storage">The storage.</param>
 /// <param name="time">The clock.</param>
-public sealed class FileHeartbeatArea(StorageDefinition storage, TimeProvider time) : IHeartbeatArea
+internal sealed class FileHeartbeatArea(StorageDefinition storage, TimeProvider time) : IHeartbeatArea
 {
     private readonly DeviceThread _thread = new($"heartbeat {storage.Name}");
     private IDisposable? _held;

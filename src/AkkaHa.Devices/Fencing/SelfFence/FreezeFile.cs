@@ -22,7 +22,7 @@ public interface IFreezeStore
 
 /// <summary>The file <c>freeze</c> in the run directory.</summary>
 /// <param name="directory">The run directory.</param>
-public sealed class FreezeFile(string directory) : IFreezeStore
+internal sealed class FreezeFile(string directory) : IFreezeStore
 {
     private const int Version = 1;
 

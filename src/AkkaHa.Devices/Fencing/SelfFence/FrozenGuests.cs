@@ -11,7 +11,7 @@ namespace AkkaHa.Devices.SelfFence;
 /// <param name="guard">Its lease guard, which kills all guests when they may no longer run.</param>
 /// <param name="host">The owner of its guests.</param>
 /// <param name="bootTime">CLOCK_BOOTTIME.</param>
-public sealed class FrozenGuests(FreezeKeeper keeper, ILeaseGuard guard, IVmHost host, Func<TimeSpan> bootTime)
+internal sealed class FrozenGuests(FreezeKeeper keeper, ILeaseGuard guard, IVmHost host, Func<TimeSpan> bootTime)
 {
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(1);
 

@@ -6,7 +6,7 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Fencing.Ssh;
 
 /// <summary>Switches a node off from within. Never a proof: silence says nothing about a node that hangs or is cut off.</summary>
-public sealed class SshDevice(SshSettings settings, IToolRunner tools, TimeProvider time) : IFenceDevice
+internal sealed class SshDevice(SshSettings settings, IToolRunner tools, TimeProvider time) : IFenceDevice
 {
     // ssh's own exit code for "no connection"; the remote command's code otherwise.
     private const int NoConnection = 255;

@@ -3,7 +3,7 @@ namespace AkkaHa.Devices.Watchdog;
 /// <summary>Whether the watchdog is to be fed now, and why.</summary>
 /// <param name="IsFed">Whether it is.</param>
 /// <param name="Reason">A word for status: <c>lease</c>, <c>no-guests</c>, <c>lease-ended</c>.</param>
-public readonly record struct FeedDecision(bool IsFed, string Reason)
+internal readonly record struct FeedDecision(bool IsFed, string Reason)
 {
     /// <summary>
     /// A lease that runs is enough. Without one it is fed only while no guest lives here: a short outage need not reset a node that has

@@ -1,7 +1,7 @@
 namespace AkkaHa.Devices.Watchdog;
 
 /// <summary>A timer that resets the node unless it is fed. Armed by being opened.</summary>
-public interface IWatchdog : IDisposable
+internal interface IWatchdog : IDisposable
 {
     /// <summary>What the driver calls itself.</summary>
     string Identity { get; }

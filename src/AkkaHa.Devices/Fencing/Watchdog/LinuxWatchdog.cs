@@ -6,7 +6,7 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Watchdog;
 
 /// <summary>A watchdog device of the kernel (<c>/dev/watchdog</c>; Documentation/watchdog/watchdog-api.rst): hardware, or <c>softdog</c>.</summary>
-public sealed unsafe class LinuxWatchdog : IWatchdog
+internal sealed unsafe class LinuxWatchdog : IWatchdog
 {
     private const nuint GetSupport = 0x80285700;
     private const nuint SetTimeout = 0xC0045706;

@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Watchdog;
 /// <param name="Identity">What its driver calls itself.</param>
 /// <param name="NoWayOut">Whether it cannot be stopped any more; null where the kernel does not tell.</param>
 /// <param name="StopsWhenClosed">Whether it stops when its device is closed by whoever dies.</param>
-public sealed record WatchdogFacts(string Identity, bool? NoWayOut, bool StopsWhenClosed)
+internal sealed record WatchdogFacts(string Identity, bool? NoWayOut, bool StopsWhenClosed)
 {
     /// <summary>Where the kernel tells of its watchdogs (Documentation/ABI/testing/sysfs-class-watchdog).</summary>
     public const string KernelFolder = "/sys/class/watchdog";

@@ -14,7 +14,7 @@ namespace AkkaHa.Devices.Watchdog;
 /// The feeder process: it holds the watchdog for the whole boot and feeds it as long as the lease deadline it was last sent has not
 /// passed, or no guest lives here. A daemon that is frozen, dead or crash-looping sends no deadlines, and so starves it.
 /// </summary>
-public sealed class WatchdogFeeder : IDisposable
+internal sealed class WatchdogFeeder : IDisposable
 {
     private const int RequestLimitBytes = 256;
     private const long NanosPerSecond = 1_000_000_000;

@@ -1,7 +1,7 @@
 namespace AkkaHa.Devices.Watchdog;
 
 /// <summary>Opens the watchdog that a configuration names.</summary>
-public static class Watchdogs
+internal static class Watchdogs
 {
     /// <summary>What a lab machine's watchdog begins with; after it comes its file.</summary>
     public const string EmulatedPrefix = "emulated:";

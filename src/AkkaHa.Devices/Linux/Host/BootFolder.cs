@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.Host;
 /// A folder of the data directory for what a later daemon of the same boot must find. Service managers empty run directories when a daemon stops,
 /// while its guests live on; so whatever tells of them is kept here as well.
 /// </summary>
-public static class BootFolder
+internal static class BootFolder
 {
     private const string Prefix = "boot-";
 

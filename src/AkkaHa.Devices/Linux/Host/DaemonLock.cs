@@ -3,7 +3,7 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Host;
 
 /// <summary>The exclusive lock of a node's daemon on its data directory: two daemons of one node never run at once. Ends with the process.</summary>
-public sealed class DaemonLock : IDisposable
+internal sealed class DaemonLock : IDisposable
 {
     private readonly LockFile _file;
 

@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Host;
 /// A control group beside that of the daemon's systemd unit, for what is to outlive the daemon: whatever systemd does to the unit then, and however that is
 /// set up, reaches the daemon alone. Where the daemon is no service, or groups cannot be made, all stays as it is.
 /// </summary>
-public static class GuestGroup
+internal static class GuestGroup
 {
     private const string Root = "/sys/fs/cgroup";
     private const string Name = "akkaha";

@@ -12,7 +12,7 @@ namespace AkkaHa.Devices.Host;
 /// before it would find none of them, and have all started a second time elsewhere.
 /// </summary>
 /// <param name="dataDirectory">The node's data directory.</param>
-public sealed class GuestPlace(string dataDirectory)
+internal sealed class GuestPlace(string dataDirectory)
 {
     private const string Note = "guests";
 

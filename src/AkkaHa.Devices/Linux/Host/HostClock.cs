@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace AkkaHa.Devices.Host;
 
 /// <summary>CLOCK_BOOTTIME: monotonic, counts sleep, the same for every process of a kernel boot. It orders the sessions of a boot.</summary>
-public static partial class HostClock
+internal static partial class HostClock
 {
     private const int ClockBoottime = 7;
 

@@ -4,7 +4,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Devices.Host;
 
 /// <summary>What this host says of itself.</summary>
-public static class HostFacts
+internal static class HostFacts
 {
     /// <summary>The kernel's own file.</summary>
     public const string KernelBootIdFile = "/proc/sys/kernel/random/boot_id";

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 namespace AkkaHa.Devices.Host;
 
 /// <summary>Which of this host's addresses others see.</summary>
-public static class LocalAddress
+internal static class LocalAddress
 {
     /// <summary>The address that this host's traffic to another one comes from. Nothing is sent.</summary>
     /// <exception cref="InvalidOperationException">There is no way to the host.</exception>

@@ -8,7 +8,7 @@ namespace AkkaHa.Devices.Host;
 /// The systemd unit that the daemon runs in. Its guests and the feeder of its watchdog outlive the daemon, which systemd allows only to a unit that says so
 /// (systemd.kill(5), systemd.exec(5), systemd.service(5)).
 /// </summary>
-public static class ServiceUnit
+internal static class ServiceUnit
 {
     private const string RuntimeRoot = "/run";
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);

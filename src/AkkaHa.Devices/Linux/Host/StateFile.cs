@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.Host;
 public sealed class StateException(string message) : Exception(message);
 
 /// <summary>The file with a node's state log, a SQLite database: copied while it is in use, checked, and put aside as a whole.</summary>
-public static class StateFile
+internal static class StateFile
 {
     private const int PatienceMilliseconds = 30_000;
 

@@ -4,7 +4,7 @@ using System.Net.NetworkInformation;
 namespace AkkaHa.Devices.Network;
 
 /// <summary>The network interfaces of this host.</summary>
-public static class Interfaces
+internal static class Interfaces
 {
     private const string Classes = "/sys/class/net";
 

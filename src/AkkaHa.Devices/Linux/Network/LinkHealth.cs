@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.Network;
 /// </summary>
 /// <param name="Since">When the watching began: before the first timeout nothing is known.</param>
 /// <param name="Choice">The way that is taken.</param>
-public sealed record LinkHealth(TimeSpan Since, LinkChoice Choice)
+internal sealed record LinkHealth(TimeSpan Since, LinkChoice Choice)
 {
     /// <summary>When the first link answered last; null if never.</summary>
     public TimeSpan? FirstHeard { get; private init; }

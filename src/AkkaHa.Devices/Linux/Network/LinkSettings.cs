@@ -28,7 +28,7 @@ public sealed record LinkSettings(LinkPair Self, IReadOnlyDictionary<NodeName, L
 }
 
 /// <summary>The way that traffic to a node takes.</summary>
-public enum LinkChoice
+internal enum LinkChoice
 {
     /// <summary>The link of its remoting address, as the host's routes have it.</summary>
     First,

@@ -7,7 +7,7 @@ using AkkaHa.Devices.Storage;
 namespace AkkaHa.Devices.Network;
 
 /// <summary>A Unix socket of this daemon's own, from the moment in which nobody else has it. Its file is gone at the end.</summary>
-public sealed class LocalSocket : IDisposable
+internal sealed class LocalSocket : IDisposable
 {
     private const int PathLimit = 107;
     private const UnixFileMode OwnerAndGroup = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;

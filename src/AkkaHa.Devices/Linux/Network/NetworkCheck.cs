@@ -6,14 +6,14 @@ namespace AkkaHa.Devices.Network;
 /// <summary>What a look at the host found.</summary>
 /// <param name="IsProblem">Whether something should be done about it.</param>
 /// <param name="Text">A sentence that says what, and what can be done.</param>
-public sealed record Finding(bool IsProblem, string Text)
+internal sealed record Finding(bool IsProblem, string Text)
 {
     /// <summary>Whether this could not be looked at.</summary>
     public bool IsOpen { get; init; }
 }
 
 /// <summary>Which of a node's networks fall together: what shares an interface shares its cable and its switch.</summary>
-public static class NetworkCheck
+internal static class NetworkCheck
 {
     private const int AnyPort = 2049;
 
@@ -99,7 +99,7 @@ public static class NetworkCheck
 }
 
 /// <summary>What a node's networks are called.</summary>
-public static class NetworkUses
+internal static class NetworkUses
 {
     /// <summary>Remoting.</summary>
     public const string Cluster = "cluster";

@@ -8,7 +8,7 @@ namespace AkkaHa.Devices.Network;
 /// <summary>The user behind a connection to a Unix socket, as the kernel knows it.</summary>
 /// <param name="Id">The user's number.</param>
 /// <param name="Name">The user's name; the number where this host has none for it.</param>
-public sealed record PeerUser(uint Id, string Name)
+internal sealed record PeerUser(uint Id, string Name)
 {
     private const int SolSocket = 1;
     private const int SoPeerCred = 17;

@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Network;
 /// Makes a TCP connection send lost packets again soon: where 30 % are lost, it would else stand still for longer than heartbeats may stay out.
 /// Each option is used where the kernel has it.
 /// </summary>
-public static class TcpPatience
+internal static class TcpPatience
 {
     // From <netinet/tcp.h> of Linux; .NET has no names for them.
     private const int IpProtoTcp = 6;

@@ -6,7 +6,7 @@ using Microsoft.Win32.SafeHandles;
 namespace AkkaHa.Devices.Processes;
 
 /// <summary>Where a child's input comes from and its output goes.</summary>
-public abstract record ChildStream
+internal abstract record ChildStream
 {
     /// <summary>Nowhere: <c>/dev/null</c>.</summary>
     public static ChildStream Null { get; } = new ToFile("/dev/null", false);
@@ -25,7 +25,7 @@ public abstract record ChildStream
 /// <summary>How a child is started.</summary>
 /// <param name="Program">Program name or path.</param>
 /// <param name="Arguments">Its arguments; everybody on the machine can read them, so never a secret.</param>
-public sealed record ChildOptions(string Program, IReadOnlyList<string> Arguments)
+internal sealed record ChildOptions(string Program, IReadOnlyList<string> Arguments)
 {
     /// <summary>Variables to set, or to remove if null, on top of this process's environment.</summary>
     public IReadOnlyDictionary<string, string?> Environment { get; init; } = new Dictionary<string, string?>();
@@ -50,7 +50,7 @@ public sealed record ChildOptions(string Program, IReadOnlyList<string> Argument
 /// A child process in a session of its own: no terminal's signal reaches it, it outlives this process, and everything it starts can be
 /// found again by the session.
 /// </summary>
-public sealed class ChildProcess : IDisposable
+internal sealed class ChildProcess : IDisposable
 {
     private ChildProcess(WatchedProcess process, Stream? input, Stream? output, Stream? error)
     {

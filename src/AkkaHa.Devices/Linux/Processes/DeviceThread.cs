@@ -4,7 +4,7 @@ namespace AkkaHa.Devices.Processes;
 /// Runs a call that can block in the kernel without end (a file on a dead storage) on a thread that can be left behind. How many may be
 /// left behind at once is bounded.
 /// </summary>
-public sealed class DeviceThread(string name, int abandonedLimit = 4)
+internal sealed class DeviceThread(string name, int abandonedLimit = 4)
 {
     private int _busy;
 

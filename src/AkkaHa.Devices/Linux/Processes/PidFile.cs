@@ -5,7 +5,7 @@ namespace AkkaHa.Devices.Processes;
 /// <summary>
 /// A file with a process's id and its start in clock ticks: it never names a later process that got the same id.
 /// </summary>
-public static class PidFile
+internal static class PidFile
 {
     /// <summary>Writes the identity of a live process; the file is there whole or not at all.</summary>
     public static void Write(string path, int pid)

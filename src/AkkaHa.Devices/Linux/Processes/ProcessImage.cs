@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace AkkaHa.Devices.Processes;
 
 /// <summary>The program that this process runs.</summary>
-public static unsafe class ProcessImage
+internal static unsafe class ProcessImage
 {
     /// <summary>Runs another program in the place of this one, in the same process (<c>execve</c>).</summary>
     /// <param name="program">Its path.</param>

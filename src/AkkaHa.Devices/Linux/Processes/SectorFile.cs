@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.Processes;
 /// Reads and writes single sectors of a disk or file past every cache. Each call can hang for as long as the storage does: it runs on a
 /// thread that is left behind after the timeout.
 /// </summary>
-public sealed unsafe class SectorFile(string path, TimeSpan timeout, TimeProvider time)
+internal sealed unsafe class SectorFile(string path, TimeSpan timeout, TimeProvider time)
 {
     private const int Alignment = 4096;
     private const nuint BlockSectorSize = 0x1268;

@@ -3,7 +3,7 @@ using System.Reflection;
 namespace AkkaHa.Devices.Processes;
 
 /// <summary>The command that runs this very program again, for its hidden sub-commands.</summary>
-public static class SelfCommand
+internal static class SelfCommand
 {
     /// <summary>Program and leading arguments: the executable itself, or <c>dotnet</c> with the entry assembly.</summary>
     public static IReadOnlyList<string> Current()

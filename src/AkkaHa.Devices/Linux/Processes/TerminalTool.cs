@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace AkkaHa.Devices.Processes;
 
 /// <summary>Runs a tool that may ask the person at the terminal, such as <c>ssh</c> for a password. Others run in sessions of their own, without a terminal.</summary>
-public static class TerminalTool
+internal static class TerminalTool
 {
     /// <summary>What it writes on standard output; null if it fails.</summary>
     public static async Task<string?> OutputAsync(string program, IEnumerable<string> arguments, CancellationToken cancellationToken)

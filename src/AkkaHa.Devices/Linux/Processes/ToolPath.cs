@@ -1,7 +1,7 @@
 namespace AkkaHa.Devices.Processes;
 
 /// <summary>Finds programs. A daemon's PATH often lacks the system directories, so they are searched as well.</summary>
-public static class ToolPath
+internal static class ToolPath
 {
     private static readonly string[] SystemDirectories = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin", "/usr/libexec"];
 

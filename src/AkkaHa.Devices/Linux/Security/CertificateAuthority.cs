@@ -11,7 +11,7 @@ namespace AkkaHa.Devices.Security;
 /// </summary>
 /// <param name="folder">The folder of the authority.</param>
 /// <param name="time">When certificates begin to be valid.</param>
-public sealed class CertificateAuthority(string folder, TimeProvider time)
+internal sealed class CertificateAuthority(string folder, TimeProvider time)
 {
     private const string ServerUse = "1.3.6.1.5.5.7.3.1";
     private const string ClientUse = "1.3.6.1.5.5.7.3.2";

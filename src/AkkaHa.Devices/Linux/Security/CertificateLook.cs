@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.Security;
 /// <param name="Faults">Why others would refuse it, or why it could not even be read; a sentence each.</param>
 /// <param name="Warnings">What ends soon, or has ended.</param>
 /// <param name="IsInTime">Whether it is valid now.</param>
-public sealed record CertificateLook(IReadOnlyList<string> Faults, IReadOnlyList<string> Warnings, bool IsInTime)
+internal sealed record CertificateLook(IReadOnlyList<string> Faults, IReadOnlyList<string> Warnings, bool IsInTime)
 {
     private const string ServerUse = "1.3.6.1.5.5.7.3.1";
     private const string ClientUse = "1.3.6.1.5.5.7.3.2";

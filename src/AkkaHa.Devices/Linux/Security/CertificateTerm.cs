@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Security;
 /// Tells people in time that a certificate ends: 30 days, 7 days and 1 day before, and every day afterwards. The sentence stays the same in between, so that whoever
 /// tells each sentence once tells as often.
 /// </summary>
-public static class CertificateTerm
+internal static class CertificateTerm
 {
     private static readonly int[] _daysBefore = [1, 7, 30];
 

@@ -13,7 +13,7 @@ namespace AkkaHa.Devices.Security;
 /// each other and their leases, and end all guests. Nothing that keeps a guest from running twice rests on the date: not leases, denials or fences. A date limits for
 /// how long a stolen key is of use; so whoever is no node of this cluster, such as an operator or a node that was taken out of it, is refused from that day on.
 /// </remarks>
-public sealed class MutualTls
+internal sealed class MutualTls
 {
     private const string NoCertificate = "The peer presented no certificate.";
 

@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 namespace AkkaHa.Devices.Security;
 
 /// <summary>A password as it is kept: <c>pbkdf2-sha512:ROUNDS:SALT:HASH</c>. Nobody reads the password from it, and to try one takes time.</summary>
-public static class PasswordHash
+internal static class PasswordHash
 {
     private const string Kind = "pbkdf2-sha512";
     private const int Rounds = 210_000;

@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Security;
 /// Tells the other side of a connection why it is ended, in the place of the first message. It begins with a length that no message has: whoever does not know it
 /// ends the connection as well.
 /// </summary>
-public static class RefusalNote
+internal static class RefusalNote
 {
     /// <summary>The length that no message has.</summary>
     public const uint Mark = uint.MaxValue;

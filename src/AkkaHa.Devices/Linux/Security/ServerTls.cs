@@ -8,7 +8,7 @@ namespace AkkaHa.Devices.Security;
 /// Proves to clients who this node is, and judges the certificates that they may show. Other than between nodes, a client may come without one and sign in
 /// otherwise, and none is believed outside of its time. The files are read for every connection, so that they can be replaced while the node runs.
 /// </summary>
-public sealed class ServerTls
+internal sealed class ServerTls
 {
     private const string ClientUse = "1.3.6.1.5.5.7.3.2";
 

@@ -10,7 +10,7 @@ namespace AkkaHa.Devices.Storage.Ceph;
 /// </remarks>
 /// <param name="storages">The storages of this node.</param>
 /// <param name="time">The clock.</param>
-public sealed class CephFence(IReadOnlyCollection<StorageDefinition> storages, TimeProvider time) : IStorageFence
+internal sealed class CephFence(IReadOnlyCollection<StorageDefinition> storages, TimeProvider time) : IStorageFence
 {
     // The monitors commit about once a second, so all clients of a node are blocklisted in parallel.
     private readonly DeviceThread _thread = new("Ceph fence", abandonedLimit: 512);

@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Storage.Ceph;
 /// <param name="storage">The name of the storage.</param>
 /// <param name="access">How its pool is reached.</param>
 /// <param name="time">The clock.</param>
-public sealed class CephHeartbeatArea(string storage, CephAccess access, TimeProvider time) : IHeartbeatArea
+internal sealed class CephHeartbeatArea(string storage, CephAccess access, TimeProvider time) : IHeartbeatArea
 {
     private const int FirstReadBytes = 64 * 1024;
     private const int LimitBytes = 4 * 1024 * 1024;

@@ -3,7 +3,7 @@ namespace AkkaHa.Devices.Storage.Ceph;
 /// <summary>An image in a Ceph pool. All calls block, and fail with an <see cref="IOException"/>.</summary>
 /// <param name="Access">How its pool is reached.</param>
 /// <param name="Name">Its name in the pool.</param>
-public sealed record RbdImage(CephAccess Access, string Name)
+internal sealed record RbdImage(CephAccess Access, string Name)
 {
     /// <inheritdoc />
     public override string ToString() => $"{Access.PoolSpec}/{Name}";

@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Devices.Storage.Ceph;
 
 /// <summary>Combines QEMU's name of an RBD image with the settings of its storage. The name's options win.</summary>
-public static class RbdPath
+internal static class RbdPath
 {
     /// <summary>What every such name starts with.</summary>
     public const string Prefix = "rbd:";
