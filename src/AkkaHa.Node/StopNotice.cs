@@ -56,6 +56,7 @@ internal static class StopNotice
         dependents.IsEmpty ? null : string.Create(
             CultureInfo.InvariantCulture,
             $"{node}: without its vote the cluster loses quorum, and the guests on {string.Join(", ", dependents)} "
-            + $"are killed when their leases expire, within {ttl.TotalSeconds:0.#} s. ")
-            + "Start this daemon or another voter before then.";
+            + $"lose their leases within {ttl.TotalSeconds:0.#} s. ")
+            + "They keep running, unless lease.on-quorum-loss is 'stop' or their node has a proving watchdog and no "
+            + "storage heartbeat. Start this daemon or another voter.";
 }

@@ -46,7 +46,7 @@ public sealed class StopNoticeTests
     {
         Assert.Null(StopNotice.OfOthers(_pve1, [], TimeSpan.FromSeconds(10)));
         Assert.Contains(
-            "the guests on pve2, pve3 are killed when their leases expire, within 10 s",
+            "the guests on pve2, pve3 lose their leases within 10 s",
             StopNotice.OfOthers(_pve1, [new("pve3"), new("pve2")], TimeSpan.FromSeconds(10)),
             StringComparison.Ordinal);
     }
