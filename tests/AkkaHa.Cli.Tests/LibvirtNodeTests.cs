@@ -83,7 +83,7 @@ public sealed class LibvirtNodeTests : IDisposable
         var added = await Akkaha.Run(_scratch.Folder, "add", "web01", "--rto", "60s", "--config", _config, "--wait");
 
         Assert.True(added.ExitCode == 0, added.Output + added.Error);
-        Assert.Contains("web01, which runs on pve9, is vm:100 now and runs on", added.Output, StringComparison.Ordinal);
+        Assert.Contains("web01, which runs on pve9, is vm:100 now and keeps running", added.Output, StringComparison.Ordinal);
         Assert.Contains("vm:100: started on pve9", added.Output, StringComparison.Ordinal);
         await UntilLibvirt("dominfo web01", answer => answer.Contains("Persistent:     yes", StringComparison.Ordinal) && answer.Contains("Autostart:      disable", StringComparison.Ordinal));
         await UntilBooted(1);

@@ -10,8 +10,17 @@ namespace AkkaHa.Cli.Commands;
 internal static class ToleranceCheck
 {
     /// <summary>The findings for the running node.</summary>
-    public static IEnumerable<Finding> Look(NodeSettings settings) =>
-        settings.Self.IsArbiter ? [] : Of(settings, new FreezeFile(settings.Hypervisor.RunDirectory).Load()?.State);
+    public static IEnumerable<Finding> Look(NodeSettings settings)
+    {
+        if (settings.Self.IsArbiter)
+            return [];
+        var state = new FreezeFile(settings.Hypervisor.RunDirectory).Load()?.State;
+        if (!settings.Lease.Freezes || state?.Permit is not null)
+            return Of(settings, state);
+        var caveat = new Finding(false, "The following times apply only until this node has joined a cluster whose "
+            + "nodes are all upgraded. Run 'akkaha doctor' again then.");
+        return [caveat, .. Of(settings, state)];
+    }
 
     /// <param name="settings">The node's settings.</param>
     /// <param name="state">What its daemon has saved; null if it has no permit.</param>

@@ -96,7 +96,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         {
             var entry = await client.Ask(endpoint, new Submit(command) { TakesOver = true })
                 .ConfigureAwait(false);
-            var runsOn = !guest.IsOff && command.Requested != RequestedState.Stopped ? " and runs on" : "";
+            var runsOn = !guest.IsOff && command.Requested != RequestedState.Stopped ? " and keeps running" : "";
             Console.WriteLine($"committed as entry {entry.Index}: {subject} is {id} now{runsOn}");
         }
 

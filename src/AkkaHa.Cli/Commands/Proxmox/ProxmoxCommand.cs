@@ -13,7 +13,7 @@ internal static class ProxmoxCommand
     {
         var dryRun = new Option<bool>("--dry-run") { Description = "Show the steps and change nothing." };
         var replicated = ReplicatedOption();
-        return new("proxmox", "Switch between Proxmox's ha-manager and AkkaHa without restarting a guest.")
+        return new("proxmox", "Switch between Proxmox's ha-manager and AkkaHa. Guests keep running.")
         {
             OperatorCommand.Asking(
                 "switch-over", "Take over the resources, groups and rules of ha-manager.", [], [dryRun, replicated],

@@ -44,7 +44,7 @@ internal static class DrillSights
         if (!drill.TakesNodeDown)
             yield break;
         if (node.Condition != NodeCondition.Online)
-            yield return new DrillMoment(seen.Clock, "node-lost", node.Name.Value, $"{node.Name} is given up; what it ran waits for a proof that it is off");
+            yield return new DrillMoment(seen.Clock, "node-lost", node.Name.Value, $"{node.Name} is declared lost; its guests wait for fencing");
         if (node is { Condition: NodeCondition.Offline, Proof: { } proof })
             yield return new DrillMoment(seen.Clock, "fence-confirmed", node.Name.Value, $"{node.Name} is proven off by {proof.By}");
         if (drill.Phase >= DrillPhase.Healing && IsBack(node, drill, seen))
