@@ -13,13 +13,13 @@ using System.Text.Json.Serialization;
 namespace AkkaHa.Client;
 
 /// <summary>
-/// Speaks to the API of a node; any node of the cluster will do. Each change returns once it is committed. Whatever is refused is an
-/// <see cref="AkkaHaException"/>; a node that is not there is an <see cref="HttpRequestException"/>.
+/// An API client for any node of the cluster. Each change returns once it is committed. A refusal throws
+/// <see cref="AkkaHaException"/>; an unreachable node causes an <see cref="HttpRequestException"/>.
 /// </summary>
-/// <param name="http">Reaches the node: its base address, and who signs in.</param>
+/// <param name="http">An HTTP client with the node's base address and the credentials.</param>
 public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
 {
-    /// <summary>Where the socket of a node is unless its settings say otherwise.</summary>
+    /// <summary>The default path of a node's API socket.</summary>
     public const string DefaultSocket = "/run/akkaha/api.sock";
 
     // A newer node may add fields to its replies.
@@ -28,7 +28,7 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip,
     };
 
-    /// <summary>The node of this host, over its socket. The kernel tells it who asks.</summary>
+    /// <summary>Connects to the local node over its socket. The kernel identifies the caller.</summary>
     public static AkkaHaClient Local(string socket = DefaultSocket) => new(new HttpClient(new SocketsHttpHandler
     {
         UseProxy = false,
@@ -54,16 +54,16 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
         BaseAddress = new Uri("http://localhost/"),
     });
 
-    /// <summary>A node over the network, with a certificate of the cluster's authority.</summary>
-    /// <param name="node">Its API: <c>https://10.0.0.1:4480</c>.</param>
-    /// <param name="authority">The cluster's authority.</param>
-    /// <param name="certificate">The own certificate with its key.</param>
+    /// <summary>Connects to a remote node with a certificate issued by the cluster's CA.</summary>
+    /// <param name="node">The API address, such as <c>https://10.0.0.1:4480</c>.</param>
+    /// <param name="authority">The cluster's CA certificate.</param>
+    /// <param name="certificate">The client certificate with its private key.</param>
     public static AkkaHaClient Remote(Uri node, X509Certificate2 authority, X509Certificate2 certificate) => new(Https(node, authority, certificate));
 
-    /// <summary>A node over the network, with name and password.</summary>
-    /// <param name="node">Its API: <c>https://10.0.0.1:4480</c>.</param>
-    /// <param name="authority">The cluster's authority.</param>
-    /// <param name="name">The name.</param>
+    /// <summary>Connects to a remote node with a user name and password.</summary>
+    /// <param name="node">The API address, such as <c>https://10.0.0.1:4480</c>.</param>
+    /// <param name="authority">The cluster's CA certificate.</param>
+    /// <param name="name">The user name.</param>
     /// <param name="password">The password.</param>
     public static AkkaHaClient Remote(Uri node, X509Certificate2 authority, string name, string password)
     {
@@ -220,13 +220,13 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
     public Task<FenceTest> TestFencingAsync(FenceTestOrder order, CancellationToken stop = default) =>
         AskAsync<FenceTest>(HttpMethod.Post, "v1/fencing/test", order, stop);
 
-    /// <summary>Asks for anything else that <c>/v1/openapi.json</c> lists.</summary>
-    /// <typeparam name="T">What is answered.</typeparam>
+    /// <summary>Calls any other operation listed in <c>/v1/openapi.json</c>.</summary>
+    /// <typeparam name="T">The response type.</typeparam>
     /// <param name="method">The method.</param>
     /// <param name="path">The path: <c>v1/fencing/test</c>.</param>
-    /// <param name="body">What is sent along; null for nothing.</param>
-    /// <param name="stop">Ends the waiting.</param>
-    /// <exception cref="AkkaHaException">It was refused.</exception>
+    /// <param name="body">The request body; null for none.</param>
+    /// <param name="stop">Cancels the wait.</param>
+    /// <exception cref="AkkaHaException">The request was refused.</exception>
     public async Task<T> AskAsync<T>(HttpMethod method, string path, object? body, CancellationToken stop = default)
     {
         using var request = new HttpRequestMessage(method, path);

@@ -2,11 +2,15 @@ using System.Net;
 
 namespace AkkaHa.Client;
 
-/// <summary>A node refused what it was asked, and says why. What was asked may only be half of it: a change that nobody answered in time can still be carried out.</summary>
-/// <param name="status">The status code of HTTP: 400 for what cannot be, 401 and 403 for who may not, 409 for what does not fit now, 504 for no answer.</param>
-/// <param name="reason">A sentence.</param>
+/// <summary>
+/// A node refused a request. The outcome may be incomplete: a change that timed out can still take effect.
+/// </summary>
+/// <param name="status">
+/// The HTTP status: 400 if invalid, 401 or 403 if unauthorized, 409 for a state conflict, 504 for a timeout.
+/// </param>
+/// <param name="reason">The reason, as a sentence.</param>
 public sealed class AkkaHaException(HttpStatusCode status, string reason) : Exception(reason)
 {
-    /// <summary>The status code of HTTP.</summary>
+    /// <summary>The HTTP status code.</summary>
     public HttpStatusCode Status => status;
 }

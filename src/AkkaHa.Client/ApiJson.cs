@@ -5,13 +5,13 @@ using System.Text.Json.Serialization;
 
 namespace AkkaHa.Client;
 
-/// <summary>How the API writes JSON, at both ends.</summary>
+/// <summary>The API's JSON format, shared by client and server.</summary>
 public static class ApiJson
 {
-    /// <summary>The settings of the API.</summary>
+    /// <summary>The API's serializer options.</summary>
     public static JsonSerializerOptions Options { get; } = Configured(new JsonSerializerOptions());
 
-    /// <summary>Puts the settings of the API into others.</summary>
+    /// <summary>Applies the API's serializer settings to the given options.</summary>
     public static JsonSerializerOptions Configured(JsonSerializerOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);

@@ -3,10 +3,10 @@ using System.Text;
 
 namespace AkkaHa.Client;
 
-/// <summary>Writes the report of a drill for people.</summary>
+/// <summary>Formats drill reports as readable text.</summary>
 public static class DrillText
 {
-    /// <summary>The report as Markdown: to be read as it is, or to be filed.</summary>
+    /// <summary>The report as Markdown, for reading or archiving.</summary>
     public static string Markdown(DrillReport report)
     {
         ArgumentNullException.ThrowIfNull(report);

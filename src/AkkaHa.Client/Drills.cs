@@ -2,131 +2,137 @@ using System.Text.Json.Serialization;
 
 namespace AkkaHa.Client;
 
-/// <summary>What a drill has shown: the same for one on a cluster, in a lab and in a simulation.</summary>
+/// <summary>A drill report. Clusters, labs and simulations use the same format.</summary>
 public sealed record DrillReport
 {
-    /// <summary>The log entry that began it; null outside of a cluster's log.</summary>
+    /// <summary>The log entry that started the drill; null if it is not in a cluster's log.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Id { get; set; }
 
-    /// <summary>What was broken: power-off, crm, maintenance, migrate and others.</summary>
+    /// <summary>The kind of drill, such as power-off, crm, maintenance or migrate.</summary>
     public required string Drill { get; set; }
 
-    /// <summary>The node that was broken.</summary>
+    /// <summary>The target node.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Node { get; set; }
 
-    /// <summary>When it began.</summary>
+    /// <summary>The start time.</summary>
     public required DateTimeOffset Date { get; set; }
 
-    /// <summary>What was done, exactly.</summary>
+    /// <summary>The exact action taken.</summary>
     public required string Method { get; set; }
 
-    /// <summary>What the cluster was to do about it.</summary>
+    /// <summary>The expected response of the cluster.</summary>
     public required string Expected { get; set; }
 
-    /// <summary>PASS or FAIL; OPEN while it is not over.</summary>
+    /// <summary>PASS or FAIL; OPEN while the drill is running.</summary>
     public required string Result { get; set; }
 
-    /// <summary>From the fault until all that it had stopped ran again; null where nothing was to stop, or it did not come to that.</summary>
+    /// <summary>
+    /// The time from the fault to full recovery; null if no outage was expected or recovery was not reached.
+    /// </summary>
     public double? FailoverSeconds { get; set; }
 
-    /// <summary>How long that may take; null where nobody said.</summary>
+    /// <summary>The recovery time objective; null if not set.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? RtoSeconds { get; set; }
 
-    /// <summary>How often a canary found that somebody else had written on its disk; null where there was none to ask.</summary>
+    /// <summary>How many times a canary detected another writer on its disk; null without a canary.</summary>
     public long? Conflicts { get; set; }
 
-    /// <summary>What ran the guests.</summary>
+    /// <summary>The hypervisor that ran the guests.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Hypervisor { get; set; }
 
-    /// <summary>What switched power.</summary>
+    /// <summary>The fence device that switched the power.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? FenceDevice { get; set; }
 
-    /// <summary>Who did it.</summary>
+    /// <summary>Who ran the drill.</summary>
     public required string Tester { get; set; }
 
     /// <summary>What happened, oldest first.</summary>
     public required IReadOnlyList<DrillMoment> Timeline { get; set; }
 
-    /// <summary>What became of the guests that it hit.</summary>
+    /// <summary>The outcome for each affected guest.</summary>
     public required IReadOnlyList<DrillVm> Vms { get; set; }
 
     /// <summary>What went wrong; empty on PASS.</summary>
     public required IReadOnlyList<string> Issues { get; set; }
 
-    /// <summary>The drill of the same kind before this one; null where there is none.</summary>
+    /// <summary>The previous drill of the same kind; null if there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DrillBefore? Before { get; set; }
 }
 
-/// <summary>A moment of a drill.</summary>
+/// <summary>An entry in a drill's timeline.</summary>
 /// <param name="At">Seconds since the fault.</param>
-/// <param name="Event">What happened: a kind of event.</param>
+/// <param name="Event">The kind of event.</param>
 /// <param name="Subject">The node or resource it is about.</param>
-/// <param name="Text">The same as a sentence.</param>
+/// <param name="Text">A description of the event.</param>
 public sealed record DrillMoment(double At, string Event, string Subject, string Text);
 
-/// <summary>What became of a guest that a drill hit.</summary>
+/// <summary>The outcome for a guest affected by a drill.</summary>
 /// <param name="Id">The guest.</param>
-/// <param name="From">Where it ran.</param>
-/// <param name="To">Where it runs; null if it does not.</param>
-/// <param name="RecoverySeconds">From the fault until it ran again; null if it does not.</param>
+/// <param name="From">Its original node.</param>
+/// <param name="To">Its current node; null if it is not running.</param>
+/// <param name="RecoverySeconds">The time from the fault until it ran again; null if it is not running.</param>
 public sealed record DrillVm(string Id, string From, string? To, double? RecoverySeconds);
 
 /// <summary>An earlier drill, to compare with.</summary>
-/// <param name="Id">The log entry that began it.</param>
-/// <param name="Date">When it began.</param>
+/// <param name="Id">The log entry that started the drill.</param>
+/// <param name="Date">The start time.</param>
 /// <param name="Result">PASS or FAIL.</param>
-/// <param name="FailoverSeconds">From the fault until all that it had stopped ran again.</param>
+/// <param name="FailoverSeconds">The time from the fault to full recovery.</param>
 public sealed record DrillBefore(long Id, DateTimeOffset Date, string Result, double? FailoverSeconds);
 
-/// <summary>A drill to be done on this cluster.</summary>
+/// <summary>A request to run a drill on this cluster.</summary>
 public sealed record NewDrill
 {
-    /// <summary>What is broken.</summary>
+    /// <summary>The fault to inject.</summary>
     public required DrillKind Kind { get; set; }
 
-    /// <summary>Which node.</summary>
+    /// <summary>The target node.</summary>
     public required string Node { get; set; }
 
-    /// <summary>How long the recovery may take.</summary>
+    /// <summary>The recovery time objective.</summary>
     public double RtoSeconds { get; set; } = 60;
 
-    /// <summary>Whether all guests of the node are at stake; else only canaries are, and the others move away before.</summary>
+    /// <summary>
+    /// Whether the drill affects all guests on the node. Otherwise all but the canaries are moved away first.
+    /// </summary>
     public bool AllGuests { get; set; }
 
-    /// <summary>Whether it is begun though the cluster could not do without the node.</summary>
+    /// <summary>Whether to start even if the cluster cannot tolerate losing the node.</summary>
     public bool Force { get; set; }
 }
 
-/// <summary>The end of the open drill.</summary>
-/// <param name="Why">Why, for its report.</param>
+/// <summary>A request to stop the running drill.</summary>
+/// <param name="Why">The reason, recorded in the report.</param>
 public sealed record DrillStop(string Why);
 
-/// <summary>When a drill is done again and again.</summary>
+/// <summary>The schedule of a recurring drill.</summary>
 public sealed record DrillTimes
 {
     /// <summary>Minute, hour, day, month and day of the week in UTC: <c>0 3 1 * *</c>.</summary>
     public required string Cron { get; set; }
 
-    /// <summary>How long it may wait until the cluster is well; then it is left out.</summary>
+    /// <summary>How long the drill waits for a healthy cluster before it is skipped.</summary>
     public double WindowSeconds { get; set; } = 7200;
 
-    /// <summary>How long the recovery may take.</summary>
+    /// <summary>The recovery time objective.</summary>
     public double RtoSeconds { get; set; } = 60;
 
-    /// <summary>Whether all guests of the node are at stake; else only canaries are, and the others move away before.</summary>
+    /// <summary>
+    /// Whether the drill affects all guests on the node. Otherwise all but the canaries are moved away first.
+    /// </summary>
     public bool AllGuests { get; set; }
 }
 
-/// <summary>A drill that is done again and again.</summary>
-/// <param name="Kind">What is broken.</param>
-/// <param name="Node">Which node.</param>
-/// <param name="Times">When, and how.</param>
+/// <summary>A recurring drill.</summary>
+/// <param name="Kind">The fault to inject.</param>
+/// <param name="Node">The target node.</param>
+/// <param name="Times">The schedule and options.</param>
 /// <param name="Next">When it is due next; null for never.</param>
-/// <param name="Skipped">Why the last one was left out; null where it was done, or none was due.</param>
+/// <param name="Skipped">Why the last run was skipped; null if it ran or none was due.</param>
 public sealed record ScheduledDrill(DrillKind Kind, string Node, DrillTimes Times, DateTimeOffset? Next, string? Skipped);

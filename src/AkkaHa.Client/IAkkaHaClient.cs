@@ -95,7 +95,7 @@ public interface IAkkaHaClient
     /// <summary>The migrations that would even out the load, or the running plan.</summary>
     Task<RebalancePlan> PlanRebalanceAsync(CancellationToken stop = default);
 
-    /// <summary>Plan a rebalance and start it. Returns the plan at once.</summary>
+    /// <summary>Plans a rebalance and starts it. Returns the plan at once.</summary>
     Task<RebalancePlan> RebalanceAsync(CancellationToken stop = default);
 
     /// <summary>Arms or disarms the cluster.</summary>

@@ -2,22 +2,25 @@ using System.Text.Json.Serialization;
 
 namespace AkkaHa.Client;
 
-/// <summary>A guest that is to be highly available.</summary>
+/// <summary>A request to make a guest highly available.</summary>
 public sealed record NewResource
 {
     /// <summary>Its id: vm:N or ct:N.</summary>
     public required string Id { get; set; }
 
-    /// <summary>What it is.</summary>
+    /// <summary>The guest's definition.</summary>
     public required Guest Guest { get; set; }
 
-    /// <summary>What is wanted of it.</summary>
+    /// <summary>The requested state.</summary>
     public RequestedState Requested { get; set; }
 
-    /// <summary>The node it is configured on: preferred where no rule speaks for another.</summary>
+    /// <summary>The node it is configured on, preferred unless a rule favours another.</summary>
     public string? Node { get; set; }
 
-    /// <summary>Whether it runs there already, as found by /v1/found: it runs on, and its hypervisor does not start it by itself any more.</summary>
+    /// <summary>
+    /// Whether to take over a guest that already runs on that node (see /v1/found). It keeps running, and its
+    /// hypervisor autostart is disabled.
+    /// </summary>
     public bool TakeOver { get; set; }
 
     /// <summary>The driver that runs it; null for each node's default. A custom driver needs no disks.</summary>
@@ -29,29 +32,32 @@ public sealed record NewResource
     public string? DriverConfiguration { get; set; }
 }
 
-/// <summary>What is wanted of a resource from now on.</summary>
+/// <summary>A change to a resource's requested state.</summary>
 public sealed record StateChange
 {
-    /// <summary>The new request.</summary>
+    /// <summary>The new requested state.</summary>
     public required RequestedState Requested { get; set; }
 
-    /// <summary>How long ignored lasts before the request before it returns.</summary>
+    /// <summary>How long the ignored state lasts before the previous requested state is restored.</summary>
     public double? ForSeconds { get; set; }
 
-    /// <summary>How long a guest that is stopped may take to shut down; 0 kills it.</summary>
+    /// <summary>The guest's shutdown timeout; 0 kills it.</summary>
     public double? StopWithinSeconds { get; set; }
 
-    /// <summary>The digest that was shown with the resource: refused if it was changed since.</summary>
+    /// <summary>The digest read with the resource. The request is refused if the resource has changed since.</summary>
     public long? Digest { get; set; }
 }
 
-/// <summary>Where a resource is to go.</summary>
+/// <summary>A request to move a resource.</summary>
 public sealed record Move
 {
-    /// <summary>The node that it shall run on.</summary>
+    /// <summary>The target node.</summary>
     public required string Target { get; set; }
 
-    /// <summary>Migrate also where the node has no room by its settings, or is quarantined; rules, storage and copies count all the same.</summary>
+    /// <summary>
+    /// Whether to migrate even if the node lacks configured capacity or is quarantined. Rules, storage checks and
+    /// checks for running copies still apply.
+    /// </summary>
     public bool Force { get; set; }
 }
 
@@ -64,80 +70,96 @@ public sealed record Group
     /// <summary>Whether its resources run on no other node.</summary>
     public bool Restricted { get; set; }
 
-    /// <summary>Whether its resources move back by themselves when a better node returns.</summary>
+    /// <summary>Whether its resources move back automatically when a preferred node returns.</summary>
     public bool Failback { get; set; }
 }
 
-/// <summary>Resources that belong on one node, or on different ones.</summary>
+/// <summary>A rule that keeps resources on the same node or on different nodes.</summary>
 public sealed record Affinity
 {
-    /// <summary>What it asks for.</summary>
+    /// <summary>The kind of rule.</summary>
     public required AffinityKind Kind { get; set; }
 
-    /// <summary>Whether it is kept at the price of a resource that does not run; a soft one only makes a node better or worse.</summary>
+    /// <summary>
+    /// Whether the rule is enforced even if a resource then cannot run. A soft rule only affects node ranking.
+    /// </summary>
     public bool Strict { get; set; } = true;
 
-    /// <summary>The resources, two at least.</summary>
+    /// <summary>The resources; at least two.</summary>
     public required IReadOnlyList<string> Resources { get; set; }
 }
 
 /// <summary>Whether a node is in maintenance.</summary>
-/// <param name="Enabled">True to move its guests away and place nothing there; false to end it.</param>
+/// <param name="Enabled">True to drain the node and exclude it from placement; false to end maintenance.</param>
 public sealed record Maintenance(bool Enabled);
 
-/// <summary>A node is about to go away on purpose.</summary>
-/// <param name="Kind">How it goes.</param>
+/// <summary>Notice of a node's planned reboot or shutdown.</summary>
+/// <param name="Kind">Whether the node reboots or shuts down.</param>
 public sealed record Leave(LeaveKind Kind);
 
-/// <summary>What becomes of the guests of nodes that go away on purpose.</summary>
+/// <summary>How guests are handled during a planned reboot or shutdown of their node.</summary>
 /// <param name="Policy">The policy.</param>
 public sealed record Shutdown(ShutdownPolicy Policy);
 
-/// <summary>Whether HA acts. A disarmed cluster fences, starts, stops and moves nothing.</summary>
-/// <param name="Armed">True to act.</param>
-/// <param name="Why">Why not, for the others.</param>
+/// <summary>Whether the cluster is armed. A disarmed cluster fences, starts, stops and moves nothing.</summary>
+/// <param name="Armed">True to arm; false to disarm.</param>
+/// <param name="Why">The reason for disarming, shown to other operators.</param>
 public sealed record Arming(bool Armed, string Why = "no reason given");
 
-/// <summary>The power of a node.</summary>
-/// <param name="On">True to switch it on. One that is switched off is given up first: what it runs is recovered elsewhere.</param>
-/// <param name="Why">Why, for the others.</param>
+/// <summary>A request to power a node on or off.</summary>
+/// <param name="On">
+/// True to power on. Before a power-off the node is declared lost, so its guests are recovered elsewhere.
+/// </param>
+/// <param name="Why">The reason, shown to other operators.</param>
 public sealed record Power(bool On, string Why = "an operator asked for it");
 
-/// <summary>Somebody's word that a lost node has no power. If it has, its guests run twice and their disks are destroyed.</summary>
+/// <summary>
+/// Manual confirmation that a lost node is off. If it is on, its guests run twice and their disks are destroyed.
+/// </summary>
 public sealed record OffWord
 {
-    /// <summary>The boot that status shows as lost: the word counts for no later one.</summary>
+    /// <summary>The boot that status shows as lost. The confirmation does not apply to later boots.</summary>
     public required string Boot { get; set; }
 
-    /// <summary>Must be true: you have looked at the machine itself.</summary>
+    /// <summary>Must be true: confirms that you have checked the machine itself.</summary>
     public required bool IKnowItIsOff { get; set; }
 
-    /// <summary>The word counts although a fence device reads the node as on, or a host answers at its address: you know that no guest runs there.</summary>
+    /// <summary>
+    /// Whether to confirm even if a fence device reports the node as on, or a host responds at its address. Use only
+    /// if you know that no guest runs there.
+    /// </summary>
     public bool Force { get; set; }
 }
 
-/// <summary>Which fence devices are to read the power of their nodes.</summary>
-/// <param name="Node">Only those of this node.</param>
+/// <summary>Selects the fence devices to test by reading their nodes' power state.</summary>
+/// <param name="Node">Only this node's devices.</param>
 /// <param name="Device">Only this device.</param>
 public sealed record FenceTestOrder(string? Node = null, string? Device = null);
 
 /// <summary>
-/// DANGEROUS: go on with fewer votes where no majority is left. A voter that was left out and runs after all could run guests twice.
+/// DANGEROUS: continues with fewer votes after quorum is lost. Guests could run twice if an excluded voter is up.
 /// </summary>
 public sealed record ExpectedVotes
 {
-    /// <summary>How many votes are expected from then on: all but those left out.</summary>
+    /// <summary>The new number of expected votes: all but the excluded voters.</summary>
     public required int Votes { get; set; }
 
-    /// <summary>The voters that are left out.</summary>
+    /// <summary>The voters to exclude.</summary>
     public required IReadOnlyList<string> Dead { get; set; }
 
-    /// <summary>Whether you have seen that all of them are off and stay off; else a fence device must prove it.</summary>
+    /// <summary>
+    /// Whether you have verified that all excluded voters are off and stay off. If not, a fence device must prove it.
+    /// </summary>
     public bool IKnowTheyAreOff { get; set; }
 
-    /// <summary>Whether to go on though a fence device reads one of them as on, or a host answers at its address: only if you have seen that they are off.</summary>
+    /// <summary>
+    /// Whether to continue even if a fence device reports an excluded voter as on, or a host responds at its address.
+    /// Use only if you have verified that all excluded voters are off.
+    /// </summary>
     public bool Force { get; set; }
 
-    /// <summary>Whether the cluster begins disarmed: the voters that are left may not know that a guest was removed or stopped.</summary>
+    /// <summary>
+    /// Whether the cluster starts disarmed. The remaining voters may not know that a guest was removed or stopped.
+    /// </summary>
     public bool Disarm { get; set; }
 }

@@ -3,39 +3,39 @@ using System.Text.Json.Serialization;
 
 namespace AkkaHa.Client;
 
-/// <summary>Writes the values of an enumeration as words: <c>guestAgent</c>.</summary>
+/// <summary>Serializes enumeration values as strings, such as <c>guestAgent</c>.</summary>
 /// <typeparam name="T">The enumeration.</typeparam>
 public sealed class WordConverter<T>() : JsonStringEnumConverter<T>(JsonNamingPolicy.CamelCase, allowIntegerValues: false)
     where T : struct, Enum;
 
-/// <summary>What is wanted of a resource.</summary>
+/// <summary>The requested state of a resource.</summary>
 [JsonConverter(typeof(WordConverter<RequestedState>))]
 public enum RequestedState
 {
-    /// <summary>It shall run somewhere.</summary>
+    /// <summary>The resource is kept running.</summary>
     Started,
 
-    /// <summary>It shall not run.</summary>
+    /// <summary>The resource is shut down and kept off.</summary>
     Stopped,
 
-    /// <summary>HA leaves it alone until told otherwise, running or not.</summary>
+    /// <summary>The resource is left alone, running or not, until another state is requested.</summary>
     Disabled,
 
-    /// <summary>The same, meant to be short: status keeps reminding, and a time may end it.</summary>
+    /// <summary>Like disabled, but temporary: status shows a reminder, and a time limit can be set.</summary>
     Ignored,
 }
 
-/// <summary>What a drill breaks on purpose. Each kind ends by itself.</summary>
+/// <summary>The fault that a drill injects. Every kind ends automatically.</summary>
 [JsonConverter(typeof(WordConverter<DrillKind>))]
 public enum DrillKind
 {
-    /// <summary>A node is emptied as for a maintenance.</summary>
+    /// <summary>A node is drained as for maintenance.</summary>
     Maintenance,
 
-    /// <summary>Guests move away from their node live, and back.</summary>
+    /// <summary>Guests are live-migrated off their node and back.</summary>
     Migrate,
 
-    /// <summary>The acting CRM gives its place to another one.</summary>
+    /// <summary>The active CRM hands over to another.</summary>
     Crm,
 
     /// <summary>A node's fence devices switch it off, and on again.</summary>
@@ -45,15 +45,15 @@ public enum DrillKind
     /// <summary>A node is cut off from all others.</summary>
     Partition,
 
-    /// <summary>A node's daemon stands still; its guests run on.</summary>
+    /// <summary>A node's daemon is suspended; its guests keep running.</summary>
     [JsonStringEnumMemberName("service-stop")]
     ServiceStop,
 
-    /// <summary>A node does not reach its shared storages any more.</summary>
+    /// <summary>A node loses access to its shared storages.</summary>
     Storage,
 }
 
-/// <summary>The layout of a disk image.</summary>
+/// <summary>The format of a disk image.</summary>
 [JsonConverter(typeof(WordConverter<DiskFormat>))]
 public enum DiskFormat
 {
@@ -67,11 +67,11 @@ public enum DiskFormat
     Vmdk,
 }
 
-/// <summary>How the guest sees a disk.</summary>
+/// <summary>The bus that attaches a disk to a guest.</summary>
 [JsonConverter(typeof(WordConverter<DiskBus>))]
 public enum DiskBus
 {
-    /// <summary>IDE: any guest knows it.</summary>
+    /// <summary>IDE, which every guest supports.</summary>
     Ide,
 
     /// <summary>Paravirtualised.</summary>
@@ -95,32 +95,32 @@ public enum DiskCache
     DirectSync,
 }
 
-/// <summary>What a stop that failed leads to.</summary>
+/// <summary>The action after a failed stop.</summary>
 [JsonConverter(typeof(WordConverter<StopFailurePolicy>))]
 public enum StopFailurePolicy
 {
-    /// <summary>The resource is in error until somebody has ended its guest by hand.</summary>
+    /// <summary>The resource stays in the error state until its guest is stopped manually.</summary>
     Error,
 
     /// <summary>The node is fenced, once its healthy guests have moved away.</summary>
     Fence,
 }
 
-/// <summary>What becomes of a running guest whose node has lost one of its storages.</summary>
+/// <summary>The action when a node loses a storage of a running guest.</summary>
 [JsonConverter(typeof(WordConverter<StorageFailurePolicy>))]
 public enum StorageFailurePolicy
 {
     /// <summary>It is killed there and started on a node that reaches the storage, if there is one.</summary>
     Relocate,
 
-    /// <summary>It is killed, and somebody decides when it is started again.</summary>
+    /// <summary>It is killed, and an operator decides when to restart it.</summary>
     Stop,
 
     /// <summary>It is left alone.</summary>
     Nothing,
 }
 
-/// <summary>What follows a clean shutdown that AkkaHa did not order. A crash is always followed by a restart.</summary>
+/// <summary>The action after a clean shutdown that AkkaHa did not order. A crash always causes a restart.</summary>
 [JsonConverter(typeof(WordConverter<GuestShutdownPolicy>))]
 public enum GuestShutdownPolicy
 {
@@ -131,7 +131,7 @@ public enum GuestShutdownPolicy
     Stop,
 }
 
-/// <summary>How a guest is asked whether it is well.</summary>
+/// <summary>The kind of health check.</summary>
 [JsonConverter(typeof(WordConverter<HealthKind>))]
 public enum HealthKind
 {
@@ -141,14 +141,14 @@ public enum HealthKind
     /// <summary>A TCP connection is opened to HOST:PORT.</summary>
     Tcp,
 
-    /// <summary>A URL is fetched; an answer below 400 is a good one.</summary>
+    /// <summary>A URL is fetched; a status code below 400 passes.</summary>
     Http,
 
-    /// <summary>A command that the node's configuration names is run; exit code 0 is a good answer.</summary>
+    /// <summary>A command from the node's configuration is run; exit code 0 passes.</summary>
     Command,
 }
 
-/// <summary>What an affinity rule asks for.</summary>
+/// <summary>The kind of affinity rule.</summary>
 [JsonConverter(typeof(WordConverter<AffinityKind>))]
 public enum AffinityKind
 {
@@ -159,30 +159,30 @@ public enum AffinityKind
     Apart,
 }
 
-/// <summary>How a node goes away on purpose.</summary>
+/// <summary>The kind of planned node outage.</summary>
 [JsonConverter(typeof(WordConverter<LeaveKind>))]
 public enum LeaveKind
 {
-    /// <summary>It comes back by itself.</summary>
+    /// <summary>The node reboots and returns automatically.</summary>
     Reboot,
 
     /// <summary>It stays off.</summary>
     Shutdown,
 }
 
-/// <summary>What becomes of a node's guests when it goes away on purpose.</summary>
+/// <summary>How guests are handled during a planned reboot or shutdown of their node.</summary>
 [JsonConverter(typeof(WordConverter<ShutdownPolicy>))]
 public enum ShutdownPolicy
 {
-    /// <summary>A reboot freezes them, a shutdown has them fail over: the default.</summary>
+    /// <summary>Guests are frozen for a reboot and fail over for a shutdown. This is the default.</summary>
     Conditional,
 
-    /// <summary>They are stopped and stay with the node.</summary>
+    /// <summary>Guests are stopped and stay on the node.</summary>
     Freeze,
 
-    /// <summary>They are stopped and start elsewhere.</summary>
+    /// <summary>Guests are stopped and restarted on other nodes.</summary>
     Failover,
 
-    /// <summary>They are moved away before the node goes, and return when it is back.</summary>
+    /// <summary>Guests are moved off the node before it goes down, and return when it is back.</summary>
     Migrate,
 }
