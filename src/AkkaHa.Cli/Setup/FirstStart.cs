@@ -16,6 +16,7 @@ internal sealed class FirstStart(string file, TimeProvider time)
     private const string Service = "systemctl enable --now akkaha";
 
     private static readonly TimeSpan _forming = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan _starting = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan _connecting = TimeSpan.FromSeconds(2);
 
     private static bool HasSystemd => Directory.Exists("/run/systemd/system");
@@ -28,6 +29,8 @@ internal sealed class FirstStart(string file, TimeProvider time)
         var settings = SettingsReader.ReadFile(file);
         var runs = (start ?? (Terminal.CanAsk && HasSystemd && Confirmed("Start the daemon now, and at each boot?", true)))
             && await Carry(Service.Split(' '), stop).ConfigureAwait(false) == 0;
+        if (runs)
+            await WaitForDaemon(settings, stop).ConfigureAwait(false);
         var isComplete = runs && await IsComplete(settings, stop).ConfigureAwait(false);
         await Akkaha(stop, "doctor", "--config", file).ConfigureAwait(false);
         var drill = Drill(settings);
@@ -60,6 +63,14 @@ internal sealed class FirstStart(string file, TimeProvider time)
         && settings.Nodes.Values.LastOrDefault(n => !n.IsArbiter && n.Name != settings.Node && settings.FenceLevels.ContainsKey(n.Name)) is { } node
             ? [["drill", "canary", Canary, "--disk", $"{storage.Name}:{(settings.Hypervisor.Type == "proxmox" ? "auto" : storage.PathOf("akkaha-canary.raw"))}", "--on", node.Name.Value, "--wait"], ["drill", "run", "power-off", node.Name.Value]]
             : [];
+
+    // systemctl returns before the daemon listens, and the checks would then report it as down.
+    private async Task WaitForDaemon(NodeSettings settings, CancellationToken stop)
+    {
+        var began = time.GetTimestamp();
+        while (time.GetElapsedTime(began) < _starting && !await Listens(settings.Self, stop).ConfigureAwait(false))
+            await Task.Delay(TimeSpan.FromMilliseconds(200), time, stop).ConfigureAwait(false);
+    }
 
     /// <summary>Whether all nodes are there. It waits for a cluster that can form, and not for nodes that do not listen yet.</summary>
     private async Task<bool> IsComplete(NodeSettings settings, CancellationToken stop)
