@@ -35,7 +35,7 @@ public sealed class LivingDrillTests : IDisposable
         var events = JsonNode.Parse($"[{told.Replace("}\n{", "},{", StringComparison.Ordinal)}]")!.AsArray();
         foreach (var vm in vms)
         {
-            var struck = Times(events, "drill", "pve2", "to be switched off").Single();
+            var struck = Times(events, "drill", "pve2", "powering off").Single();
             var runs = Times(events, "resource-started", (string)vm!["id"]!, $"runs on {vm["to"]}").Last();
             Assert.Equal((runs - struck).TotalSeconds, (double)vm["recoverySeconds"]!, tolerance: 0.5);
         }

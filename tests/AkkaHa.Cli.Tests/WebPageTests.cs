@@ -29,11 +29,12 @@ public sealed class WebPageTests : IDisposable
         if (Environment.GetEnvironmentVariable("AKKAHA_SCREENSHOT") is { } picture)
             await page.ScreenshotAsync(new() { Path = picture });
         await StopsEditsAndAddsAGuest(browser);
+        // Before later events push it off the first page.
+        await browser.Open("History", "remove vm:100 from HA");
         await TestsPowerAndMakesRules(browser);
         await browser.Open("What if", "Nothing is changed");
         await page.Locator(".card.failed").WaitForAsync();
         await Drills(browser);
-        await browser.Open("History", "set vm:100 to stopped");
 
         await browser.Open("Overview", "guests running on");
         using (var daemon = Process.GetProcessById(lab.DaemonPid("pve1")))

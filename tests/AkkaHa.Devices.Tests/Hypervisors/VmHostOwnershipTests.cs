@@ -176,7 +176,7 @@ public sealed class VmHostOwnershipTests : IDisposable
             receiver.OpenGate(TimeSpan.MaxValue);
             var incoming = await receiver.PrepareIncomingAsync(second, Real.Token(6), "tcp:127.0.0.1:0");
             await receiver.KillAsync(second.Id);
-            Assert.Contains("is the device that vm:101 had", incoming.Outcome.Detail, StringComparison.Ordinal);
+            Assert.Contains("is the device that vm:101 used", incoming.Outcome.Detail, StringComparison.Ordinal);
             Assert.Null(await pve2.Ownership.WrongDiskAsync(first, _ => true));
         }
         finally

@@ -127,7 +127,8 @@ public sealed class GuestChecker(
             return new CheckOutcome(
                 CheckVerdict.Failed,
                 FormattableString.Invariant(
-                    $"{check.Target} did not respond within {check.Timeout.TotalSeconds:0.#} s")) { IsSilent = true };
+                    $"{check.Target} did not respond within {check.Timeout.TotalSeconds:0.#} s"))
+            { IsSilent = true };
         }
 
         try
@@ -151,7 +152,8 @@ public sealed class GuestChecker(
         {
             var isSilent = (e as SocketException ?? e.InnerException as SocketException)?.SocketErrorCode is SocketError.HostUnreachable or SocketError.TimedOut;
             return new CheckOutcome(
-                CheckVerdict.Failed, $"{check.Target} is not responding: {e.Message}") { IsSilent = isSilent };
+                CheckVerdict.Failed, $"{check.Target} is not responding: {e.Message}")
+            { IsSilent = isSilent };
         }
     }
 
