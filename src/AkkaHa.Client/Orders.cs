@@ -23,6 +23,12 @@ public sealed record NewResource
     /// </summary>
     public bool TakeOver { get; set; }
 
+    /// <summary>
+    /// Whether to accept a Proxmox guest on replicated ZFS. A failover loses the writes since the last replication.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Replicated { get; set; }
+
     /// <summary>The driver that runs it; null for each node's default. A custom driver needs no disks.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Driver { get; set; }

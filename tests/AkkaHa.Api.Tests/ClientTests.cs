@@ -9,6 +9,25 @@ namespace AkkaHa.Api.Tests;
 public sealed class ClientTests
 {
     [Fact]
+    public async Task A_Proxmox_guest_needs_a_takeover_and_only_the_caller_accepts_its_data_loss()
+    {
+        await using var api = await ServedApi.Start();
+        using var node = AkkaHaClient.Local(api.Socket);
+        var guest = new Guest { Uuid = Devices.Hypervisors.Proxmox.ProxmoxHost.UuidOf(Core.Model.ResourceId.Vm(100)) };
+        var other = new Guest { Disks = [new Disk { Storage = "nfs", Path = "/a" }] };
+        var found = new NewResource { Id = "vm:100", Guest = guest, Node = "pve1", TakeOver = true };
+
+        await Assert.ThrowsAsync<AkkaHaException>(() => node.AddResourceAsync(found with { TakeOver = false }));
+        await Assert.ThrowsAsync<AkkaHaException>(
+            () => node.AddResourceAsync(found with { Guest = other, Replicated = true }));
+        await node.AddResourceAsync(found);
+        await node.AddResourceAsync(found with { Replicated = true });
+
+        var added = api.Asked.OfType<Submit>().Select(submit => ((AddResource)submit.Command).Definition);
+        Assert.Equal([false, true], added.Select(each => each.Driver is { AcceptsDataLoss: true }));
+    }
+
+    [Fact]
     public async Task A_program_on_the_host_adds_changes_and_moves_a_guest()
     {
         await using var api = await ServedApi.Start();

@@ -52,7 +52,7 @@ internal sealed class GuestTakeOver : ReceiveActor
             _submit = _submit with { Command = _add with { Definition = _add.Definition.WithGuest(guest) } };
         else if (_add.Definition.Driver is { IsFollowed: true })
             outcome = outcome with { Problem = outcome.Problem ?? "it is no longer defined there" };
-        Take(_takeOver.Held(outcome));
+        Take(_takeOver.Held(outcome, _add.Definition));
     }
 
     private void Take(Step<TakeOver, TakeOverEffect> step, object? answer = null)

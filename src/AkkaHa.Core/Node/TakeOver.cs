@@ -55,6 +55,17 @@ public sealed record TakeOver(NodeName Home)
                 new TakeOverEffect.End())
         : (this with { WasAutomatic = outcome.WasAutomatic }).Do(new TakeOverEffect.Add());
 
+    /// <summary>The same, but gives a guest back whose failover would lose data without consent.</summary>
+    internal TakeOverStep Held(HandOverOutcome outcome, ResourceDefinition requested) =>
+        !IsGivenUp && outcome.Guest?.Driver is { AcceptsDataLoss: true }
+        && requested.Driver is not { AcceptsDataLoss: true }
+            ? Do(
+                new TakeOverEffect.Refuse("its disks are replicated, so a failover loses the writes since the last "
+                    + "replication. To accept that, set replicated"),
+                new TakeOverEffect.Ask(HandOverStep.GiveBack),
+                new TakeOverEffect.End())
+            : Held(outcome);
+
     /// <summary>The hypervisor does not answer in time. A late answer is still waited for, and undone.</summary>
     public TakeOverStep Late() =>
         IsGivenUp ? Do(new TakeOverEffect.End()) : (this with { IsGivenUp = true }).Do(new TakeOverEffect.Refuse($"{Home} did not answer in time. Nothing was changed"), new TakeOverEffect.Wait());

@@ -27,6 +27,21 @@ public sealed class TakeOverTests
     }
 
     [Fact]
+    public void A_replicated_guest_is_given_back_unless_the_request_accepts_the_data_loss()
+    {
+        var plain = Decisions.Placement.Cluster.Definition(1);
+        var replicated = plain with { Driver = new(DriverDefinition.Proxmox) { Content = "replicated" } };
+        var held = _held with { Guest = replicated };
+
+        var refused = _begun.Held(held, plain).Effects;
+
+        Assert.IsType<TakeOverEffect.Refuse>(refused[0]);
+        Assert.Equal(AskAndEnd(HandOverStep.GiveBack), refused.Skip(1));
+        Assert.Equal([new TakeOverEffect.Add()], _begun.Held(held, replicated).Effects);
+        Assert.Equal([new TakeOverEffect.Add()], _begun.Held(_held with { Guest = plain }, replicated).Effects);
+    }
+
+    [Fact]
     public void A_hypervisor_that_lets_go_too_late_gets_the_guest_back()
     {
         var late = _begun.Late();

@@ -1,7 +1,6 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Hypervisors.Proxmox;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
@@ -69,7 +68,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
     }
 
     public static string? DataLossRefusal(ResourceDefinition guest, bool isAccepted) =>
-        !isAccepted && guest.Driver is { Name: DriverDefinition.Proxmox, Content: ProxmoxHypervisor.Replicated }
+        !isAccepted && guest.Driver is { AcceptsDataLoss: true }
             ? "Its disks are replicated, so a failover loses the writes since the last replication. "
                 + "To accept that, repeat the command with --replicated."
             : null;

@@ -10,6 +10,9 @@ public sealed record DriverDefinition(string Name)
     /// <summary>The name of the driver for Proxmox VE.</summary>
     public const string Proxmox = "proxmox";
 
+    /// <summary>The <see cref="Content"/> of a Proxmox guest that may fail over to a ZFS replica.</summary>
+    internal const string Replicated = "replicated";
+
     /// <summary>The format of <see cref="Content"/>. A driver refuses a version that it does not know.</summary>
     public int Version { get; init; }
 
@@ -30,6 +33,9 @@ public sealed record DriverDefinition(string Name)
 
     /// <summary>Whether the platform keeps one definition for all nodes, and starts the guest only where that is.</summary>
     internal bool IsShared => Name == Proxmox;
+
+    /// <summary>Whether a failover may lose the writes since the last replication.</summary>
+    internal bool AcceptsDataLoss => Name == Proxmox && Content == Replicated;
 
     /// <summary>An entry that carries it counts once more for each KiB.</summary>
     internal int LogWeight => 1 + (Content.Length / 1024);

@@ -62,7 +62,7 @@ internal sealed class GuestSummary
             Driver = new(DriverDefinition.Proxmox)
             {
                 Source = node,
-                Content = acceptsDataLoss ? ProxmoxHypervisor.Replicated : "",
+                Content = acceptsDataLoss ? DriverDefinition.Replicated : "",
                 BoundBecause = _bonds.FirstOrDefault() ?? unaccepted,
             },
         };

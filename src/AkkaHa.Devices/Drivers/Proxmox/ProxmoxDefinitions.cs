@@ -57,7 +57,7 @@ internal sealed class ProxmoxDefinitions(
         ResourceDefinition committed, bool isStopped, CancellationToken cancellationToken)
     {
         var view = await cluster.RecentAsync().ConfigureAwait(false);
-        var acceptsDataLoss = committed.Driver?.Content == ProxmoxHypervisor.Replicated;
+        var acceptsDataLoss = committed.Driver is { AcceptsDataLoss: true };
         return view.IsQuorate && view.Local(committed.Id) is { Lock: not "create" } config
             ? committed.WithGuest(new GuestSummary(config, view).Describe(node, acceptsDataLoss))
             : null;

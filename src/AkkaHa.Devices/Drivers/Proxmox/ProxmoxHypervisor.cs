@@ -11,9 +11,6 @@ namespace AkkaHa.Devices.Hypervisors.Proxmox;
 internal sealed class ProxmoxHypervisor
     : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, ICopyFinder
 {
-    /// <summary>The <see cref="DriverDefinition.Content"/> of a guest that may fail over to a ZFS replica.</summary>
-    public const string Replicated = "replicated";
-
     /// <summary>A file in the run directory with the node's name, from which a canary learns where it runs.</summary>
     public const string NodeNameFile = "node-name";
 
