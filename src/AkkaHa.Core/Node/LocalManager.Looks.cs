@@ -232,7 +232,13 @@ internal sealed partial record LocalManager
     /// <summary>Takes in what nobody has ordered. A copy that may come to life at any moment binds the resource: it is started nowhere else before that is settled.</summary>
     private LocalStep Adopt(ResourceId id, RunningGuest guest, GuestState stand, string why, bool isNews = false)
     {
-        var next = With(new GuestReport(id, guest.Uuid, stand, TokenOf(id)) { Standstill = stand == GuestState.Running ? StandstillOf(guest) : Standstill.None });
+        var standstill = stand switch
+        {
+            GuestState.Running => StandstillOf(guest),
+            GuestState.Incoming when guest.Standstill == Standstill.PlatformTask => Standstill.PlatformTask,
+            _ => Standstill.None,
+        };
+        var next = With(new GuestReport(id, guest.Uuid, stand, TokenOf(id)) { Standstill = standstill });
         var isPresumed = stand == GuestState.Running && guest.State == RunState.Unknown;
         return (next with { Arriving = stand == GuestState.Incoming ? Arriving.Add(id) : Arriving.Remove(id), Presumed = isPresumed ? Presumed.Add(id) : Presumed.Remove(id) })
             .Do(new LocalEffect.Say(why, IsWarning: isNews), new LocalEffect.Found(id, guest.Uuid, stand == GuestState.Departed ? null : guest.ProcessId, stand));

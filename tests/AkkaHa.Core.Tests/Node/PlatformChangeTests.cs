@@ -19,6 +19,26 @@ public sealed class PlatformChangeTests
         LastNode = _home,
     };
 
+    [Theory]
+    [InlineData(Standstill.PlatformTask, GuestState.Incoming)]
+    [InlineData(Standstill.Unsaid, GuestState.Stopped)]
+    public void A_new_daemon_kills_the_paused_process_of_a_stopped_guest_unless_a_backup_needs_it(
+        Standstill why, GuestState expected)
+    {
+        var cluster = new Cluster(3).Add(1, requested: RequestedState.Stopped, on: 2).Run();
+        var paused = new RunningGuest("vm-1", Guid.Empty, 7, RunState.Prelaunch) { Standstill = why };
+        var daemon = new LocalManager(cluster.State.Nodes[_other].Session!.Value).Begin([new Survivor(paused)]).Next;
+        cluster.AwaitByHand(1, node: 2, daemon.Guests[Cluster.Vm(1)].Standstill);
+
+        cluster.RestartDaemon(2);
+        cluster.Run();
+
+        Assert.Equal(expected, cluster.Seen().Reports[_other].Of(Cluster.Vm(1))!.State);
+        Assert.Equal(ActualState.Stopped, cluster[1].Actual);
+        cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Started));
+        Assert.Equal(expected == GuestState.Stopped, cluster.Run().Where(1) is not null);
+    }
+
     [Fact]
     public void An_offline_migration_is_followed_and_a_relocation_is_carried_out()
     {

@@ -36,6 +36,6 @@ public enum Standstill
     /// <summary>It is the source of a migration that HA has not ordered, and may run on the other host already.</summary>
     Leaving,
 
-    /// <summary>A task of its platform is restarting or migrating it.</summary>
+    /// <summary>A task of its platform is restarting, migrating or backing it up.</summary>
     PlatformTask,
 }

@@ -315,7 +315,10 @@ internal static class MayRunTransitions
         foreach (var (_, resource) in state.Resources)
         {
             var guest = report.Of(resource.Id);
-            if (guest is null || guest.IsReleased)
+            // The paused process of a stopped guest's backup ends with that backup, and blocks starts while reported.
+            var isBackup = guest is { State: GuestState.Incoming, Standstill: Standstill.PlatformTask }
+                && resource is { Requested: RequestedState.Stopped, Owner: null };
+            if (guest is null || guest.IsReleased || isBackup)
             {
                 // A look that is older than the question is no answer to it.
                 var isOld = report.AsOf < resource.UnheardSince && resource.Unheard.Contains(session.Boot);

@@ -54,8 +54,9 @@ internal sealed class GuestRun(int firstPid)
         }
     }
 
-    public (RunState State, Standstill Standstill) StateOf(bool isMigrating) => Status switch
+    public (RunState State, Standstill Standstill) StateOf(bool isMigrating, bool isBackedUp) => Status switch
     {
+        _ when IsWaiting && !IsIncoming && isBackedUp => (RunState.Prelaunch, Standstill.PlatformTask),
         _ when IsWaiting => (IsIncoming ? RunState.Incoming : RunState.Prelaunch, Standstill.Unsaid),
         // The target resumes before the source ends, which must not look like a second copy.
         _ when Process is null || isMigrating => (RunState.Paused, Standstill.PlatformTask),

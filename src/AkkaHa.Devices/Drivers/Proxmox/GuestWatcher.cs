@@ -45,6 +45,8 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
     public ProxmoxTask? Migration =>
         ProxmoxTask.Of(cluster.Host, id, null).Find(task => task is { IsMigration: true, IsRunning: true });
 
+    private bool MayBeInBackup => ProxmoxTask.All(cluster.Host).Any(task => task.MayBackUp(id) && task.IsRunning);
+
     public void AcknowledgeStart() => _startedAt = null;
 
     public RunningGuest? Describe()
@@ -54,7 +56,7 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
         {
             if (Refresh() is not { } run)
                 return IsExpected ? guest : null;
-            var (state, standstill) = run.StateOf(Migration is not null);
+            var (state, standstill) = run.StateOf(Migration is not null, run.IsWaiting && MayBeInBackup);
             return guest with
             {
                 ProcessId = run.FirstPid,

@@ -29,6 +29,8 @@ internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string
     /// <summary>Whether it may start the guest again, here or elsewhere, after the guest's process has ended.</summary>
     public bool MayRestart => IsStart || IsMigration || IsRollback || IsBackup || Type is "qmreboot" or "vzreboot";
 
+    public bool MayBackUp(ResourceId id) => IsBackup && (Vmid.Length == 0 || Vmid == ProxmoxHost.Vmid(id));
+
     public static IEnumerable<ProxmoxTask> All(ProxmoxHost host) =>
         ProxmoxHost.Lines(host.Root + "/var/log/pve/tasks/active").Select(Parse).OfType<ProxmoxTask>();
 
@@ -37,8 +39,7 @@ internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string
     [
         .. from task in All(host)
            where task.IsBackup
-               ? (task.Vmid.Length == 0 || task.Vmid == ProxmoxHost.Vmid(id))
-                   && view?.Local(id)?.Lock is "backup" or "snapshot" or "snapshot-delete"
+               ? task.MayBackUp(id) && view?.Local(id)?.Lock is "backup" or "snapshot" or "snapshot-delete"
                : task.Vmid == ProxmoxHost.Vmid(id) && !task.Type.EndsWith("proxy", StringComparison.Ordinal)
            select task,
     ];

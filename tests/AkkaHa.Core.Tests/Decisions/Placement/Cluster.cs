@@ -230,8 +230,8 @@ internal sealed class Cluster
         _guests[Node(node)][Vm(vm)] = new GuestReport(Vm(vm), Guid.Empty, GuestState.Stopped, this[vm].Token);
 
     /// <summary>A copy of it waits for somebody to send it.</summary>
-    public void AwaitByHand(int vm, int node) =>
-        _guests[Node(node)][Vm(vm)] = new GuestReport(Vm(vm), Guid.Empty, GuestState.Incoming, Token.None);
+    public void AwaitByHand(int vm, int node, Standstill why = Standstill.None) =>
+        _guests[Node(node)][Vm(vm)] = new(Vm(vm), Guid.Empty, GuestState.Incoming, Token.None) { Standstill = why };
 
     /// <summary>Somebody migrates it away; where to is not told by this node.</summary>
     public void Depart(int vm, int node) =>
