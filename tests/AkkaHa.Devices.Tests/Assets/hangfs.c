@@ -1,6 +1,10 @@
 /* A FUSE file system that mirrors a folder and hangs on command, as an NFS mount whose server is gone.
  *
- * usage: hangfs MOUNTPOINT FOLDER [-oOPTIONS]. While FOLDER.hang exists no call returns, and the first makes FOLDER.held. */
+ * usage: hangfs MOUNTPOINT FOLDER [-oOPTIONS].
+ * While FOLDER.hang exists no call returns, and the first makes FOLDER.held.
+ *
+ * FOLDER.isolated imitates pmxcfs on an isolated node: a rename blocks for the milliseconds in that file and fails with
+ * EPERM, later ones fail with EACCES, and reads work. */
 #define FUSE_USE_VERSION 31
 #define _GNU_SOURCE
 #include <dirent.h>
@@ -14,7 +18,7 @@
 #include <time.h>
 #include <unistd.h>
 
-static char folder[4096], hang[4200], held[4200];
+static char folder[4096], hang[4200], held[4200], isolated[4200];
 
 static int status(int result) { return result < 0 ? -errno : result; }
 
@@ -42,6 +46,17 @@ static int do_statfs(const char *path, struct statvfs *st) { return status(statv
 
 static int do_rename(const char *from, const char *to, unsigned int flags)
 {
+    FILE *delay = fopen(isolated, "r");
+    if (delay) {
+        int milliseconds, is_first = fscanf(delay, "%d", &milliseconds) == 1;
+        fclose(delay);
+        if (!is_first)
+            return -EACCES;
+        close(creat(held, 0600));
+        usleep(milliseconds * 1000);
+        close(creat(isolated, 0600));
+        return -EPERM;
+    }
     return flags ? -EINVAL : status(rename(REAL(from), REAL(to)));
 }
 
@@ -114,6 +129,7 @@ int main(int argc, char **argv)
         return 2;
     snprintf(hang, sizeof hang, "%s.hang", folder);
     snprintf(held, sizeof held, "%s.held", folder);
+    snprintf(isolated, sizeof isolated, "%s.isolated", folder);
     /* Nothing is answered from what the kernel remembers. */
     char *arguments[] = {argv[0], "-f", "-oattr_timeout=0,entry_timeout=0", argv[1], argv[3], NULL};
     return fuse_main(argc + 1, arguments, &operations, NULL);

@@ -2,7 +2,7 @@
 """A stand-in for two Proxmox nodes, a and b. 'proxmox.py DIRECTORY' plays pmxcfs; its copies play qm, pct, ssh and zfs.
 
 Exit codes, files and the order of steps are those observed with qemu-server 8.4 (docs/proxmox.md).
-Containers, backups and ZFS follow Proxmox's sources.
+Containers, backups and ZFS follow Proxmox's sources. hangfs.c adds the blocked writes of an isolated node.
 """
 import contextlib, json, os, socket, subprocess, sys, time, zlib
 from pathlib import Path
@@ -190,6 +190,16 @@ elif verb == 'reboot':
     run_file('reboot').unlink()
     with task('qmstart'):
         start(root)
+elif verb == 'long-backup':  # vzdump, until the file 'backup-done' exists
+    with task('vzdump'):
+        save(lock='backup')
+        if is_off := not is_running():
+            start(root, '-S')
+        while cluster.exists() and not (cluster / 'backup-done').exists():
+            time.sleep(0.05)
+        if is_off:
+            stop('quit')
+        save(lock=None)
 elif verb == 'backup':  # vzdump --mode stop
     with task('vzdump'):
         save(lock='backup')

@@ -61,6 +61,42 @@ public sealed class ProxmoxDriverTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc")]
+    public Task An_isolated_node_starts_nothing_and_kills_its_guests_while_a_write_blocks() => Isolate(seconds: 1);
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    [Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc")]
+    public Task A_kill_does_not_wait_for_a_write_that_blocks_as_long_as_corosync_does() => Isolate(seconds: 8);
+
+    [Fact]
+    public async Task A_new_daemon_recognizes_the_backup_of_a_stopped_guest()
+    {
+        var backup = _a.Qm("long-backup 100");
+        await Until(async () => await _a.ListedVm() is { IsWaiting: true });
+
+        await using var restarted = new StandInNode(_folder.Path, "a");
+
+        await Until(async () => await restarted.ListedVm() is { IsWaiting: true, Standstill: Standstill.PlatformTask });
+        _folder.Write("backup-done", "");
+        await backup;
+    }
+
+    [Fact]
+    public async Task A_hung_backup_does_not_hold_up_a_stop_forever()
+    {
+        await Boot();
+        var backup = _a.Qm("long-backup 100");
+        await Until(() => ProxmoxView.Read(_a.Host).Guests[_vm].Lock == "backup");
+
+        var stopped = await _a.Driver.StopAsync(_vm, TimeSpan.FromSeconds(0.05)).WaitAsync(StandInNode.Timeout);
+
+        Assert.True(stopped.IsGone, stopped.Detail);
+        _folder.Write("backup-done", "");
+        await backup;
+    }
+
+    [Fact]
     public async Task A_reboot_and_a_backup_are_no_exit_and_a_shutdown_is_no_crash()
     {
         await Boot();
@@ -109,6 +145,10 @@ public sealed class ProxmoxDriverTests : IAsyncLifetime, IDisposable
         _a.Driver.Know([]);
         await _a.Driver.HandOverAsync(StandInNode.Vm.Uuid, HandOverStep.GiveBack);
 
+        Assert.False((await _a.Driver.ContinueAsync(_vm)).Runs);
+        Assert.False((await _a.Start()).Runs);
+        await _a.Driver.CancelMigrationAsync(_vm);
+        Assert.Empty(await _a.Driver.ListAsync());
         Assert.Equal(StopVerdict.NotRunning, (await _a.Driver.KillAsync(_vm)).Verdict);
         Assert.NotNull(new ProxmoxProcesses(_a.Host).Find(_vm));
         Assert.Equal("local:snippets/own", ProxmoxView.Read(_a.Host).Guests[_vm].Hookscript);
@@ -153,6 +193,27 @@ public sealed class ProxmoxDriverTests : IAsyncLifetime, IDisposable
         }
     }
 
+    private async Task Isolate(int seconds)
+    {
+        var nodes = _folder["a/etc/pve/nodes"];
+        File.Move(_b.Host.ConfigOf(_vm, "a"), _b.Host.ConfigOf(_vm, "b"));
+        File.Delete(nodes);
+        await using var fuse = await FuseProgram.StartAsync(
+            _folder, "hangfs", nodes, _folder["nodes"], "a/lxc/200.conf");
+        Assert.True((await _a.Start(StandInNode.Container)).Runs);
+        _folder.Write("nodes.isolated", $"{seconds}000");
+
+        var start = _a.Start();
+        await Until(() => File.Exists(_folder["nodes.held"]));
+
+        Assert.Equal(StopVerdict.Killed, (await _a.Driver.KillAsync(StandInNode.Container.Id)).Verdict);
+        Assert.True(seconds == 1 || !start.IsCompleted, "The kill has waited for the write.");
+        Assert.Equal(StartVerdict.Waiting, (await start).Verdict);
+        Assert.Equal(StartVerdict.Waiting, (await _a.Start()).Verdict);
+        Assert.Equal("b", ProxmoxView.Read(_a.Host).Guests[_vm].Node);
+        Assert.Null(await _a.ListedVm());
+    }
+
     private async Task Boot(StandInNode? node = null, string name = "a")
     {
         var boots = Written?.Boots ?? 0;
@@ -161,10 +222,12 @@ public sealed class ProxmoxDriverTests : IAsyncLifetime, IDisposable
         await Until(() => Written is { } state && state.Boots > boots && state.Writer == name);
     }
 
-    private static async Task Until(Func<bool> condition)
+    private static Task Until(Func<bool> condition) => Until(() => Task.FromResult(condition()));
+
+    private static async Task Until(Func<Task<bool>> condition)
     {
         using var timeout = new CancellationTokenSource(StandInNode.Timeout);
-        while (!condition())
+        while (!await condition())
             await Task.Delay(50, timeout.Token);
     }
 }

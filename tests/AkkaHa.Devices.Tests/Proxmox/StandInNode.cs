@@ -35,6 +35,8 @@ internal sealed class StandInNode : IAsyncDisposable
 
     public int Exits => _exits.Reader.Count;
 
+    public async Task<RunningGuest?> ListedVm() => (await Driver.ListAsync()).FirstOrDefault(each => each.Id == Vm.Id);
+
     public async Task<GuestExitReason> NextExit() => (await _exits.Reader.ReadAsync().AsTask().WaitAsync(Timeout)).Reason;
 
     public Task<StartOutcome> Start(VmDefinition? guest = null) => Driver.SpawnPausedAsync(guest ?? Vm, Token.None);

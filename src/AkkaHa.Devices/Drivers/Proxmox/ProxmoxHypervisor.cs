@@ -59,7 +59,13 @@ internal sealed class ProxmoxHypervisor
     public void Know(IEnumerable<GuestTraits> guests)
     {
         var managed = guests.Where(guest => guest.Uuid == ProxmoxHost.UuidOf(guest.Id)).Select(g => g.Id).ToList();
-        managed.ForEach(id => Watcher(id));
+        foreach (var id in managed)
+        {
+            var created = new GuestWatcher(id, _cluster, _exits.Tell);
+            if (_guests.TryAdd(id, created))
+                _ = created.RunAsync(_stop.Token);
+        }
+
         foreach (var id in _guests.Keys.Except(managed))
         {
             if (_guests.TryRemove(id, out var removed))
@@ -88,15 +94,16 @@ internal sealed class ProxmoxHypervisor
     /// <summary>Starts the guest. Proxmox cannot start one paused, so the start guard checks the gate instead.</summary>
     public Task<StartOutcome> SpawnPausedAsync(
         VmDefinition definition, Token token, CancellationToken cancellationToken = default) =>
-        definition.Uuid == ProxmoxHost.UuidOf(definition.Id)
-            ? _lifecycle.StartAsync(Watcher(definition.Id), cancellationToken)
-            : Task.FromResult(new StartOutcome(
+        definition.Uuid != ProxmoxHost.UuidOf(definition.Id)
+            ? Task.FromResult(new StartOutcome(
                 StartVerdict.Failed,
-                $"{definition.Id} is no Proxmox guest. Remove it, create it in Proxmox, and add it without --disk."));
+                $"{definition.Id} is no Proxmox guest. Remove it, create it in Proxmox, and add it without --disk."))
+            : _guests.TryGetValue(definition.Id, out var guest) ? _lifecycle.StartAsync(guest, cancellationToken)
+            : Task.FromResult(NotManagedStart(definition.Id));
 
     /// <inheritdoc />
     public Task<StartOutcome> ContinueAsync(ResourceId id, CancellationToken cancellationToken = default) =>
-        Task.FromResult(ProxmoxLifecycle.Confirm(Watcher(id)));
+        Task.FromResult(_guests.TryGetValue(id, out var guest) ? ProxmoxLifecycle.Confirm(guest) : NotManagedStart(id));
 
     /// <inheritdoc />
     public Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
@@ -131,7 +138,8 @@ internal sealed class ProxmoxHypervisor
     public async Task<IncomingOutcome> PrepareIncomingAsync(
         VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default)
     {
-        var guest = Watcher(definition.Id);
+        if (!_guests.TryGetValue(definition.Id, out var guest))
+            return new(NotManagedStart(definition.Id));
         if (guest.Describe() is { IsWaiting: false } present)
             return new(new(StartVerdict.AlreadyRunning, $"{guest.Id} is running here already.", present));
         if (await _cluster.TryReadAsync().ConfigureAwait(false) is not { IsQuorate: true } view)
@@ -144,7 +152,9 @@ internal sealed class ProxmoxHypervisor
     public Task<MigrationOutcome> CopyToSwitchOverAsync(
         ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress,
         CancellationToken cancellationToken = default) =>
-        _migration.SendAsync(Watcher(id), address, limits, cancellationToken);
+        _guests.TryGetValue(id, out var guest)
+            ? _migration.SendAsync(guest, address, limits, cancellationToken)
+            : Task.FromResult(new MigrationOutcome(MigrationStage.Failed, NotManaged(id)));
 
     /// <inheritdoc />
     public Task<MigrationOutcome> CompleteAsync(ResourceId id, CancellationToken cancellationToken = default) =>
@@ -152,13 +162,15 @@ internal sealed class ProxmoxHypervisor
 
     /// <inheritdoc />
     public Task<MigrationOutcome> CancelMigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
-        _migration.CancelAsync(Watcher(id), cancellationToken);
+        _guests.TryGetValue(id, out var guest)
+            ? _migration.CancelAsync(guest, cancellationToken)
+            : MigrationAsync(id, cancellationToken);
 
     /// <inheritdoc />
     public Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         Task.FromResult(_guests.TryGetValue(id, out var guest)
             ? _migration.StageOf(guest)
-            : new(MigrationStage.None, $"{id} is not managed."));
+            : new(MigrationStage.None, NotManaged(id)));
 
     /// <inheritdoc />
     public Task<string?> ResetAsync(ResourceId id, CancellationToken cancellationToken = default) =>
@@ -191,12 +203,8 @@ internal sealed class ProxmoxHypervisor
         _stop.Dispose();
     }
 
-    private GuestWatcher Watcher(ResourceId id)
-    {
-        var created = new GuestWatcher(id, _cluster, _exits.Tell);
-        var guest = _guests.GetOrAdd(id, created);
-        if (guest == created)
-            _ = guest.RunAsync(_stop.Token);
-        return guest;
-    }
+    // A late order must not watch a removed guest again: this node would kill it when its lease ends.
+    private static StartOutcome NotManagedStart(ResourceId id) => new(StartVerdict.Waiting, NotManaged(id));
+
+    private static string NotManaged(ResourceId id) => $"{id} is not managed.";
 }

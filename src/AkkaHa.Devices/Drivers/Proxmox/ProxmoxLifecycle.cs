@@ -8,6 +8,9 @@ namespace AkkaHa.Devices.Hypervisors.Proxmox;
 internal sealed class ProxmoxLifecycle(
     ProxmoxCluster cluster, ProxmoxReadiness readiness, ConfigMover mover, ProxmoxHook hook)
 {
+    /// <summary>A stop waits this many stop timeouts for a task. A hung one would block all later orders.</summary>
+    private const int TaskTimeoutFactor = 10;
+
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan KillInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan MonitorGrace = TimeSpan.FromSeconds(3);
@@ -62,7 +65,9 @@ internal sealed class ProxmoxLifecycle(
         if (timeout <= TimeSpan.Zero || guest.Describe() is null)
             return await KillAsync(guest).ConfigureAwait(false);
         guest.IsExpected = false;
-        await AwaitTasksAsync(guest, () => true, cancellationToken).ConfigureAwait(false);
+        var orderedAt = cluster.Time.GetTimestamp();
+        bool HasTime() => cluster.Time.GetElapsedTime(orderedAt) / TaskTimeoutFactor < timeout;
+        await AwaitTasksAsync(guest, HasTime, cancellationToken).ConfigureAwait(false);
         guest.ExpectEnd(GuestExitReason.Stopped);
         var began = cluster.Time.GetTimestamp();
         if (guest.HasProcess)
