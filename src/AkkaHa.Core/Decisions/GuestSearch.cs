@@ -45,7 +45,9 @@ internal sealed record GuestSearch(Session Session, ImmutableList<ResourceDefini
 
     /// <summary>Whether a report is an answer for a resource that HA did not watch.</summary>
     public static bool IsAnswered(ResourceRecord resource, NodeReport report) =>
-        !report.HidesStrangers || (report.Of(resource.Id) is { } guest && (!guest.IsReleased || guest.SearchedAsOf >= resource.UnheardSince));
+        !report.HidesStrangers
+        || IsHandedBack(resource)
+        || (report.Of(resource.Id) is { } guest && (!guest.IsReleased || guest.SearchedAsOf >= resource.UnheardSince));
 
     /// <summary>The nodes that have not answered yet whether a resource that HA did not watch runs there.</summary>
     public static IEnumerable<NodeName> Awaited(ClusterState state, Observations seen, ResourceRecord resource) =>
@@ -76,6 +78,10 @@ internal sealed record GuestSearch(Session Session, ImmutableList<ResourceDefini
             || guest.SearchedAsOf < Math.Max(newestProof, Math.Max(resource.ChangedIndex, resource.Token.Index))
             || !SearchRound.FromNumber(guest.SearchRound).WasAskedSince(earliest, seen);
     }
+
+    // It runs on under its platform. A search would find it, and bind it to the node's lease again.
+    private static bool IsHandedBack(ResourceRecord resource) =>
+        resource is { Removed: true, Definition.Driver.IsShared: true };
 
     private static IEnumerable<ResourceRecord> NotLookedFor(ClusterState state, NodeReport report) => report.HidesStrangers
         ? state.Resources.Values.Where(r => r.Unheard.Contains(report.Session.Boot) && !IsAnswered(r, report))

@@ -1,3 +1,4 @@
+using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
@@ -37,6 +38,27 @@ public sealed class PlatformChangeTests
         Assert.Equal(ActualState.Stopped, cluster[1].Actual);
         cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Started));
         Assert.Equal(expected == GuestState.Stopped, cluster.Run().Where(1) is not null);
+    }
+
+    [Theory]
+    [InlineData(DriverDefinition.Proxmox, true, 0)]
+    [InlineData(DriverDefinition.Proxmox, false, 1)]
+    [InlineData("libvirt", true, 1)]
+    public void No_node_searches_for_a_guest_that_was_handed_back_to_Proxmox(string driver, bool isRemoved, int count)
+    {
+        var cluster = new Cluster(3);
+        var seen = cluster.Seen();
+        var report = seen.Reports[_home] with { HidesStrangers = true };
+        var guest = _stopped with
+        {
+            Definition = _stopped.Definition with { Driver = new(driver) { Source = _home } },
+            Removed = isRemoved,
+            MayRun = [report.Session.Boot],
+            Unheard = [report.Session.Boot],
+        };
+        seen = seen with { Reports = seen.Reports.SetItem(_home, report) };
+
+        Assert.Equal(count, GuestSearch.Open(cluster.State.With(guest), seen).Count);
     }
 
     [Fact]
