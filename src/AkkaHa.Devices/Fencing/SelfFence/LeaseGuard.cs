@@ -64,7 +64,9 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
             ? $"{Boot.Node} can be disarmed only after its first lease from the voters."
             : null;
         _endedBefore = _until <= bootTime() ? _until : null;
-        _timer = time.CreateTimer(_ => Look(), null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);
+        // The callback uses the field, so the timer must not fire before it is assigned.
+        _timer = time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer.Change(TimeSpan.Zero, Timeout.InfiniteTimeSpan);
     }
 
     /// <inheritdoc />
