@@ -32,6 +32,10 @@ internal sealed partial class DomainStatus : IDisposable
     /// <summary>Whether libvirt has last written that the domain runs.</summary>
     public bool IsRunning() => Says(line => line.StartsWith("<domstatus state='running'", StringComparison.Ordinal));
 
+    /// <summary>Whether QEMU has reported a shutdown, and libvirt has not finished its cleanup.</summary>
+    public bool IsShuttingDown() =>
+        Says(line => line.StartsWith("<domstatus state='shutdown'", StringComparison.Ordinal));
+
     /// <inheritdoc />
     public void Dispose() => _folder?.Dispose();
 

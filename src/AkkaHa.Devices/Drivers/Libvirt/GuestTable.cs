@@ -109,13 +109,14 @@ internal sealed class GuestTable(
     private async Task ReportExitAsync(LibvirtGuest guest, LibvirtProcess found)
     {
         using var log = new DomainLog(found.Id, found.Domain, settings.Uri);
+        using var status = new DomainStatus(found.Id, found.Domain);
         var exit = await guest.Process.Exited.ConfigureAwait(false);
         _guests.TryRemove(KeyValuePair.Create(guest.Name, guest));
         // Libvirt ends the process before it says that the guest has left.
         var hasLeft = await guest.Departure.IsCompletedWithinAsync(settings.Timeouts.Command, time)
             .ConfigureAwait(false) && await guest.Departure.ConfigureAwait(false);
         if (!hasLeft && guest is { KillSent: false, StopAsked: false })
-            await AwaitReasonAsync(log).ConfigureAwait(false);
+            await AwaitReasonAsync(log, status).ConfigureAwait(false);
         // Of a crash libvirt writes only afterwards. One that is away has migrated nothing.
         var isUntold = !hasLeft && guest is { KillSent: false, StopAsked: false } && log.IsSilent
             && await ForgottenAsync(guest, CancellationToken.None).ConfigureAwait(false) && log.IsSilent;
@@ -145,10 +146,11 @@ internal sealed class GuestTable(
     }
 
     // libvirt logs a shutdown only after its cleanup, which can take seconds. A crash does not wait for that.
-    private async Task AwaitReasonAsync(DomainLog log)
+    // QEMU does not log libvirt's signal if it arrives while QEMU still handles the guest's power-off.
+    private async Task AwaitReasonAsync(DomainLog log, DomainStatus status)
     {
         var started = time.GetTimestamp();
-        TimeSpan Limit() => log.WasEndedByLibvirt() ? settings.Timeouts.Spawn : _logDelay;
+        TimeSpan Limit() => log.WasEndedByLibvirt() || status.IsShuttingDown() ? settings.Timeouts.Spawn : _logDelay;
         while (!log.IsComplete && time.GetElapsedTime(started) < Limit())
             await Task.Delay(_logPoll, time).ConfigureAwait(false);
     }
