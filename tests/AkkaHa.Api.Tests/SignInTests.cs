@@ -3,10 +3,12 @@ using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Runtime.Versioning;
 using System.Security.Cryptography.X509Certificates;
+using AkkaHa.Api.SignIn;
 using AkkaHa.Client;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Security;
 using AkkaHa.Protocol.Operator;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Api.Tests;
 
@@ -74,6 +76,23 @@ public sealed class SignInTests
         using var wrong = await guesser.GetAsync("/v1/status");
         using var after = await viewer.GetAsync("/v1/status");
         Assert.Equal([HttpStatusCode.OK, HttpStatusCode.Unauthorized, HttpStatusCode.OK], [before.StatusCode, wrong.StatusCode, after.StatusCode]);
+    }
+
+    [Fact]
+    public void Guesses_during_a_pause_cannot_find_a_password_that_was_accepted_before()
+    {
+        var time = new ManualTime();
+        var limit = new SignInRateLimit(time);
+        var (guesser, other) = (IPAddress.Parse("127.0.0.2"), IPAddress.Parse("127.0.0.3"));
+        limit.Failed(guesser);
+
+        var wrong = limit.Attempt(guesser, isKnown: false);
+
+        Assert.NotNull(wrong);
+        Assert.Equal(wrong, limit.Attempt(guesser, isKnown: true));
+        Assert.Null(limit.Attempt(other, isKnown: true));
+        time.Advance(wrong.Value);
+        Assert.Null(limit.Attempt(guesser, isKnown: true));
     }
 
     [Fact]

@@ -28,16 +28,17 @@ internal sealed class Passwords(string file, TimeProvider time, Action<string> w
         var user = Find(name);
         // Another password or role in the file is another mark.
         var mark = Convert.ToBase64String(HMACSHA256.HashData(_key, Encoding.UTF8.GetBytes($"{user}\n{password}")));
-        if (user is not null && IsKnown(mark))
-            return user;
-        if (_rateLimit.Pause(from) is { } pause)
+        var isKnown = user is not null && IsKnown(mark);
+        if (_rateLimit.Attempt(from, isKnown) is { } pause)
             throw Later(pause);
+        if (isKnown)
+            return user!;
         if (!await _one.WaitAsync(_turn, stop).ConfigureAwait(false))
             throw Later(_turn);
         try
         {
             // While this one waited, others from there may have failed.
-            if (_rateLimit.Pause(from) is { } longer)
+            if (_rateLimit.Attempt(from, isKnown: false) is { } longer)
                 throw Later(longer);
             if (!PasswordHash.Fits(user?.Hash ?? PasswordHash.OfNobody, password) || user is null)
             {

@@ -14,17 +14,26 @@ internal sealed class SignInRateLimit(TimeProvider time)
     private static readonly TimeSpan _memory = TimeSpan.FromMinutes(15);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, (int Failures, DateTimeOffset Until)> _places = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Penalty> _places = new(StringComparer.Ordinal);
 
-    /// <summary>How long a place has to wait; null where it need not.</summary>
-    public TimeSpan? Pause(IPAddress? from)
+    /// <summary>Records an attempt, and returns how long it has to wait; null if it need not.</summary>
+    /// <param name="from">Its address.</param>
+    /// <param name="isKnown">
+    /// Whether its password was accepted before. A typo does not lock out others behind the same address. A second
+    /// guess during the pause does, because otherwise the replies would tell right guesses from wrong ones.
+    /// </param>
+    public TimeSpan? Attempt(IPAddress? from, bool isKnown)
     {
         lock (_lock)
         {
             // Where so many fail at once, nobody new is let try.
             if (!_places.TryGetValue(Place(from), out var place))
                 return _places.Count < MostPlaces || Forget() ? null : _first;
-            return place.Until - time.GetUtcNow() is { Ticks: > 0 } left ? left : null;
+            var left = place.Until - time.GetUtcNow();
+            if (left <= TimeSpan.Zero || (isKnown && !place.IsGuessing))
+                return null;
+            _places[Place(from)] = place with { IsGuessing = true };
+            return left;
         }
     }
 
@@ -34,7 +43,7 @@ internal sealed class SignInRateLimit(TimeProvider time)
         {
             var failures = _places.GetValueOrDefault(Place(from)).Failures;
             var pause = TimeSpan.FromTicks(Math.Min(_longest.Ticks, _first.Ticks << Math.Min(failures, 10)));
-            _places[Place(from)] = (failures + 1, time.GetUtcNow() + pause);
+            _places[Place(from)] = new(failures + 1, time.GetUtcNow() + pause, IsGuessing: false);
         }
     }
 
@@ -58,4 +67,6 @@ internal sealed class SignInRateLimit(TimeProvider time)
         var bytes = from is null ? [] : (from.IsIPv4MappedToIPv6 ? from.MapToIPv4() : from).GetAddressBytes();
         return Convert.ToHexString(bytes.AsSpan(0, Math.Min(bytes.Length, Ipv6SiteLength)));
     }
+
+    private readonly record struct Penalty(int Failures, DateTimeOffset Until, bool IsGuessing);
 }
