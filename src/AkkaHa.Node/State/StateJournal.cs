@@ -41,6 +41,14 @@ internal static class StateJournal
         }
         """;
 
+    // A plugin's timeout would look like a damaged file. The caller's own, shorter timeout reports a slow read.
+    private const string WithoutTimeouts = """
+        akka.persistence {
+          journal.sql { recovery-event-timeout = 1h, circuit-breaker.call-timeout = 1h }
+          snapshot-store.sql.circuit-breaker.call-timeout = 1h
+        }
+        """;
+
     /// <summary>Connects the plugins to a database file, which is created if it is missing.</summary>
     public static DataOptionsSetup Setup(string file)
     {
@@ -57,6 +65,7 @@ internal static class StateJournal
     public static ActorSystem StartLocalSystem(string file)
     {
         var config = ConfigurationFactory.ParseString(Silent)
+            .WithFallback(ConfigurationFactory.ParseString(WithoutTimeouts))
             .WithFallback(ConfigurationFactory.ParseString(Plugins))
             .WithFallback(ConfigurationFactory.ParseString(AkkaHaSerializer.Configuration));
         return ActorSystem.Create("akkaha-state", BootstrapSetup.Create().WithConfig(config).And(Setup(file)));

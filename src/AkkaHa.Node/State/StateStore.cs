@@ -118,6 +118,12 @@ public static class StateStore
                 throw new StateException($"{file} holds no state log.");
             return new StateContent(replica, TailState.Empty.Follow(replica.Log, replica.CommitIndex).Committed);
         }
+        catch (AskTimeoutException e)
+        {
+            throw new IOException(
+                $"{file} could not be read within {ReadTimeout.TotalMinutes:0} minutes. "
+                + "Check the disk and the host's load, then try again.", e);
+        }
         finally
         {
             await system.Terminate().ConfigureAwait(false);
