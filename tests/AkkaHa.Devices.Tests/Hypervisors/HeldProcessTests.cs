@@ -46,8 +46,10 @@ public sealed class HeldProcessTests : IAsyncLifetime
     public async Task A_guest_that_was_killed_lives_until_its_last_writes_are_done()
     {
         // It writes as guests with aio=native do.
-        Start("qemu-system-x86_64", "qemu-img", "bench", "-w", "-n", "-t", "none", "-d", "1", "-s", "4096", "-c", "1000000000", "-f", "raw", Disk);
-        await Real.EventuallyAsync(() => TraitBook.WrittenBy(_process.Process.Id).Contains(Disk), isOpen => isOpen, "the open disk");
+        Start("qemu-system-x86_64", "qemu-img", "bench", "-w", "-n", "-t", "none", "-d", "1", "-s", "4096",
+            "-c", "1000000000", "--pattern", "1", "-f", "raw", Disk);
+        // Its calls before the first write are synchronous. One of those would hold the process with its memory.
+        await Real.EventuallyAsync(() => File.ReadAllBytes(_folder["hanging/d.raw"])[0], first => first == 1, "a write");
         _storage.Hang(true);
         await _storage.HeldAsync();
 
