@@ -26,6 +26,7 @@ internal static class GuestHost
         new("directory", StorageType.Dir, "/mnt/directory", true),
         new("nfs4", StorageType.Nfs, "/mnt/nfs4", true),
         new("nfs3", StorageType.Nfs, "/mnt/nfs3", true),
+        new("nolock", StorageType.Nfs, "/mnt/nolock", true) { ForcesImageLocks = true },
         new("locked", StorageType.Nfs, "/mnt/locked", true) { ForcesImageLocks = true },
     ];
 
