@@ -12,6 +12,7 @@ public sealed class DrillTests : IDisposable
 
     [Fact]
     [Requires("qemu-system-x86_64", "ipmi_sim", "ipmitool")]
+    [Trait("Tier", "Long")]
     public async Task The_power_cut_of_the_CRMs_node_is_survived_with_QEMU_and_real_BMCs()
     {
         var report = await Drill("power-off", "--hypervisor", "qemu", "--power", "ipmi");
@@ -44,6 +45,7 @@ public sealed class DrillTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task With_two_of_three_nodes_cut_nothing_is_started_and_the_survivor_says_why()
     {
         var report = await Drill("no-quorum");
@@ -113,6 +115,7 @@ public sealed class DrillTests : IDisposable
 
     [Fact]
     [Requires("qemu-system-x86_64")]
+    [Trait("Tier", "Long")]
     public async Task A_node_is_emptied_for_maintenance_while_its_VMs_go_on()
     {
         var report = await Drill("maintenance", "--hypervisor", "qemu", "--vms", "3");
@@ -124,6 +127,7 @@ public sealed class DrillTests : IDisposable
     [Theory]
     [InlineData("power-off", "power-cut")]
     [InlineData("freeze-daemon", "daemon-frozen")]
+    [Trait("Tier", "Long")]
     public async Task Without_any_fence_device_a_node_with_a_watchdog_is_proven_dead_by_the_self_fence_bound(string drill, string fault)
     {
         var settings = Path.Combine(_scratch.Folder, "short.conf");

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 namespace AkkaHa.Cli.Tests;
 
 [Collection(LabCollection.Name)]
-[Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class LivingDrillTests : IDisposable
 {
     private readonly Scratch _scratch = new();

@@ -1,29 +1,25 @@
 namespace AkkaHa.Model.Tests;
 
 /// <summary>While a proof is in force nothing of the boot is alive, and no order of a deposed CRM is carried out: <c>tests/model/lease.pml</c>.</summary>
+[Trait("Tier", "Long")]
 public sealed class LeaseModelTests
 {
     [SpinFact]
-    [Trait("Tier", "Long")]
     public Task A_proof_of_three_voters_holds_across_a_change_of_the_CRM() => Model.EndsAsExpected("lease-of-three-voters");
 
     [SpinFact]
     public Task A_proof_of_three_voters_holds_over_denials_that_come_and_go() => Model.EndsAsExpected("lease-with-one-crm");
 
     [SpinFact]
-    [Trait("Tier", "Long")]
     public Task A_proof_of_two_voters_holds() => Model.EndsAsExpected("lease-of-two-voters");
 
     [SpinFact]
-    [Trait("Tier", "Long")]
     public Task A_proof_holds_over_many_rounds_of_requests() => Model.EndsAsExpected("lease-of-many-rounds");
 
     [SpinFact]
-    [Trait("Tier", "Long")]
     public Task Voters_may_restart() => Model.EndsAsExpected("lease-with-restarted-voters");
 
     [SpinFact]
-    [Trait("Tier", "Long")]
     public Task Voters_may_leave_while_a_boot_is_denied() => Model.EndsAsExpected("lease-whose-voters-leave");
 
     [SpinFact]

@@ -1,29 +1,25 @@
 namespace AkkaHa.Model.Tests;
 
 /// <summary>What a majority acknowledged is never another entry later, and no later leader lacks it: <c>tests/model/log.pml</c>.</summary>
+[Trait("Tier", "Long")]
 public sealed class LogModelTests
 {
     [SpinFact]
-    [Trait("Tier", "Long")]
     public Task Three_voters_keep_what_was_committed() => Model.EndsAsExpected("log-of-three-voters");
 
     [SpinFact]
-    [Trait("Tier", "Long")]
     public Task Three_voters_keep_a_longer_log() => Model.EndsAsExpected("log-that-is-longer");
 
     [SpinFact]
     public Task Two_voters_keep_what_was_committed() => Model.EndsAsExpected("log-of-two-voters");
 
     [SpinFact]
-    [Trait("Tier", "Long")]
     public Task Answers_that_are_lost_lose_nothing() => Model.EndsAsExpected("log-with-lost-answers");
 
     [SpinFact]
-    [Trait("Tier", "Long")]
     public Task Voters_may_leave_one_at_a_time() => Model.EndsAsExpected("log-whose-voters-leave");
 
     [SpinFact]
-    [Trait("Tier", "Long")]
     public Task A_replica_may_be_replaced() => Model.EndsAsExpected("log-with-a-replaced-replica");
 
     [SpinFact]

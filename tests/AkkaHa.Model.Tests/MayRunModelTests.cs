@@ -1,14 +1,13 @@
 namespace AkkaHa.Model.Tests;
 
 /// <summary>No resource has two live copies: <c>tests/model/mayrun.pml</c>.</summary>
+[Trait("Tier", "Long")]
 public sealed class MayRunModelTests
 {
     [SpinFact]
-    [Trait("Tier", "Long")]
     public Task One_copy_runs_whatever_reboots_restarts_and_comes_late() => Model.EndsAsExpected("mayrun-of-two-boots");
 
     [SpinFact]
-    [Trait("Tier", "Long")]
     public Task One_copy_runs_whatever_is_ordered() => Model.EndsAsExpected("mayrun-of-many-orders");
 
     [SpinFact]

@@ -1,17 +1,16 @@
 namespace AkkaHa.Model.Tests;
 
 /// <summary>A guest that moves live never runs twice: <c>tests/model/migrate.pml</c>.</summary>
+[Trait("Tier", "Long")]
 public sealed class MigrateModelTests
 {
     [SpinFact]
     public Task One_copy_runs_when_a_node_is_lost_in_a_migration() => Model.EndsAsExpected("migration");
 
     [SpinFact]
-    [Trait("Tier", "Long")]
     public Task One_copy_runs_when_daemons_restart_in_a_migration() => Model.EndsAsExpected("migration-with-restarts");
 
     [SpinFact]
-    [Trait("Tier", "Long")]
     public Task One_copy_runs_when_a_node_is_lost_and_daemons_restart() => Model.EndsAsExpected("migration-with-both");
 
     [SpinFact]

@@ -133,6 +133,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_later_daemon_does_not_wait_for_a_destination_whose_libvirt_hangs()
     {
         await RunsAsync(LargeMib);
@@ -182,6 +183,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_domain_that_is_known_by_its_disk_alone_is_told_as_migrated_too()
     {
         await RunsAsync();
@@ -202,6 +204,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     [Theory]
     [InlineData(true, GuestExitReason.Crashed)]
     [InlineData(false, GuestExitReason.MigratedAway)]
+    [Trait("Tier", "Long")]
     public async Task A_domain_that_is_known_by_its_disk_and_ends_with_a_full_log_may_have_left_unless_libvirt_is_frozen(bool isFrozen, GuestExitReason reason)
     {
         await RunsAsync();
@@ -227,6 +230,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Libvirts_files_tell_of_the_migration_of_a_guest_that_a_command_runs()
     {
         await RunsAsync(LargeMib);
@@ -252,6 +256,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task One_that_somebody_migrates_while_its_shutdown_is_awaited_was_leaving_though_the_folder_of_the_logs_was_made_anew()
     {
         await RunsAsync();
@@ -268,6 +273,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     [Theory]
     [InlineData(true, GuestExitReason.MigratedAway)]
     [InlineData(false, GuestExitReason.Crashed)]
+    [Trait("Tier", "Long")]
     public async Task One_that_ends_may_have_been_migrated_if_libvirt_cannot_write_why(bool isLogFull, GuestExitReason reason)
     {
         await RunsAsync();
@@ -284,6 +290,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task The_mark_of_a_migration_that_has_ended_unseen_goes_when_the_guest_is_found_running()
     {
         await RunsAsync();
@@ -329,6 +336,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_source_that_was_left_paused_since_the_last_look_is_not_reset_and_its_kill_says_that_it_was_leaving()
     {
         await RunsAsync(LargeMib);
@@ -339,6 +347,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_source_that_was_left_paused_is_known_as_one_and_as_resumed_though_its_libvirt_is_away()
     {
         await RunsAsync(LargeMib);
@@ -368,6 +377,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Tier", "Long")]
     public async Task The_paused_source_of_a_migration_that_HA_gives_up_is_ended_and_not_resumed_if_the_guest_has_run_at_its_destination(bool hasEndedThere)
     {
         await RunsAsync(LargeMib);
@@ -386,6 +396,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_source_that_was_suspended_before_its_migration_is_known_as_a_source_all_the_same()
     {
         await RunsAsync(LargeMib);
@@ -399,6 +410,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task One_that_comes_back_is_not_taken_for_the_one_that_an_earlier_daemon_was_sending()
     {
         await RunsAsync();

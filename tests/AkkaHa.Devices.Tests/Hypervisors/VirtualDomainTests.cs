@@ -10,6 +10,7 @@ namespace AkkaHa.Devices.Tests.Hypervisors;
 /// <summary>Guests that the real agent VirtualDomain runs with the real libvirt.</summary>
 [Collection(LibvirtCollection.Name)]
 [Requires("root", "libvirtd", "virsh", "qemu-system-x86_64", "/usr/lib/ocf")]
+[Trait("Tier", "Long")]
 public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
 {
     private static readonly ResourceId Id = ResourceId.Vm(107);

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace AkkaHa.Devices.Tests.Watchdog;
 
+[Trait("Tier", "Long")]
 public sealed class SoftdogTests : IDisposable
 {
     private const int TimeoutSeconds = 10;

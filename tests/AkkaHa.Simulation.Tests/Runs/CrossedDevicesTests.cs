@@ -11,7 +11,7 @@ namespace AkkaHa.Simulation.Tests.Runs;
 /// <summary>
 /// Somebody has exchanged the power devices of n1 and n2, which do not tell whose power they switch, and both nodes are in trouble. What reads off is the other one.
 /// </summary>
-[Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class CrossedDevicesTests(ITestOutputHelper output)
 {
     private static readonly Fault _crossed = new(FaultKind.BmcsCrossed, 5, 130, ["n1", "n2"]);

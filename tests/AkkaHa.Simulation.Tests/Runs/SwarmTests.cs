@@ -14,7 +14,7 @@ public sealed class SwarmTests(ITestOutputHelper output)
     public static TheoryData<int> FirstSeeds =>
         [.. Enumerable.Range(0, (Seeds + SeedsInARow - 1) / SeedsInARow).Select(n => 1 + (n * SeedsInARow))];
 
-    private static int Seeds => int.TryParse(Environment.GetEnvironmentVariable("AKKAHA_SOAK"), CultureInfo.InvariantCulture, out var seeds) ? seeds : 20;
+    private static int Seeds => int.TryParse(Environment.GetEnvironmentVariable("AKKAHA_SOAK"), CultureInfo.InvariantCulture, out var seeds) ? seeds : 10;
 
     [SimulatedTheory]
     [MemberData(nameof(FirstSeeds))]

@@ -25,6 +25,7 @@ public sealed class DaemonRestartTests(ITestOutputHelper output)
     [InlineData(3, 2, 20)]
     [InlineData(3, 4, 20)]
     [InlineData(3, 8, 8)]
+    [Trait("Tier", "Long")]
     public void No_guest_ends_however_many_daemons_are_restarted_at_once(int daemons, double secondsBetween, double secondsAway)
     {
         for (var seed = 1; seed <= 6; seed++)

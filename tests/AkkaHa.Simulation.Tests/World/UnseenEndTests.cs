@@ -6,6 +6,7 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Tests.World;
 
 /// <summary>A guest goes down, and no CRM sees when. After a minute somebody starts it by hand on a host that has no daemon.</summary>
+[Trait("Tier", "Long")]
 public sealed class UnseenEndTests
 {
     [SimulatedTheory]
