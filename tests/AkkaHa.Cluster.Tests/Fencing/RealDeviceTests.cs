@@ -17,7 +17,7 @@ namespace AkkaHa.Cluster.Tests.Fencing;
 /// A first fence level of real devices that fail, each in its way, and a second one that works: the machine is proven off by the second alone, in
 /// bounded time.
 /// </summary>
-[Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 [Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc", "ipmi_sim", "ipmitool", "fence_ipmilan", "snmpd")]
 public sealed class RealDeviceTests : ActorTests, IAsyncLifetime
 {
