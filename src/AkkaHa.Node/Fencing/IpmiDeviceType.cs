@@ -16,7 +16,9 @@ internal sealed class IpmiDeviceType() : FenceDeviceType("ipmi")
 
     public override IFenceDevice? Create(
         FenceDeviceSettings device, NodeSettings node, IToolRunner tools, TimeProvider time) =>
-        device is FenceDeviceSettings.Ipmi own ? new IpmiDevice(own.Settings, tools, time) : null;
+        device is FenceDeviceSettings.Ipmi own
+            ? new IpmiDevice(own.Settings, tools, time, new(Path.Combine(node.Hypervisor.RunDirectory, "ipmitool")))
+            : null;
 
     private static IpmiSettings Settings(DeviceEntry entry, Section section)
     {

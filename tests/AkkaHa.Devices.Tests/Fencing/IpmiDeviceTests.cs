@@ -213,6 +213,20 @@ public sealed class IpmiDeviceTests : IAsyncLifetime
         Assert.Equal(tried.Split(' '), await File.ReadAllLinesAsync(_lab.Folder["tried"]));
     }
 
+    [Theory]
+    [InlineData("home", true)]
+    [InlineData("missing/home", false)]
+    public async Task It_works_with_a_minimal_vendor_registry_and_without(string directory, bool isUsed)
+    {
+        var home = new IpmitoolHome(_lab.Folder[directory]);
+        var settings = new IpmiSettings("ipmi1", "127.0.0.1", "admin", _lab.Bmc.PasswordFile) { Port = _lab.Bmc.Port };
+        var device = new IpmiDevice(settings, Real.Tools, Real.Time, home);
+
+        Assert.Equal(PowerState.On, (await device.StatusAsync(Real.Pve1)).State);
+        Assert.NotNull(await device.IdentifyAsync(Real.Pve1));
+        Assert.Equal(isUsed, home.Environment.ContainsKey("HOME"));
+    }
+
     [Fact]
     public async Task A_real_refusal_of_a_cipher_is_recognized() => Assert.Equal(
         PowerState.On,

@@ -12,15 +12,17 @@ internal sealed class IpmiDevice : IFenceDevice
 
     private readonly IpmiSettings _settings;
     private readonly IToolRunner _tools;
+    private readonly IpmitoolHome? _home;
     private readonly PowerSwitch _switch;
     private readonly DeviceQuestions _questions;
     private readonly BmcRestart _restart;
     private volatile SessionOptions _session;
 
     /// <summary>Makes the device; nothing is called before the first use.</summary>
-    public IpmiDevice(IpmiSettings settings, IToolRunner tools, TimeProvider time)
+    public IpmiDevice(IpmiSettings settings, IToolRunner tools, TimeProvider time, IpmitoolHome? home = null)
     {
         _settings = settings;
+        _home = home;
         _tools = tools;
         _switch = new PowerSwitch(this, settings.Timing, time, OrderAsync);
         _questions = new DeviceQuestions(time);
@@ -155,7 +157,10 @@ internal sealed class IpmiDevice : IFenceDevice
             .. session.Arguments(_settings),
             .. order,
         ],
-        _settings.Timing.CallTimeout);
+        _settings.Timing.CallTimeout)
+    {
+        Environment = _home?.Environment ?? new Dictionary<string, string?>(),
+    };
 
     // ipmitool prints the same line for a closed port, a wrong password and a wrong cipher: all that is known is what to check.
     private string Failure(NodeName node, string action, ToolResult result) =>
