@@ -12,6 +12,7 @@ using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Network;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Security;
+using AkkaHa.Lab.Canary;
 using AkkaHa.Lab.Machines;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
@@ -138,8 +139,9 @@ internal sealed class LabCluster : IAsyncDisposable
             var identity = Path.Combine(plan.MachineFolder(node), "machine-id");
             if (!File.Exists(identity))
                 await File.WriteAllTextAsync(identity, Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16)) + "\n", stop).ConfigureAwait(false);
-            var command = new LabMachineSettings(
-                node, plan.MachineFolder(node), [.. SelfCommand.Beside("../akkaha"), "node", "run", "--config", plan.ConfigFile(node)], isolation)
+            string[] environment = plan.HasSlowGuests ? ["env", $"{EmbeddedGuest.SlowVariable}=1"] : [];
+            string[] daemon = [.. SelfCommand.Beside("../akkaha"), "node", "run", "--config", plan.ConfigFile(node)];
+            var command = new LabMachineSettings(node, plan.MachineFolder(node), [.. environment, .. daemon], isolation)
             {
                 Plug = network is null
                     ? null

@@ -77,6 +77,9 @@ internal sealed record LabPlan(string Folder, string AddressPrefix, int NodeCoun
 
     public string ControllerPidFile => Path.Combine(Folder, "power-controller.pid");
 
+    /// <summary>Whether guests write only once a second. At the canary's pace, 200 of them saturate two CPUs.</summary>
+    public bool HasSlowGuests => !UsesQemu && VmCount > 50;
+
     public string Hypervisor => UsesQemu ? "qemu" : "embedded";
 
     public string FenceDevice => (HasFenceDevices, HasWatchdogs) switch

@@ -17,8 +17,12 @@ namespace AkkaHa.Lab.Canary;
 /// </summary>
 public sealed class EmbeddedGuest
 {
-    // The canary's two ticks of the PC's clock.
-    private static readonly TimeSpan WritePause = TimeSpan.FromMilliseconds(110);
+    /// <summary>If this environment variable is set, the guest writes once a second.</summary>
+    internal const string SlowVariable = "AKKAHA_SLOW_GUESTS";
+
+    // 110 ms are the canary's two ticks of the PC's clock.
+    private static readonly TimeSpan WritePause =
+        TimeSpan.FromMilliseconds(Environment.GetEnvironmentVariable(SlowVariable) is null ? 110 : 1000);
 
     private readonly Options _options;
     private readonly TimeProvider _time;

@@ -7,15 +7,13 @@ namespace AkkaHa.Lab.Drills;
 /// <summary>What the guests' own disks testify: who writes each, and whether two ever did at once.</summary>
 internal static class CanaryWitness
 {
-    private static readonly TimeSpan Watch = TimeSpan.FromSeconds(1);
-
     /// <summary>Reads every disk twice, a while apart: each must be written on by exactly the node that is said to run its VM.</summary>
     /// <returns>The conflicts that the guests counted, and what is wrong.</returns>
     public static async Task<(long Conflicts, ImmutableList<string> Issues)> Question(
         LabCluster lab, IReadOnlyDictionary<ResourceId, NodeName> owners, CancellationToken stop)
     {
         var before = Read(lab);
-        await Task.Delay(Watch, lab.Time, stop).ConfigureAwait(false);
+        await Task.Delay(Watch(lab), lab.Time, stop).ConfigureAwait(false);
         var after = Read(lab);
         var issues = ImmutableList.CreateBuilder<string>();
         foreach (var vm in lab.Plan.Vms)
@@ -47,10 +45,12 @@ internal static class CanaryWitness
     public static async Task<ImmutableList<ResourceId>> WrittenOn(LabCluster lab, CancellationToken stop)
     {
         var before = Read(lab);
-        await Task.Delay(Watch, lab.Time, stop).ConfigureAwait(false);
+        await Task.Delay(Watch(lab), lab.Time, stop).ConfigureAwait(false);
         var after = Read(lab);
         return [.. lab.Plan.Vms.Where(vm => after[vm].State?.Counter != before[vm].State?.Counter)];
     }
+
+    private static TimeSpan Watch(LabCluster lab) => TimeSpan.FromSeconds(lab.Plan.HasSlowGuests ? 5 : 1);
 
     private static Dictionary<ResourceId, CanaryReport> Read(LabCluster lab) => lab.Plan.Vms.ToDictionary(vm => vm, vm => lab.Plan.ReadCanary(vm));
 }

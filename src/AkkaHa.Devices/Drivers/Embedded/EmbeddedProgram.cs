@@ -36,6 +36,8 @@ internal sealed class EmbeddedProgram(EmbeddedSettings settings) : IGuestProgram
         {
             // Many small guests on one machine: no compiler threads and no heap for each core of it.
             ["DOTNET_TieredPGO"] = "0",
+            ["DOTNET_TC_CallCounting"] = "0",
+            ["DOTNET_EnableDiagnostics"] = "0",
             ["DOTNET_gcServer"] = "0",
             ["DOTNET_GCHeapCount"] = "1",
             ["DOTNET_GCHeapHardLimit"] = "0x4000000",
