@@ -49,7 +49,7 @@ public sealed class HeldProcessTests : IAsyncLifetime
         Start("qemu-system-x86_64", "qemu-img", "bench", "-w", "-n", "-t", "none", "-d", "1", "-s", "4096",
             "-c", "1000000000", "--pattern", "1", "-f", "raw", Disk);
         // Its calls before the first write are synchronous. One of those would hold the process with its memory.
-        await Real.EventuallyAsync(() => File.ReadAllBytes(_folder["hanging/d.raw"])[0], first => first == 1, "a write");
+        await Real.EventuallyAsync(() => File.ReadAllBytes(_folder["hanging/d.raw"])[0], b => b == 1, "a write");
         _storage.Hang(true);
         await _storage.HeldAsync();
 
