@@ -35,12 +35,8 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
                     ? null
                     : "none is configured, so failover needs an operator if the fence device fails",
                 "Load the driver (iTCO_wdt, ipmi_watchdog), and set akkaha.watchdog.device = /dev/watchdog"),
-            new("Hardware virtualization",
-                settings.Hypervisor is { Type: "qemu" or "libvirt", Accelerator: "tcg" } && !settings.Self.IsArbiter
-                    ? "guests run on an emulated CPU, which is many times slower"
-                    : null,
-                (HostFacts.HasKvm ? "" : "Enable VT-x or AMD-V in the firmware. ")
-                    + "Set akkaha.hypervisor.qemu.accelerator = kvm on every node, then restart the guests"),
+            VirtualizationCheck.Judge(
+                settings.Hypervisor.Type, settings.Hypervisor.Accelerator, settings.Self.IsArbiter, HostFacts.HasKvm),
             new("Redundant cluster links",
                 settings.Nodes.Values.All(n => n.SecondAddress is not null) ? null : "one switch failure loses quorum",
                 "Give every node a second-address on another switch"),
