@@ -3,6 +3,7 @@ using System.Text.Json;
 
 namespace AkkaHa.Cli.Tests;
 
+[Collection(SlowFirstOrderer.Slow + nameof(SimulateTests))]
 public sealed class SimulateTests : IDisposable
 {
     private readonly Scratch _scratch = new();

@@ -9,7 +9,7 @@ namespace AkkaHa.Cli.Tests;
 /// in the README.
 /// </summary>
 [Collection(LabCollection.Name)]
-[Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class WebPageTests : IDisposable
 {
     private readonly Scratch _scratch = new();

@@ -12,6 +12,7 @@ using AkkaHa.Protocol.Fencing;
 namespace AkkaHa.Cluster.Tests.Fencing;
 
 /// <summary>pve2 is fenced, pve3 was online when that began, and its membership actor answers as long as it has power.</summary>
+[Collection(SlowFirstOrderer.Slow + nameof(RollCallTests))]
 public sealed class RollCallTests : ActorTests
 {
     private static readonly NodeName _pve3 = new("pve3");

@@ -70,5 +70,5 @@ public sealed class LibvirtDaemons : IDisposable
 [CollectionDefinition(Name)]
 public sealed class LibvirtCollection : ICollectionFixture<LibvirtDaemons>
 {
-    public const string Name = "libvirt";
+    public const string Name = SlowFirstOrderer.Slow + "libvirt";
 }

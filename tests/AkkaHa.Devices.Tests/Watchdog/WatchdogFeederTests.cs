@@ -10,6 +10,7 @@ using AkkaHa.Devices.Watchdog;
 namespace AkkaHa.Devices.Tests.Watchdog;
 
 [Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc")]
+[Collection(SlowFirstOrderer.Slow + nameof(WatchdogFeederTests))]
 public sealed class WatchdogFeederTests : IAsyncLifetime
 {
     private FuseWatchdog _fuse = null!;

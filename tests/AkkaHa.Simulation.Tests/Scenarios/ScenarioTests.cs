@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 
 namespace AkkaHa.Simulation.Tests.Scenarios;
 
+[Collection(SlowFirstOrderer.Slow + nameof(ScenarioTests))]
 public sealed class ScenarioTests(ITestOutputHelper output)
 {
     /// <summary>Our own, for what the others have no scenario of; written with comments.</summary>
