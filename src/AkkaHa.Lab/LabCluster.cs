@@ -24,6 +24,7 @@ internal sealed class LabCluster : IAsyncDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan StorageTimeout = TimeSpan.FromSeconds(60);
 
     // A command may take its time on a machine that is busy with other things.
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(30);
@@ -180,6 +181,7 @@ internal sealed class LabCluster : IAsyncDisposable
             s => s.CrmNode is not null && !s.IsStale && s.Nodes.Count(n => n.Condition == "online") == Plan.NodeCount,
             Plan.Hosts, TimeSpan.FromSeconds(60), "the cluster to form with all nodes online", stop).ConfigureAwait(false);
         tell($"the cluster is formed: CRM on {status.CrmNode}");
+        await WaitForStorage(status.CrmNode!.Value, stop).ConfigureAwait(false);
         foreach (var vm in Plan.Vms.Where(vm => status.Resources.All(r => r.Id != vm)))
         {
             var definition = new ResourceDefinition(
@@ -189,6 +191,35 @@ internal sealed class LabCluster : IAsyncDisposable
 
         await WaitForVms(stop).ConfigureAwait(false);
         tell($"{Plan.VmCount} VMs run");
+    }
+
+    // A node is online before its first storage probe ends. Placement skips it until then, which would leave it empty.
+    private async Task WaitForStorage(NodeName asked, CancellationToken stop)
+    {
+        var problem = "no node answered";
+        for (var began = _time.GetTimestamp(); _time.GetElapsedTime(began) < StorageTimeout;)
+        {
+            try
+            {
+                var report = await _client.Ask(Plan.Endpoint(asked), StorageStatusRequest.Instance, AskTimeout)
+                    .ConfigureAwait(false);
+                var ready = report.Storages.Where(s => s is { Storage: LabPlan.Storage, IsAvailable: true });
+                var waiting = Plan.Hosts.Except(ready.Select(s => s.Node)).ToList();
+                if (waiting.Count == 0)
+                    return;
+                problem = $"it is not available on {string.Join(", ", waiting)}";
+            }
+            catch (OperatorException e)
+            {
+                problem = e.Message.TrimEnd('.');
+            }
+
+            await Task.Delay(PollInterval, _time, stop).ConfigureAwait(false);
+        }
+
+        throw new LabException(
+            $"Timed out waiting for the storage {LabPlan.Storage}: {problem}. "
+            + $"The daemons' logs are in {Plan.MachinesFolder}/*/daemon.log.");
     }
 
     /// <summary>Takes everything down and removes what it wrote. Never fails because something is gone already.</summary>

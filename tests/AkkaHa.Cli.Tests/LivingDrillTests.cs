@@ -22,7 +22,7 @@ public sealed class LivingDrillTests : IDisposable
 
         // This hypervisor moves nothing live, and a drill stops nothing that is not at stake.
         var refused = await Akkaha.Run(_scratch.Folder, "drill", "run", "power-off", "pve2", "--config", config);
-        Assert.Equal(2, refused.ExitCode);
+        Assert.True(refused.ExitCode == 2, refused.Output + refused.Error);
         Assert.Contains("cannot migrate live", refused.Error, StringComparison.Ordinal);
 
         var report = await Drill(config, "power-off", "pve2", "--guests", "all");
