@@ -39,10 +39,12 @@ public sealed class ReleasedCommandsTests : IDisposable
         }
     }
 
-    [Fact]
-    public async Task Every_command_and_option_of_03a21de_exists()
+    [Theory]
+    [InlineData("03a21de")]
+    [InlineData("9c9356f")]
+    public async Task Every_released_command_and_option_exists(string release)
     {
-        var released = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "released", "03a21de-commands.txt"));
+        var released = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "released", release, "commands.txt"));
         // The simulation cannot be loaded into this process.
         var help = await Akkaha.Run(_scratch.Folder, "simulate", "--help");
         var simulate = Regex.Matches(help.Output, @"^  (--[a-z-]+)", RegexOptions.Multiline);

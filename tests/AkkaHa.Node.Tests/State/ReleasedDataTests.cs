@@ -5,6 +5,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Events;
+using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Node.State;
 using Microsoft.Data.Sqlite;
 
@@ -20,6 +21,7 @@ public sealed class ReleasedDataTests : IDisposable
 {
     private const string First = "48c1a5b";
     private const string Second = "03a21de";
+    private const string Third = "9c9356f";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akkaha-released").FullName;
     private readonly Transcript _said;
@@ -94,6 +96,7 @@ public sealed class ReleasedDataTests : IDisposable
     [InlineData("pve1", First)]
     [InlineData("pve2", First)]
     [InlineData("pve1", Second)]
+    [InlineData("pve1", Third)]
     public async Task A_journal_that_is_written_further_holds_the_old_and_the_new(string node, string release)
     {
         var self = new NodeName(node);
@@ -139,8 +142,50 @@ public sealed class ReleasedDataTests : IDisposable
     }
 
     [Theory]
+    [InlineData("pve1")]
+    [InlineData("pve2")]
+    [InlineData("pve3")]
+    public async Task The_third_release_opens_with_its_libvirt_domains_and_policies(string node)
+    {
+        var said = Said(Third);
+
+        var state = await Follow(node, Third);
+
+        Assert.Equal(said.Rows("akkaha status", "resource"), state.Resources.Values.Select(r => Row(r)[..5]));
+        Assert.Equal(said.Rows("akkaha group list", "group"), state.Groups.Values.Select(g => Row(g, state)));
+        Assert.Equal(said.Rows("akkaha affinity list", "rule"), state.Affinity.Select(Row));
+        foreach (var (vm, source, policy) in new[] { (200, "pve1", "stop"), (201, "pve3", "restart") })
+        {
+            var resource = state.Resources[ResourceId.Vm(vm)];
+            var (guest, driver) = (resource.Definition, resource.Definition.Driver!);
+            var shown = Show(resource, state).Where(line => !line.StartsWith("may run on", StringComparison.Ordinal));
+            Assert.All(shown, line => Assert.Contains(
+                said.Lines($"akkaha resource show {guest.Name}"),
+                released => (released + " (").StartsWith(line + " (", StringComparison.Ordinal)));
+            Assert.Equal(("libvirt", source, policy), (driver.Name, driver.Source?.Value, Word(guest.OnShutdown)));
+        }
+    }
+
+    [Fact]
+    public void What_the_third_release_left_for_its_feeder_and_on_the_storage_is_read()
+    {
+        var boot = Directory.GetDirectories(Path.Combine(_folder, Third, "pve1"), "boot-*").Single();
+        var records = Directory.GetFiles(Path.Combine(_folder, Third, "shared", ".akkaha")).ToDictionary(
+            file => Path.GetFileNameWithoutExtension(file), file => OwnershipRecord.Parse(File.ReadAllText(file)));
+
+        Assert.Equal(
+            [("vm:100", null), ("vm:101", null), ("vm:200", "libvirt"), ("vm:201", "libvirt")],
+            new TraitFile(boot).Read().Select(guest => (guest.Id.ToString(), guest.Driver)));
+        Assert.Equal(Path.GetFileName(boot), $"boot-{records["vm-200"].Owner.Id.Value}");
+        Assert.Equal(
+            ["vm:100", "vm:101", "vm:200", "vm:201"],
+            records.Values.Select(record => record.Guest?.ToString()).OfType<string>().Order(StringComparer.Ordinal));
+    }
+
+    [Theory]
     [InlineData(First)]
     [InlineData(Second)]
+    [InlineData(Third)]
     public async Task A_backup_with_the_tables_of_a_release_can_be_restored(string release)
     {
         var (self, backup) = (new NodeName("pve1"), Path.Combine(_folder, "backup.db"));
@@ -213,7 +258,7 @@ public sealed class ReleasedDataTests : IDisposable
 
     private static string Seconds(TimeSpan time) => FormattableString.Invariant($"{time.TotalSeconds:0.###} s");
 
-    private static long LastEntry(string release) => release == First ? 56 : 51;
+    private static long LastEntry(string release) => release switch { First => 56, Second => 51, _ => 58 };
 
     private Transcript Said(string release) => new(File.ReadAllText(Path.Combine(_folder, release, "said.txt")));
 
