@@ -43,12 +43,18 @@ internal sealed record NodeEndpoint(string Host, int Port)
     }
 
     /// <summary>The node of a file, spoken to with its own certificate.</summary>
-    public static NodeEndpoint Of(NodeSettings settings) =>
-        Of(settings, settings.Self) with { Socket = settings.Api.Socket };
+    public static NodeEndpoint Of(NodeSettings settings) => Of(ConnectionSettings.Of(settings));
+
+    /// <inheritdoc cref="Of(NodeSettings)" />
+    public static NodeEndpoint Of(ConnectionSettings settings) => Of(settings, settings.Nodes[settings.Node]);
 
     /// <summary>A node that a file names, spoken to with the certificate of the file's own.</summary>
-    public static NodeEndpoint Of(NodeSettings settings, PeerSettings node) =>
-        new(node.Host, node.Port) { Tls = settings.Tls, Nodes = [.. settings.Nodes.Values.SelectMany(n => n.Names)] };
+    public static NodeEndpoint Of(ConnectionSettings settings, PeerSettings node) => new(node.Host, node.Port)
+    {
+        Tls = settings.Tls,
+        Nodes = [.. settings.Nodes.Values.SelectMany(n => n.Names)],
+        Socket = node.Name == settings.Node ? settings.Socket : null,
+    };
 
     /// <summary>The daemon behind a socket.</summary>
     public static NodeEndpoint Of(string socket) => new("", 0) { Socket = socket };

@@ -42,14 +42,14 @@ internal sealed class NodeOption
         if (parsed.GetValue(_node) is { } node)
             return Named(node, file, parsed.GetValue(_tls)?.FullName);
         if (file is not null)
-            return NodeEndpoint.Of(SettingsReader.ReadFile(file));
+            return NodeEndpoint.Of(ConnectionSettings.ReadFile(file));
         if (Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } usual)
             return Named(usual, null, parsed.GetValue(_tls)?.FullName);
         // A daemon that was killed leaves its socket behind.
         if (File.Exists(DefaultSocket) && LocalSocket.Refusal(DefaultSocket) is not { SocketErrorCode: SocketError.ConnectionRefused })
             return NodeEndpoint.Of(DefaultSocket);
         return File.Exists(DefaultFile)
-            ? NodeEndpoint.Of(SettingsReader.ReadFile(DefaultFile))
+            ? NodeEndpoint.Of(ConnectionSettings.ReadFile(DefaultFile))
             : throw new FormatException(
                 $"No daemon listens on this host ({DefaultSocket}). "
                 + "Start it, or connect to another node with --node HOST:PORT or --config FILE.");
@@ -65,9 +65,9 @@ internal sealed class NodeOption
             throw new FormatException(
                 $"Cannot look up node '{node}' because {file} does not exist: expected HOST:PORT.");
         }
-        var settings = SettingsReader.ReadFile(file);
+        var settings = ConnectionSettings.ReadFile(file);
         return settings.Nodes.Values.FirstOrDefault(n => n.Name.Value.Equals(node, StringComparison.OrdinalIgnoreCase)) is { } peer
-            ? NodeEndpoint.Of(settings, peer) with { Socket = peer.Name == settings.Node ? settings.Api.Socket : null }
+            ? NodeEndpoint.Of(settings, peer)
             : throw new FormatException(
                 $"{file} has no node '{node}': expected {string.Join(", ", settings.Nodes.Keys)}, or HOST:PORT.");
     }

@@ -1,6 +1,7 @@
 // Lets three processes on one host stand in for three machines. Real nodes need none of this: they use the kernel's
 // boot id, and a BMC or PDU as their fence device.
 using System.Diagnostics;
+using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 
@@ -20,7 +21,7 @@ internal sealed class LocalMachines(string directory)
     public int? ProcessOf(string node)
     {
         var recorded = File.ReadAllText($"{directory}/{node}/pid").Split(' ');
-        var id = int.Parse(recorded[0]);
+        var id = int.Parse(recorded[0], CultureInfo.InvariantCulture);
         return StartTime(id) == recorded[1] ? id : null;
     }
 

@@ -54,10 +54,7 @@ public static class SettingsReader
         file.RefuseMistypedRoot();
         var root = file.Root.Child("akkaha");
         var host = root.Child("host");
-        var nodes = Nodes(root);
-        var name = Name(root, "node", root.Text("node"));
-        if (!nodes.ContainsKey(name))
-            throw root.Wrong("node", $"is {name}, which is not in akkaha.nodes ({string.Join(", ", nodes.Keys)})");
+        var (name, nodes) = Members(root);
         var devices = root.Child("fencing").Children("devices")
             .Select(d => FenceSettingsReader.Device(new(d.Key, d.Value, name, [.. nodes.Keys]), plugins.FenceDevices))
             .ToImmutableSortedDictionary(d => d.Name, d => d);
@@ -129,6 +126,15 @@ public static class SettingsReader
         {
             throw new SettingsException(e.Message, e);
         }
+    }
+
+    internal static (NodeName Self, ImmutableSortedDictionary<NodeName, PeerSettings> All) Members(Section root)
+    {
+        var nodes = Nodes(root);
+        var name = Name(root, "node", root.Text("node"));
+        return nodes.ContainsKey(name)
+            ? (name, nodes)
+            : throw root.Wrong("node", $"is {name}, which is not in akkaha.nodes ({string.Join(", ", nodes.Keys)})");
     }
 
     private static ImmutableSortedDictionary<NodeName, PeerSettings> Nodes(Section root)
