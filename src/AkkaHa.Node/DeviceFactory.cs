@@ -79,7 +79,9 @@ public sealed class DeviceFactory(
 
     /// <summary>What is wrong with the systemd unit that this process runs in, if it runs in one.</summary>
     public Task<IReadOnlyList<string>> UnitProblemsAsync(NodeSettings settings, CancellationToken stop) =>
-        settings.Self.IsArbiter ? Task.FromResult<IReadOnlyList<string>>([]) : ServiceUnit.ProblemsAsync(settings.Hypervisor.RunDirectory, tools, stop);
+        settings.Self.IsArbiter
+            ? Task.FromResult<IReadOnlyList<string>>([])
+            : ServiceUnit.ProblemsAsync(settings.Hypervisor.RunDirectory, settings.Hypervisor.Has("libvirt"), tools, stop);
 
     /// <summary>How the whole host is about to go, so that no other daemon takes its guests over; null where only this one is stopped.</summary>
     internal Task<LeaveKind?> HostGoesAsync() => ServiceUnit.HostGoesAsync(tools);

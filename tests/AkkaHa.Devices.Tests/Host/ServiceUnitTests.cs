@@ -40,6 +40,13 @@ public sealed class ServiceUnitTests
         Assert.Contains("systemctl edit akkaha.service", problems[1], StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("After=libvirtd.service virt-guest-shutdown.target\nWants=virt-guest-shutdown.target\n", 0)]
+    [InlineData("After=libvirtd.service virt-guest-shutdown.target\nWants=network-online.target\n", 2)]
+    [InlineData("After=libvirtd.service\nWants=virt-guest-shutdown.target\n", 2)]
+    public void With_libvirt_the_unit_must_pull_in_and_follow_the_target_of_its_guests(string order, int problems) =>
+        Assert.Equal(problems, ServiceUnit.Problems("akkaha.service", Good + order, "/run/akkaha", usesLibvirt: true).Count);
+
     [Fact]
     public void A_run_directory_that_systemd_does_not_manage_is_none_of_its_concern() =>
         Assert.Empty(ServiceUnit.Problems("akkaha.service", Good.Replace("Preserve=yes", "Preserve=no", StringComparison.Ordinal), "/run/akkaha-guests"));

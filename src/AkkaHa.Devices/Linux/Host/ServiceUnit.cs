@@ -11,8 +11,10 @@ namespace AkkaHa.Devices.Host;
 internal static class ServiceUnit
 {
     private const string RuntimeRoot = "/run";
+    private const string GuestTarget = "virt-guest-shutdown.target";
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
-    private static readonly string[] Asked = ["KillMode", "Delegate", "RuntimeDirectory", "RuntimeDirectoryPreserve"];
+    private static readonly string[] Asked =
+        ["KillMode", "Delegate", "RuntimeDirectory", "RuntimeDirectoryPreserve", "After", "Wants"];
 
     /// <summary>The service that a process belongs to; null if it belongs to none.</summary>
     /// <param name="cgroups">What <c>/proc/PID/cgroup</c> says: a line <c>0::/system.slice/akkaha.service</c>, or <c>1:name=systemd:…</c>.</param>
@@ -23,9 +25,11 @@ internal static class ServiceUnit
 
     /// <summary>What is wrong with the unit that this process runs in, one sentence each; nothing if it runs in none.</summary>
     /// <param name="runDirectory">The run directory of the guests.</param>
+    /// <param name="usesLibvirt">Whether the node has the libvirt driver.</param>
     /// <param name="tools">Runs <c>systemctl</c>.</param>
     /// <param name="cancellationToken">Ends the question.</param>
-    public static async Task<IReadOnlyList<string>> ProblemsAsync(string runDirectory, IToolRunner tools, CancellationToken cancellationToken = default)
+    public static async Task<IReadOnlyList<string>> ProblemsAsync(
+        string runDirectory, bool usesLibvirt, IToolRunner tools, CancellationToken cancellationToken = default)
     {
         if (OwnName() is not { } unit)
             return [];
@@ -33,7 +37,7 @@ internal static class ServiceUnit
         {
             var result = await tools.RunAsync(new ToolCommand("systemctl", ["show", "--property=" + string.Join(',', Asked), unit], Timeout), cancellationToken).ConfigureAwait(false);
             return result.Succeeded
-                ? Problems(unit, result.Output, runDirectory)
+                ? Problems(unit, result.Output, runDirectory, usesLibvirt)
                 : [
                     $"{unit}: systemctl did not report the unit's settings ({result.LastWords}); "
                     + "guests may not survive a daemon restart."];
@@ -72,7 +76,8 @@ internal static class ServiceUnit
     /// <param name="unit">Its name.</param>
     /// <param name="properties">What <c>systemctl show</c> says: a line <c>KillMode=process</c> for each.</param>
     /// <param name="runDirectory">The run directory of the guests.</param>
-    public static IReadOnlyList<string> Problems(string unit, string properties, string runDirectory)
+    /// <param name="usesLibvirt">Whether the node has the libvirt driver.</param>
+    public static IReadOnlyList<string> Problems(string unit, string properties, string runDirectory, bool usesLibvirt = false)
     {
         var values = properties.Split('\n').Select(line => line.Split('=', 2)).Where(pair => pair.Length == 2).ToDictionary(pair => pair[0], pair => pair[1].Trim(), StringComparer.Ordinal);
         string Of(string name) => values.GetValueOrDefault(name, "");
@@ -88,6 +93,11 @@ internal static class ServiceUnit
                 + "shut down cleanly or migrated. Set RuntimeDirectoryPreserve=yes.");
         if (Of("Delegate") == "no")
             problems.Add($"{unit}: a guest that runs out of memory stops the daemon as well, since its control group is not delegated. Set Delegate=yes.");
+        bool Names(string name) => Of(name).Split(' ').Contains(GuestTarget);
+        if (usesLibvirt && !(Names("After") && Names("Wants")))
+            problems.Add(
+                $"{unit}: systemd kills libvirt's guests at a shutdown or reboot before the daemon can move them. "
+                + $"Set Wants={GuestTarget} and After={GuestTarget}.");
         if (problems.Count > 0)
             problems.Add(
                 $"{unit}: to fix this, run 'systemctl edit {unit}' and 'systemctl daemon-reload'; "
