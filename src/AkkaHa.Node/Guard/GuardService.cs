@@ -25,6 +25,7 @@ internal sealed class GuardService : IAsyncDisposable
     private readonly Task _running;
     private GuardSocket? _socket;
     private long? _probedAt;
+    private bool _isUpgraded;
     private volatile bool _hasFired;
     private volatile string? _problem;
     private volatile GuardReport? _settled;
@@ -61,6 +62,13 @@ internal sealed class GuardService : IAsyncDisposable
                 if (_hook.IsInstalled || File.Exists(_files.List))
                 {
                     Listen();
+                    if (!_isUpgraded && _hook.IsInstalled)
+                    {
+                        // Only once: the old hook still works if this fails.
+                        _isUpgraded = true;
+                        _hook.Upgrade();
+                    }
+
                     await ProbeAsync().ConfigureAwait(false);
                     reply = await ReportAsync(scans: reply is { IsSettled: false }).ConfigureAwait(false);
                 }

@@ -119,6 +119,32 @@ public sealed class LibvirtHookTests : IDisposable
     }
 
     [Fact]
+    public async Task The_script_needs_no_program_but_the_shell()
+    {
+        const string NoTools = "/nonexistent";
+        _pending.Add(Name, _entry, Environment.ProcessId);
+
+        Assert.True(await Hook("prepare", _other, NoTools));
+        Assert.False(await Hook("prepare", _managed, NoTools));
+        Assert.True(await Hook("started", _managed, NoTools));
+        Assert.Empty(_pending.List());
+    }
+
+    [Fact]
+    public void A_script_of_0_2_0_is_replaced_and_keeps_its_program()
+    {
+        var current = File.ReadAllText(_folder["hook"]);
+        var hook = new LibvirtHook(_files, "", Real.Tools, _folder["hook"]);
+        var program = LibvirtHook.Quoted(_folder["akkaha"]);
+        File.WriteAllText(_folder["hook"], $"""printf '%s\n' "$xml" | /usr/bin/env {program} guard libvirt-hook 'a' 'b' "$PPID" """);
+
+        hook.Upgrade();
+
+        Assert.Equal(current, File.ReadAllText(_folder["hook"]));
+        Assert.True(hook.IsInstalled);
+    }
+
+    [Fact]
     public void The_list_keeps_any_disk_name_and_reports_damage()
     {
         const string Alphabet = "a1/ %\n\r\t:'\"-é";
@@ -142,10 +168,14 @@ public sealed class LibvirtHookTests : IDisposable
     private Task<string?> Prepare(Guid uuid, string disk = "") =>
         new LibvirtPrepare(_files, Real.Time, _folder.Path).CheckAsync(Xml(uuid, disk), Environment.ProcessId);
 
-    private async Task<bool> Hook(string operation, Guid uuid)
+    private async Task<bool> Hook(string operation, Guid uuid, string path = "/usr/bin:/bin")
     {
         var command = new ToolCommand("sh", [_folder["hook"], Name, operation, "begin", "-"], Real.Patience);
-        var result = await Real.Tools.RunAsync(command with { Input = Xml(uuid) });
+        var result = await Real.Tools.RunAsync(command with
+        {
+            Input = Xml(uuid),
+            Environment = new Dictionary<string, string?> { ["PATH"] = path },
+        });
         // Libvirt would take any output for a changed domain.
         Assert.Empty(result.Output);
         return result.Succeeded;

@@ -9,6 +9,11 @@ internal interface IGuardHook
     /// <summary>Whether the daemon's own starts are paused, so that the gate is checked again before they run.</summary>
     bool StartsPaused => true;
 
+    /// <summary>Replaces an installed hook that another version has written.</summary>
+    void Upgrade()
+    {
+    }
+
     /// <summary>Makes the platform run the hook, which sends <see cref="GuardSocket.Probe"/> to the daemon.</summary>
     /// <returns>What the platform answered, to explain a probe that did not arrive.</returns>
     Task<string> FireAsync(CancellationToken cancellationToken);

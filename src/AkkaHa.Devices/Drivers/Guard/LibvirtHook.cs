@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using AkkaHa.Devices.Hypervisors.Libvirt;
 using AkkaHa.Devices.Processes;
 
@@ -8,7 +9,7 @@ namespace AkkaHa.Devices.Guard;
 /// <param name="uri">The connection to libvirt.</param>
 /// <param name="tools">Runs virsh.</param>
 /// <param name="path">The script's location.</param>
-internal sealed class LibvirtHook(GuardFiles files, string uri, IToolRunner tools, string path = LibvirtHook.DefaultPath)
+internal sealed partial class LibvirtHook(GuardFiles files, string uri, IToolRunner tools, string path = LibvirtHook.DefaultPath)
     : IGuardHook
 {
     /// <summary>Libvirt 6.5 and later runs every script in this directory, so the administrator's hooks stay.</summary>
@@ -51,10 +52,19 @@ internal sealed class LibvirtHook(GuardFiles files, string uri, IToolRunner tool
 
     /// <summary>Writes the script. Libvirt notices its first hook only after a reload or restart.</summary>
     /// <param name="program">The command that runs <c>akkaha</c>.</param>
-    public void Install(IEnumerable<string> program)
+    public void Install(IEnumerable<string> program) => Write(Script(string.Join(' ', program.Select(Quoted))));
+
+    /// <inheritdoc />
+    public void Upgrade()
+    {
+        var installed = File.ReadAllText(path);
+        if (Program().Match(installed) is { Success: true } found && Script(found.Value) is var script && script != installed)
+            Write(script);
+    }
+
+    private void Write(string script)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        var script = Script(string.Join(' ', program.Select(Quoted)));
         if (!File.Exists(path) || File.ReadAllText(path) != script)
             DurableFile.Replace(path, script);
         using var file = File.OpenHandle(path);
@@ -72,34 +82,47 @@ internal sealed class LibvirtHook(GuardFiles files, string uri, IToolRunner tool
         return answer.Problem ?? "libvirt has not loaded the hook";
     }
 
-    private string Script(string program) => $"""
+    private string Script(string program) => $$"""
         #!/bin/sh
         # AkkaHa's start guard. Written by 'akkaha guard install'; remove it with 'akkaha guard uninstall'.
-        list={Quoted(files.List)}
-        pending={Quoted(new PendingStarts(files.RunDirectory).Folder)}
+        list={{Quoted(files.List)}}
+        pending={{Quoted(new PendingStarts(files.RunDirectory).Folder)}}
         umask 077
-        xml=$(cat)
+        # AppArmor lets libvirtd run only some programs, but the shell is one of them and runs unconfined.
+        run() { /bin/sh -c 'exec "$@"' sh "$@"; }
         case "$2" in
         migrate)
-            [ -s "$list" ] && mkdir -p "$pending" && touch "$pending/$1{IncomingSuffix}" ;;
+            [ -s "$list" ] && { [ -d "$pending" ] || run mkdir -p "$pending"; } && printf '' >"$pending/$1{{IncomingSuffix}}" ;;
         started | release)
-            rm -f "$pending/$1{PendingStarts.Suffix}" "$pending/$1{IncomingSuffix}" ;;
+            for mark in "$pending/$1{{PendingStarts.Suffix}}" "$pending/$1{{IncomingSuffix}}"; do
+                [ ! -e "$mark" ] || run rm -f "$mark" || printf '' >"$mark"
+            done ;;
         prepare)
-            [ -s "$list" ] || [ "$1" = {ProbeDomain} ] || exit 0
-            # AppArmor lets libvirtd run programs in /usr/bin only, hence env.
-            printf '%s\n' "$xml" | /usr/bin/env {program} guard libvirt-hook {Directories} "$PPID"
-            case $? in 0) exit 0 ;; {Refused}) exit 1 ;; esac
-            # The program is broken. Unmanaged domains must still start.
-            uuid=$(printf '%s\n' "$xml" | sed -n 's,^ *<uuid>\(.*\)</uuid>$,\1,p' | head -n 1)
-            if grep -qsF " $uuid" "$list"; then
-                echo "AkkaHa manages this domain, and its start guard failed. Run: akkaha guard install" >&2
-                exit 1
-            fi ;;
+            [ -s "$list" ] || [ "$1" = {{ProbeDomain}} ] || exit 0
+            xml= uuid=
+            while IFS= read -r line || [ -n "$line" ]; do
+                xml="$xml$line
+        "
+                case $line in *'<uuid>'*'</uuid>') line=${line%'</uuid>'}; [ -n "$uuid" ] || uuid=${line#*'<uuid>'} ;; esac
+            done
+            printf %s "$xml" | run {{program}} guard libvirt-hook {{Directories}} "$PPID"
+            case $? in 0) exit 0 ;; {{Refused}}) exit 1 ;; esac
+            # The program is broken. Unmanaged domains must still start, so the shell decides without any other program.
+            [ -n "$uuid" ] || exit 0
+            while IFS= read -r entry || [ -n "$entry" ]; do
+                case $entry in *" $uuid"*)
+                    echo "AkkaHa manages this domain, and its start guard failed. Run: akkaha guard install" >&2
+                    exit 1 ;;
+                esac
+            done <"$list" ;;
         esac
         # Nothing else may fail: libvirt kills a running guest whose 'reconnect' hook fails.
         exit 0
 
         """;
+
+    [GeneratedRegex(@"(?<=\| (/usr/bin/env|run) )'.*'(?= guard libvirt-hook )")]
+    private static partial Regex Program();
 
     internal static string Quoted(string word) => $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 }
