@@ -88,6 +88,14 @@ public sealed record Guest
     /// <summary>The recovery time objective.</summary>
     public double? RtoSeconds { get; set; }
 
+    /// <summary>How long a start may take. Responses omit the default, which grows with the guest's memory.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? StartTimeoutSeconds { get; set; }
+
+    /// <summary>How long a shutdown may take before the guest is killed. Responses omit the default.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? StopTimeoutSeconds { get; set; }
+
     /// <summary>The action after a failed stop.</summary>
     public StopFailurePolicy OnStopFailure { get; set; }
 

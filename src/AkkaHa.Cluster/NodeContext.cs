@@ -167,6 +167,10 @@ public sealed record NodeContext
     public Func<ImmutableSortedDictionary<ResourceId, string>> CannotRun { get; init; } =
         () => ImmutableSortedDictionary<ResourceId, string>.Empty;
 
+    /// <inheritdoc cref="NodeReport.CannotReceive" />
+    internal Func<ImmutableSortedDictionary<ResourceId, string>> CannotReceive { get; init; } =
+        () => ImmutableSortedDictionary<ResourceId, string>.Empty;
+
     /// <inheritdoc cref="NodeReport.Replicas" />
     public Func<ImmutableSortedDictionary<ResourceId, DateTimeOffset>?> Replicas { get; init; } = () => null;
 
@@ -262,6 +266,12 @@ public sealed record ClusterTimes(
 
     /// <summary>After how long a fence device that failed its test is tested again, before anybody is told.</summary>
     public TimeSpan FenceTestRepeat { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>Whether <see cref="StopTimeout"/> grows with the guest's memory.</summary>
+    internal bool IsStopTimeoutAuto { get; init; }
+
+    internal TimeSpan StopTimeoutOf(int memoryMib) =>
+        IsStopTimeoutAuto ? GuestTimeouts.Shutdown(memoryMib) : StopTimeout;
 
     /// <summary>The defaults.</summary>
     public static ClusterTimes Default { get; } = new(

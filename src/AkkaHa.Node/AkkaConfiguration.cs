@@ -116,6 +116,7 @@ internal static class AkkaConfiguration
         if (self.IsArbiter)
             yield return "arbiter";
         yield return MembershipView.LogRole;
+        yield return MembershipView.LargeGuestsRole;
     }
 
     private static string Time(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{(long)time.TotalMilliseconds}ms");

@@ -54,6 +54,15 @@ internal sealed class HostShutdown(NodeName node, Func<object, TimeSpan, Task<ob
         await Task.WhenAll(left.Select(guest => guest.Id).OfType<ResourceId>().Select(id => vmHost.StopAsync(id, patience))).ConfigureAwait(false);
     }
 
+    /// <summary>The longest time that one of this node's guests may take to shut down.</summary>
+    /// <param name="byMemory">The time of a guest that has no timeout of its own.</param>
+    public async Task<TimeSpan> LongestStopAsync(Func<int, TimeSpan> byMemory)
+    {
+        var known = await AskAsync(new ResourceQuery(null)).ConfigureAwait(false) as ResourceReply;
+        return (known?.Resources ?? []).Where(guest => guest.Owner?.Node == node)
+            .Select(guest => guest.Definition.StopTimeout ?? byMemory(guest.Running.MemoryMib)).Append(byMemory(0)).Max();
+    }
+
     private async Task<bool> IsAnnouncedAsync(LeaveKind kind)
     {
         var refusal = await AskAsync(new Submit(new BeginLeave(node, kind)) { By = $"systemd@{node}" }).ConfigureAwait(false) switch

@@ -64,7 +64,12 @@ internal static class NodeContexts
             FenceLevels = machine.FenceLevels,
             NewUuid = machine.NewUuid,
             NewEpochUid = machine.NewEpochUid,
-            Times = ClusterTimes.Default with { AuthorityTtl = timing.AuthorityTtl, StopTimeout = timing.StopTimeout },
+            Times = ClusterTimes.Default with
+            {
+                AuthorityTtl = timing.AuthorityTtl,
+                StopTimeout = timing.StopTimeout,
+                IsStopTimeoutAuto = timing.IsStopTimeoutAuto,
+            },
             Manager = new ManagerSettings(timing.RejoinGrace)
             {
                 BootGrace = timing.BootGrace,
@@ -83,7 +88,10 @@ internal static class NodeContexts
                 Unswitchable = [.. machine.FenceLevels.Where(n => !n.Value.Exists(level => level.TrueForAll(d => d.SwitchesPower))).Select(n => n.Key)],
                 FencingStorages = [.. settings.Storages.Where(s => s.Value.Definition.Fences).Select(s => s.Key)],
             },
-            Resolver = ResolverSettings.Of(timing.StableAfter, timing.HeartbeatInterval + timing.AcceptablePause),
+            Resolver = ResolverSettings.Of(timing.StableAfter, timing.HeartbeatInterval + timing.AcceptablePause) with
+            {
+                JoinGrace = timing.SilentGrace,
+            },
             Formation = FormationSettings.Default with { QuorumTimeout = timing.QuorumTimeout },
             Log = LogSettings.Default with { HeartbeatInterval = timing.AuthorityTtl / 4 },
         };

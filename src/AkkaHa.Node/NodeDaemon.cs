@@ -211,6 +211,7 @@ public sealed class NodeDaemon
                 Sentry = sentry,
                 Concerns = concerns,
                 CannotRun = () => drivers.CannotRun,
+                CannotReceive = () => drivers.CannotReceive,
                 Replicas = () => DriverSet.Find<ProxmoxHypervisor>(hypervisor)?.Replicas,
                 Witness = (ILinkWitness?)links ?? probe,
             };
@@ -360,8 +361,11 @@ public sealed class NodeDaemon
     {
         try
         {
-            await new HostShutdown(_settings.Node, (message, timeout) => Gateway.AskAsync(message, timeout, CancellationToken.None), context.VmHost, _time, _log.Warn)
-                .AwaitAsync(kind, isArmed: context.LeaseGuard.LeaseFreeSince is null, _settings.Timing.StopTimeout, context.MigrationDeadline).ConfigureAwait(false);
+            var shutdown = new HostShutdown(
+                _settings.Node, (message, timeout) => Gateway.AskAsync(message, timeout, CancellationToken.None), context.VmHost, _time, _log.Warn);
+            var stopWithin = await shutdown.LongestStopAsync(context.Times.StopTimeoutOf).ConfigureAwait(false);
+            var isArmed = context.LeaseGuard.LeaseFreeSince is null;
+            await shutdown.AwaitAsync(kind, isArmed, stopWithin, context.MigrationDeadline).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or InvalidOperationException)
         {

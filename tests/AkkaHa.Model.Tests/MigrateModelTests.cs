@@ -14,6 +14,16 @@ public sealed class MigrateModelTests
     public Task One_copy_runs_when_a_node_is_lost_and_daemons_restart() => Model.EndsAsExpected("migration-with-both");
 
     [SpinFact]
+    public Task One_copy_runs_when_a_node_is_lost_in_a_direct_hand_over() => Model.EndsAsExpected("direct-hand-over");
+
+    [SpinFact]
+    public Task One_copy_runs_when_daemons_restart_in_a_direct_hand_over() =>
+        Model.EndsAsExpected("direct-hand-over-with-restarts");
+
+    [SpinFact]
+    public Task One_copy_runs_when_both_happen_in_a_direct_hand_over() => Model.EndsAsExpected("direct-hand-over-with-both");
+
+    [SpinFact]
     public Task The_model_does_arrive() => Model.EndsAsExpected("migration-reaches-an-arrival");
 
     [SpinFact]
@@ -24,6 +34,13 @@ public sealed class MigrateModelTests
 
     [SpinFact]
     public Task The_model_does_recover_on_the_destination() => Model.EndsAsExpected("migration-reaches-a-recovery");
+
+    [SpinFact]
+    public Task The_model_does_resume_on_the_sources_own_word() => Model.EndsAsExpected("migration-reaches-a-direct-word");
+
+    [SpinFact]
+    public Task A_source_that_may_still_run_on_must_not_release_the_destination() =>
+        Model.EndsAsExpected("told-before-it-is-confirmed");
 
     [SpinFact]
     public Task A_destination_is_let_go_only_after_the_sources_answer() => Model.EndsAsExpected("continued-before-the-answer");

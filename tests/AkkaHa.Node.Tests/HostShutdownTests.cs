@@ -105,6 +105,23 @@ public sealed class HostShutdownTests
         await shutdown;
     }
 
+    [Fact]
+    public async Task The_slowest_guest_of_this_node_sets_the_time_for_shutting_down()
+    {
+        var boot = new Boot(_node, new BootId("b"));
+        ResourceRecord Guest(int number, int memoryMib, TimeSpan? timeout, bool isHere) => new(
+            new ResourceDefinition(ResourceId.Vm(number), Guid.Empty, "", memoryMib, 1, []) { StopTimeout = timeout },
+            RequestedState.Started,
+            ActualState.Started)
+        {
+            Owner = isHere ? new Session(boot, 1) : null,
+        };
+        var known = new ResourceReply([Guest(1, 65536, null, true), Guest(2, 512, TimeSpan.FromHours(1), false)], [], []);
+        var shutdown = new HostShutdown(_node, (_, _) => Task.FromResult<object>(known), _guests, _time, _told.Add);
+
+        Assert.Equal(TimeSpan.FromSeconds(188), await shutdown.LongestStopAsync(GuestTimeouts.Shutdown));
+    }
+
     private Task Begin(LeaveKind kind, bool isArmed, Func<object, object> answer) => new HostShutdown(
         _node,
         (question, _) =>

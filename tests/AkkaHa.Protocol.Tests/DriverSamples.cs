@@ -32,6 +32,7 @@ internal static class DriverSamples
         {
             Drivers = ["qemu", "libvirt"],
             CannotRun = _cannotRun,
+            CannotReceive = _cannotRun,
             Replicas = ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty
                 .Add(ResourceId.Vm(100), DateTimeOffset.FromUnixTimeSeconds(1_700_000_000)),
         },

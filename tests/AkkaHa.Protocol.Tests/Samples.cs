@@ -67,6 +67,8 @@ internal static class Samples
             After = [ResourceId.Vm(99)],
             ReadinessTimeout = TimeSpan.FromSeconds(4),
             Rto = TimeSpan.FromSeconds(5),
+            StartTimeout = TimeSpan.FromMinutes(20),
+            StopTimeout = TimeSpan.FromMinutes(7),
             OnStopFailure = StopFailurePolicy.Fence,
             OnStorageFailure = StorageFailurePolicy.Nothing,
             OnShutdown = GuestShutdownPolicy.Stop,
@@ -100,7 +102,7 @@ internal static class Samples
         _session, "machine-1", 9, 2048,
         new[]
         {
-            new GuestReport(_vm, _uuid, GuestState.Incoming, _token) { Address = "tcp:10.0.0.2:49152", IsSeenRunning = true, KnowsNoCopy = true, EndedEarlier = true, HasMovedDisk = true, IsShutDown = true },
+            new GuestReport(_vm, _uuid, GuestState.Incoming, _token) { Address = "tcp:10.0.0.2:49152", IsHandedOver = true, IsSeenRunning = true, KnowsNoCopy = true, EndedEarlier = true, HasMovedDisk = true, IsShutDown = true },
             new GuestReport(new ResourceId(ResourceKind.Vm, 8), _uuid, GuestState.Sending, _token) { SearchedAsOf = 12, SearchRound = 13, DiskWriter = "vm:9", SentPercent = 40, IsMovedByHand = true },
             new GuestReport(new ResourceId(ResourceKind.Ct, 7), _uuid, GuestState.Failed, Token.None, "no disk") { Cause = FailureCause.Storage, IsStartingUp = true, Standstill = Standstill.DiskError },
         }.ToImmutableSortedDictionary(g => g.Id, g => g))
@@ -432,7 +434,10 @@ internal static class Samples
         new Order.Start(_session, _definition, _token),
         new Order.Stop(_session, _vm, _token) { Epoch = _epoch },
         new Order.Stop(_session, _vm, _token) { Within = TimeSpan.FromSeconds(7), IsRepeated = true },
+        new Order.Stop(_session, _vm, _token) { MemoryMib = 65536, KillTimeout = TimeSpan.FromMinutes(3) },
         new Order.Receive(_session, _definition, _token) { Epoch = _epoch },
+        new Order.Send(_session, _vm, _token, "unix:/run/in") { MemoryMib = 65536, Target = _session },
+        new SourceLeft(_session, _vm, _token),
         new Order.Send(_session, _vm, _token, "tcp:10.0.0.2:49152") { Epoch = _epoch, ReceivedAs = _definition },
         new Order.Complete(_session, _vm, _token) { Epoch = _epoch },
         new Order.Continue(_session, _definition, _token) { Epoch = _epoch },

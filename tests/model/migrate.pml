@@ -10,22 +10,30 @@
  * The devices. A destination waits (INCOMING) until it is let go. A source copies, stands still at the switch-over (STILL), and once it was told to
  * hand over (OUT) it either has done so or runs on, by itself and whatever becomes of the daemon beside it; it may run on although everything has
  * arrived, when the connection breaks behind the last byte. It may also run on before that; where libvirt moves the guest, it may also be gone before
- * it was told to hand over. Either node's daemon may restart once (where nodes are lost: one of them), and one node may be lost, heard again, or be off
+ * it was told to hand over, and then tells the destination directly, which resumes the guest without a commit. That message may arrive at any
+ * later time, or never. Either node's daemon may restart once (where nodes are lost: one of them), and one node may be lost, heard again, or be off
  * and be proven so.
  *
- * The rules are those of MoveTransitions, MigrationSteps and MigrationOrders, and of MayRunTransitions for what comes after.
+ * The rules are those of MoveTransitions, MigrationSteps, DirectHandOvers and MigrationOrders, and of MayRunTransitions for what comes after.
  *
  * Not in it: a third node (a copy that may be alive there forbids the hand-over), the copying itself, requests to stop, `error`.
  *
  * Sizes:     -DT tokens
- * Features:  -DRESTARTS daemons restart  -DLOSSES a node is lost
+ * Features:  -DRESTARTS daemons restart  -DLOSSES a node is lost  -DDIRECT the source tells the destination
  * Bad ones:  -DCONTINUED_AT_ONCE -DLOST_IS_GONE -DTOKEN_IGNORED -DSESSION_IGNORED -DANSWER_OF_OLDER_ORDER -DDEAD_SOURCE_IS_GONE
+ *            -DTOLD_BEFORE_CONFIRMED
  * Witness:   -DWITNESS=1 arrives  2 runs on at the source after an abort  3 arrives after the source is proven dead  4 started again elsewhere
+ *            5 resumed on the source's word, and the source released on the destination's
  */
 #ifndef T
 #define T 5
 #endif
 #define S 2
+#ifdef DIRECT
+#define IS_DIRECT true
+#else
+#define IS_DIRECT false
+#endif
 
 #define NONE 0
 #define RUN 1
@@ -66,12 +74,16 @@ bit outdated;          /* and the source ran on since */
 bit departed[2];       /* a source has handed it over */
 byte top[2];
 byte pending[2];       /* an order that is to be carried out */
+byte named;            /* the session of the destination that the order to send names */
+byte word;             /* the session of the destination that SourceLeft is on its way to */
+bit handed[2];         /* its daemon has sent or followed that message */
 
 /* reports, one a session */
 #define AT(n, s) ((n) * S + (s) - 1)
 bit reported[2 * S];
 byte said[2 * S];
 bit saidDeparted[2 * S];
+bit saidHanded[2 * S];
 byte saidTop[2 * S];
 
 /* orders given: kinds by node, session and token */
@@ -172,6 +184,7 @@ inline asked(n) {
 inline carryOut(n) {
     k = pending[n];
     pending[n] = 0;
+    handed[n] = handed[n] && (k == COMPLETE || k == ATTEST || k == CONTINUE);
     if
     :: k == START && (st[n] == NONE || st[n] == INCOMING || st[n] == STILL) -> whole[n] = 0; departed[n] = 0; st[n] = RUN
     :: k == STOP && st[n] != OUT -> st[n] = NONE; whole[n] = 0
@@ -207,6 +220,10 @@ inline carryOut(n) {
 #define ANSWERED(n) (reported[AT(n, open[n])] && saidTop[AT(n, open[n])] >= token)
 #endif
 #define SAYS(n) said[AT(n, open[n])]
+#define OF_MIGRATION(n) (ANSWERED(n) || (phase == HANDING && reported[AT(n, open[n])]))
+#define SOURCE_LEFT (OF_MIGRATION(0) && saidHanded[AT(0, open[0])])
+#define KNOWN(n, state) ((OF_MIGRATION(n) && SAYS(n) == (state)) || (open[n] == 1 && reported[AT(n, 2)] && said[AT(n, 2)] == (state)))
+#define HAS_ARRIVED (IS_DIRECT && KNOWN(1, RUN) && ((OF_MIGRATION(1) && saidHanded[AT(1, open[1])]) || SOURCE_LEFT || KNOWN(0, NONE)))
 #define STATE(n) ((pending[n] != 0 || (st[n] == OUT)) -> BUSY : st[n])
 
 #define DELIVER(n, i, kind) :: d_step { !off[n] && ABOVE(i, n) && (TOLD(n, i) & (kind)) -> top[n] = i; pending[n] = kind }
@@ -221,12 +238,13 @@ inline carryOut(n) {
     :: d_step { st[n] == STILL && !off[n] -> st[n] = RUN; check() } \
     :: d_step { st[n] == RUN -> st[n] = NONE } \
     :: d_step { !off[n] && (!reported[AT(n, session[n])] || said[AT(n, session[n])] != STATE(n) || saidTop[AT(n, session[n])] != top[n] \
-            || saidDeparted[AT(n, session[n])] != departed[n]) -> \
+            || saidDeparted[AT(n, session[n])] != departed[n] || saidHanded[AT(n, session[n])] != handed[n]) -> \
         reported[AT(n, session[n])] = 1; said[AT(n, session[n])] = STATE(n); saidTop[AT(n, session[n])] = top[n]; \
-        saidDeparted[AT(n, session[n])] = departed[n] } \
+        saidDeparted[AT(n, session[n])] = departed[n]; saidHanded[AT(n, session[n])] = handed[n] } \
     /* an order is sent */ \
     :: d_step { !lost[n] && !dead[n] && token > 0 && token <= T -> \
         asked(n); \
+        named = (kinds == SEND && IS_DIRECT -> open[1] : named); \
         GIVEN(n, open[n], token) = GIVEN(n, open[n], token) | kinds } \
     /* it answers that the guest is gone */ \
     :: d_step { !lost[n] && !dead[n] && token < T && (mayrun & BIT(n)) && ANSWERED(n) && SAYS(n) == NONE && actual != RECOVERY -> \
@@ -242,7 +260,7 @@ inline carryOut(n) {
 #define MAY_RESTART(n) session[n] == 1
 #endif
 #define RESTART(n) \
-    :: d_step { !off[n] && MAY_RESTART(n) -> session[n] = 2; top[n] = 0; pending[n] = 0 } \
+    :: d_step { !off[n] && MAY_RESTART(n) -> session[n] = 2; top[n] = 0; pending[n] = 0; handed[n] = 0 } \
     :: d_step { !lost[n] && !dead[n] && token < T && open[n] == 1 && reported[AT(n, 2)] && said[AT(n, 2)] != BUSY -> take(n, 2) }
 #else
 #define RESTART(n)
@@ -295,6 +313,15 @@ end:
         mayrun = 2; phase = ARRIVING
 #endif
        }
+    :: d_step { phase == PREPARING && token < T && (HAS_ARRIVED || SOURCE_LEFT) && mayrun == 3 && !lost[0] && !lost[1] ->
+        owner = 1; token++; phase = HANDING }
+    /* the destination relays the source's answer */
+    :: d_step { phase == HANDING && token < T && HAS_ARRIVED && (mayrun & 1) && !lost[0] && !lost[1] ->
+        released(0, true)
+#ifdef WITNESS
+        ; assert(WITNESS != 5)
+#endif
+       }
     :: d_step { phase == PREPARING && token < T -> abort() }
     :: d_step { phase == HANDING && token < T && !lost[0] && ANSWERED(0) && SAYS(0) == RUN -> abort() }
     :: d_step { phase == ARRIVING && !lost[1] && ANSWERED(1) && SAYS(1) == RUN -> phase = 0; actual = STARTED }
@@ -305,6 +332,14 @@ end:
     :: d_step { st[0] == OUT && !off[0] && st[1] == INCOMING && !off[1] -> st[0] = NONE; departed[0] = 1; whole[1] = 1 }
     /* libvirt lets go of the source at the switch-over, before it was told to hand over; what arrived stands still like any other */
     :: d_step { st[0] == STILL && !off[0] && st[1] == INCOMING && !off[1] -> st[0] = NONE; departed[0] = 1; whole[1] = 1; outdated = 0 }
+    /* the same while the source's daemon still carries out the order to send, whose token is 1 */
+    :: d_step { st[0] == STILL && !off[0] && st[1] == INCOMING && !off[1] && top[0] == 1 && word == 0 && IS_DIRECT ->
+#ifndef TOLD_BEFORE_CONFIRMED
+        st[0] = NONE; departed[0] = 1;
+#endif
+        whole[1] = 1; outdated = 0; handed[0] = 1; word = named }
+    :: d_step { word == session[1] && !off[1] && top[1] == 1 && pending[1] == 0 && st[1] == INCOMING ->
+        assert(whole[1] && !outdated); st[1] = RUN; whole[1] = 0; handed[1] = 1; check() }
     NODE(0)
     NODE(1)
     ORDERS(0, 1) ORDERS(1, 1)

@@ -52,7 +52,7 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
         _membership = membership;
         _log = new CrmLog(crm, replica) { OnElected = OnElected, OnCommitted = OnCommitted, OnDeposed = OnDeposed };
         _observer = new CrmObserver(crm, _log, Advance);
-        _events = new CrmEvents(crm, _log);
+        _events = new CrmEvents(crm, _log, _observer);
         _orders = new LrmOrders(crm, _log, _observer);
         _fencing = new FenceOperations(crm, _log);
         _confirmations = new FenceConfirmations(crm, _log, _observer, this);
@@ -96,7 +96,11 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
         Receive<MembershipView>(view =>
         {
             _view = view;
-            _observer.Seen = Seen with { AreAllUpgraded = view.Upgraded.IsSupersetOf(_node.Nodes.Keys) };
+            _observer.Seen = Seen with
+            {
+                AreAllUpgraded = view.Upgraded.IsSupersetOf(_node.Nodes.Keys),
+                Outdated = view.Outdated.Intersect(view.Members),
+            };
             _observer.See(Seen.WithMembers(view.Members, view.Unreachable, view.Absences, Now));
         });
         Receive<SettingsReloaded>(_ => _observer.OnReloaded());

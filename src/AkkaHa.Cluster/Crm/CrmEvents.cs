@@ -9,10 +9,9 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>Records events for what the CRM commits, and for what takes too long.</summary>
-internal sealed class CrmEvents(CrmContext crm, CrmLog log)
+internal sealed class CrmEvents(CrmContext crm, CrmLog log, CrmObserver observer)
 {
     private readonly FailoverAlerts _failoverAlerts = new();
-    private SlowRounds _slow = new(crm.Node.Times.StopTimeout);
     private WaitingGuests _waiting = new();
     private OpenSplits _splits = new([]);
 
@@ -33,14 +32,14 @@ internal sealed class CrmEvents(CrmContext crm, CrmLog log)
 
     public void ReportSlowCommit()
     {
-        (_slow, var commit) = _slow.OfCommit(log.Leader!, crm.Now);
+        (observer.Rounds, var commit) = observer.Rounds.OfCommit(log.Leader!, crm.Now);
         if (commit is not null)
             Report(commit);
     }
 
     public void ReportGuests(Observations seen)
     {
-        (_slow, var slow) = _slow.OfOrders(log.Committed, seen);
+        (observer.Rounds, var slow) = observer.Rounds.OfOrders(log.Committed, seen);
         slow.ForEach(Report);
         foreach (var (id, text) in _failoverAlerts.Due(log.Committed, seen))
             crm.Record(EventKinds.NoFailover, id.ToString(), text, log.Epoch);

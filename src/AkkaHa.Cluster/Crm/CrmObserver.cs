@@ -1,5 +1,6 @@
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Audit;
+using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Model;
 
@@ -14,6 +15,8 @@ internal sealed class CrmObserver(CrmContext crm, CrmLog log, Action onChange)
     public Auditor Auditor { get; } = new();
 
     public MovePauses MovePauses { get; } = new();
+
+    public SlowRounds Rounds { get; set; } = new(crm.Node.Times.StopTimeoutOf);
 
     /// <summary>Whether this CRM has authority and reaches a majority of the votes.</summary>
     public bool MayDecide => log.HasAuthority && log.Projected.Configuration?.IsMajority(Seen.Reached) == true;
@@ -37,6 +40,7 @@ internal sealed class CrmObserver(CrmContext crm, CrmLog log, Action onChange)
             Clock = crm.Actor.System.Scheduler.Now,
             HostUptime = node.BootTime(),
             HasJustResumed = node.BootTime() - node.LeaseGuard.Freeze?.Notices.FrozenAt < node.Manager.ReturnGrace,
+            OrderedAt = Rounds.OrderedAt,
             PausedMoves = MovePauses.Running(crm.Now),
             Duplicated = Auditor.Duplicated(log.Projected, Seen.Reports),
             Unexpected = Auditor.Unexpected,

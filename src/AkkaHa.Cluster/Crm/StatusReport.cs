@@ -65,6 +65,7 @@ internal static class StatusReport
         ResourceRecord resource, ClusterState state, Observations? seen, IEnumerable<StartBlocker> blockers) =>
         blockers.DistinctBy(blocker => blocker.Text).Select(blocker => blocker.Describe())
             .Prepend(Still(resource, state, seen) ?? Sent(resource, seen) ?? resource.Reason)
+            .Append(TimeTaken(resource, seen))
             .Append(ReplicaLag.Describe(resource, seen))
             .OfType<string>()
             .Distinct();
@@ -106,6 +107,14 @@ internal static class StatusReport
         resource.Owner is not { } owner || state.Nodes.GetValueOrDefault(owner.Node) is not { } node || seen?.ReportOf(node)?.Of(resource.Id) is not { } guest ? null
         : resource.Actual == ActualState.Started && guest.IsStill ? Standstills.Text(guest.Standstill, owner.Node)
         : null;
+
+    // In steps, because commands that wait print each new text.
+    private static string? TimeTaken(ResourceRecord resource, Observations? seen)
+    {
+        const int StepSeconds = 10;
+        var seconds = (int)(seen?.TimeTakenBy(resource).TotalSeconds ?? 0) / StepSeconds * StepSeconds;
+        return seconds > 0 ? FormattableString.Invariant($"in progress for {seconds} s") : null;
+    }
 
     /// <summary>How far a live migration is, as its source told last.</summary>
     private static string? Sent(ResourceRecord resource, Observations? seen) =>

@@ -34,7 +34,7 @@ internal sealed class DriverServices : IAsyncDisposable
     /// <summary>Starts the work.</summary>
     public DriverServices(DriverContext node, IHypervisor drivers, IVmHost host)
     {
-        _readiness = new ReadinessMonitor(node, host);
+        _readiness = new ReadinessMonitor(node, host, DriverSet.Members(drivers).OfType<ILiveMoveCheck>().FirstOrDefault());
         _syncs =
         [
             .. from driver in DriverSet.Members(drivers)
@@ -48,6 +48,9 @@ internal sealed class DriverServices : IAsyncDisposable
 
     /// <inheritdoc cref="NodeReport.CannotRun" />
     public ImmutableSortedDictionary<ResourceId, string> CannotRun => _readiness.CannotRun;
+
+    /// <inheritdoc cref="NodeReport.CannotReceive" />
+    public ImmutableSortedDictionary<ResourceId, string> CannotReceive => _readiness.CannotReceive;
 
     /// <summary>The changes that are not replicated, a message each.</summary>
     public IEnumerable<string> Warnings => _syncs.SelectMany(sync => sync.Warnings);

@@ -6,7 +6,7 @@ using AkkaHa.Devices.Hypervisors;
 namespace AkkaHa.Cluster.Drivers;
 
 /// <summary>Keeps checking whether this node could start each guest that names a driver.</summary>
-internal sealed class ReadinessMonitor(DriverContext node, IVmHost host)
+internal sealed class ReadinessMonitor(DriverContext node, IVmHost host, ILiveMoveCheck? liveMoves = null)
 {
     // A failed check keeps a guest off this node, so it is repeated at every poll.
     private static readonly TimeSpan _poll = TimeSpan.FromSeconds(3);
@@ -16,6 +16,9 @@ internal sealed class ReadinessMonitor(DriverContext node, IVmHost host)
     private readonly Dictionary<ResourceId, long> _passed = [];
 
     public ImmutableSortedDictionary<ResourceId, string> CannotRun { get; private set; } =
+        ImmutableSortedDictionary<ResourceId, string>.Empty;
+
+    public ImmutableSortedDictionary<ResourceId, string> CannotReceive { get; private set; } =
         ImmutableSortedDictionary<ResourceId, string>.Empty;
 
     public async Task RunAsync(CancellationToken stop)
@@ -42,6 +45,14 @@ internal sealed class ReadinessMonitor(DriverContext node, IVmHost host)
         {
             var definitions = due.ConvertAll(guest => ResourceActor.Definition(guest.Definition));
             CannotRun = await host.CheckAsync(definitions, stop).WaitAsync(stop).ConfigureAwait(false);
+            if (liveMoves is not null)
+            {
+                var found = await liveMoves.CheckLiveMovesAsync(definitions).WaitAsync(stop).ConfigureAwait(false);
+                var skipped = _guests.All.Select(guest => guest.Id).Except(due.Select(guest => guest.Id)).ToHashSet();
+                CannotReceive = CannotReceive.Where(known => skipped.Contains(known.Key)).Concat(found)
+                    .ToImmutableSortedDictionary();
+            }
+
             foreach (var guest in due.Where(guest => !CannotRun.ContainsKey(guest.Id)))
                 _passed[guest.Id] = guest.ChangedIndex;
         }

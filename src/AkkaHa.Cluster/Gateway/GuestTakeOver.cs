@@ -41,7 +41,8 @@ internal sealed class GuestTakeOver : ReceiveActor
     /// <inheritdoc />
     protected override void PreStart()
     {
-        Context.SetReceiveTimeout(FoundGuestsRequest.DriverTimeout);
+        // The driver makes several calls for each snapshot. The client must still get the answer in time.
+        Context.SetReceiveTimeout(FoundGuestsRequest.ClientTimeout - _node.Times.AuthorityTtl - (2 * _node.Times.StatusTimeout));
         Tell(HandOverStep.Hold);
     }
 

@@ -115,6 +115,7 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
     {
         Receive<Step>(step => step.Run());
         Receive<Order>(order => Take(_manager.Take(order)));
+        Receive<SourceLeft>(word => Take(_manager.Take(word)));
         Receive<FreshLease>(m => Take(_manager.GoOn(m.Id, m.Token, m.Promised, m.Problem)));
         Receive<GuestReport>(guest => Take(_manager.Change(guest)));
         Receive<GuestExit>(exit => Take(_manager.End(exit)));
@@ -305,6 +306,7 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
             MigratesLive = _node.MigratesLive,
             Drivers = [.. _node.VmHost.Drivers],
             CannotRun = _node.CannotRun(),
+            CannotReceive = _node.CannotReceive(),
             Replicas = _node.Replicas() ?? ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty,
             SearchesGuests = _node.VmHost is IGuestSearch,
             HidesStrangers = _node.VmHost is IGuestSearch { HidesStrangers: true },

@@ -16,6 +16,8 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
 {
     private sealed record Answer(object? What);
 
+    private sealed record Left(Order.Send Order);
+
     private readonly NodeContext _node;
     private readonly ResourceId _id;
     private readonly IActorRef _crm;
@@ -50,6 +52,8 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
         Receive<LocalEffect.StandsStill>(m => Take(_guest.StandStill(m.Guest)));
         Receive<LocalEffect.LeftOver>(_ => Take(_guest.EndLeftOver()));
         Receive<Answer>(m => Take(GuestNow.Answer(m.What, Context.System.Scheduler.MonotonicClock)));
+        Receive<Left>(m => Take(_guest.Left(m.Order)));
+        Receive<LocalEffect.Arrived>(m => Take(_guest.Arrive(m.Word)));
         Receive<MigrationProgress>(m => Take(_guest.Progress(m)));
         Receive<SetHealthCheck>(m => Take(_guest.Guard(m.Check)));
         Receive<GuestReady>(m => Take(_guest.Ready(m.Process)));
@@ -132,7 +136,7 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
                 Await(_node.VmHost.StartAsync(Definition(start.Definition), start.Token, UntilCalledBack()));
                 break;
             case GuestEffect.ShutDown shutDown:
-                Await(_node.VmHost.StopAsync(_id, shutDown.Within ?? _node.Times.StopTimeout, _stopped));
+                Await(_node.VmHost.StopAsync(_id, shutDown.Within ?? _node.Times.StopTimeoutOf(shutDown.MemoryMib), _stopped));
                 break;
             case GuestEffect.Kill:
                 Await(_node.VmHost.KillAsync(_id, _stopped));
@@ -149,12 +153,22 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
             case GuestEffect.Continue arrived:
                 Await(Host!.ContinueIncomingAsync(Definition(arrived.Definition), arrived.Token, UntilCalledBack()));
                 break;
-            case GuestEffect.Send send:
+            case GuestEffect.Resume resume:
+                Await(((IDirectHandOver)_node.VmHost).ResumeAsync(Definition(resume.Definition), resume.Token, UntilCalledBack()));
+                break;
+            case GuestEffect.TellTarget { Word: var word }:
+                Context.ActorSelection(_node.PathOn(word.Session.Node, ActorNames.Lrm)).Tell(word);
+                break;
+            case GuestEffect.Send { Order: var send }:
                 var self = Self;
                 _sending?.Dispose();
                 _sending = CancellationTokenSource.CreateLinkedTokenSource(_stopped);
                 var limits = _node.Migration with { Disks = send.ReceivedAs is { } received ? DiskUse.Written(received) : null };
-                limits = limits with { Deadline = _node.MigrationDeadline };
+                limits = limits.For(send.MemoryMib) with
+                {
+                    Deadline = _node.MigrationDeadline,
+                    OnLeft = () => self.Tell(new Left(send)),
+                };
                 Await(Host!.Migration!.CopyToSwitchOverAsync(_id, send.Address, limits, progress => self.Tell(progress), _sending.Token));
                 break;
             case GuestEffect.Complete:
@@ -193,6 +207,7 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
             MemoryMib = resource.MemoryMib,
             Cpus = resource.Cpus,
             Driver = resource.Driver,
+            StartTimeout = resource.StartTimeout,
             Hardware = resource.Hardware,
             Firmware = resource.Hardware.Firmware is { } firmware ? (firmware.Code, firmware.Variables?.Path) : null,
             VariablesLayout = resource.Hardware.Firmware?.Variables is { } variables ? (variables.Format, variables.Options) : (DiskFormat.Raw, ""),

@@ -133,6 +133,7 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
         {
             Members = _view.Members.Add(name),
             Absences = _view.Absences.Remove(name),
+            Outdated = member.HasRole(MembershipView.LargeGuestsRole) ? _view.Outdated.Remove(name) : _view.Outdated.Add(name),
             Upgraded = member.HasRole(MembershipView.LogRole) ? _view.Upgraded.Add(name) : _view.Upgraded.Remove(name),
         });
         Record(EventKinds.NodeUp, name, $"{name} is a member of the cluster");

@@ -23,11 +23,17 @@ public sealed record MembershipView(
     /// <summary>The Akka.NET role by which a node, arbiters too, says which log commands it understands.</summary>
     public const string LogRole = "log-2";
 
+    /// <summary>The role of a node that knows per-guest timeouts and the direct hand-over of a migration.</summary>
+    internal const string LargeGuestsRole = "large-guests";
+
     /// <summary>Before anything was seen.</summary>
     public static MembershipView Empty { get; } = new([], [], ImmutableSortedDictionary<NodeName, Absence>.Empty);
 
     /// <summary>The nodes that had <see cref="LogRole"/> when they last joined.</summary>
     public ImmutableSortedSet<NodeName> Upgraded { get; init; } = [];
+
+    /// <summary>The nodes that lacked <see cref="LargeGuestsRole"/> when they last joined.</summary>
+    internal ImmutableSortedSet<NodeName> Outdated { get; init; } = [];
 
     /// <summary>The members that are heard.</summary>
     public ImmutableSortedSet<NodeName> Reachable => Members.Except(Unreachable);

@@ -42,6 +42,9 @@ public sealed partial record Observations
     /// <summary>Whether every configured node has joined with support for this release's log commands.</summary>
     public bool AreAllUpgraded { get; init; }
 
+    /// <summary>The members of 0.2.0 or earlier, which know neither per-guest timeouts nor the direct hand-over.</summary>
+    internal ImmutableSortedSet<NodeName> Outdated { get; init; } = [];
+
     /// <summary>The members that are reached now.</summary>
     public ImmutableSortedSet<NodeName> Reached => Members.Except(Unreachable);
 
@@ -60,6 +63,12 @@ public sealed partial record Observations
 
     /// <summary>What probes and earlier reports have shown about the hosts.</summary>
     internal HostEvidence Hosts { get; init; } = HostEvidence.None;
+
+    /// <summary>When this CRM first saw a resource's current start or stop; null if it has none.</summary>
+    internal Func<ResourceRecord, TimeSpan?>? OrderedAt { get; init; }
+
+    /// <summary>How long a resource has been starting or stopping; zero if it is doing neither.</summary>
+    internal TimeSpan TimeTakenBy(ResourceRecord resource) => Now - (OrderedAt?.Invoke(resource) ?? Now);
 
     /// <summary>Resources that were not to be migrated a moment ago: they are let be for a while.</summary>
     public ImmutableSortedSet<ResourceId> PausedMoves { get; init; } = [];

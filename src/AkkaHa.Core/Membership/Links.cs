@@ -33,6 +33,9 @@ public sealed record Links(ResolverSettings Settings)
 
     private ImmutableSortedSet<Peer> Members { get; init; } = [];
 
+    // The members that were first seen within the grace for joining, and when.
+    private ImmutableSortedDictionary<Peer, TimeSpan> Joined { get; init; } = ImmutableSortedDictionary<Peer, TimeSpan>.Empty;
+
     /// <summary>The links after a look at all of them; members that are no more are forgotten.</summary>
     /// <param name="members">Everybody.</param>
     /// <param name="apart">The pairs, the lower one first, whose fresh reports do not both say that they hear each other.</param>
@@ -51,7 +54,9 @@ public sealed record Links(ResolverSettings Settings)
                 troubled[pair] = link with { IsAlone = lives(pair.Item1) && lives(pair.Item2) };
         }
 
-        return this with { Troubled = troubled.ToImmutable(), Members = members };
+        var joined = Joined.Concat(members.Except(Members).Select(peer => KeyValuePair.Create(peer, now)))
+            .Where(peer => members.Contains(peer.Key) && now - peer.Value < Settings.JoinGrace);
+        return this with { Troubled = troubled.ToImmutable(), Members = members, Joined = joined.ToImmutableSortedDictionary() };
     }
 
     /// <summary>How the link between two members stands.</summary>
@@ -61,6 +66,14 @@ public sealed record Links(ResolverSettings Settings)
             return LinkCondition.Connected;
         if (!Troubled.TryGetValue(one.CompareTo(other) < 0 ? (one, other) : (other, one), out var link))
             return Members.Contains(one) && Members.Contains(other) ? LinkCondition.Connected : LinkCondition.Changing;
+        var condition = ConditionOf(link, now);
+        // A host is busiest just after it has booted, while it starts its services and takes guests.
+        bool IsNew(Peer peer) => Joined.TryGetValue(peer, out var at) && now - at < Settings.JoinGrace;
+        return condition == LinkCondition.Cut && (IsNew(one) || IsNew(other)) ? LinkCondition.Changing : condition;
+    }
+
+    private LinkCondition ConditionOf(Link link, TimeSpan now)
+    {
         if (IsQuiet(link, now))
         {
             // Loss can hold one stream up for seconds, and nobody is dead: there is time to see whether it comes back.

@@ -21,6 +21,9 @@ public sealed record ResolverSettings(TimeSpan StableAfter, TimeSpan ReportTtl, 
     /// <summary>A link that is silent for longer than this counts as cut although both its ends are known to live.</summary>
     public TimeSpan LoneCutAfter => StableAfter * 4;
 
+    /// <summary>For so long after a member has joined none of its links counts as cut, unless its power reads off.</summary>
+    internal TimeSpan JoinGrace { get; init; }
+
     /// <summary>The settings that follow from the two that people choose.</summary>
     /// <param name="stableAfter">How long a link must not have changed.</param>
     /// <param name="tolerance">How long the failure detector tolerates silence.</param>

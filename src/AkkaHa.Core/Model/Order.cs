@@ -37,6 +37,12 @@ internal abstract record Order(Session Session, ResourceId Id, Token Token)
 
         /// <summary>Whether it was carried out before and has not ended the copy. It is carried out again then, though its token is known.</summary>
         public bool IsRepeated { get; init; }
+
+        /// <summary>The guest's memory, on which the node's configured time may depend.</summary>
+        public int MemoryMib { get; init; }
+
+        /// <summary>How long it may take to exit after a kill; null for the limit that the node knows.</summary>
+        public TimeSpan? KillTimeout { get; init; }
     }
 
     /// <summary>Wait, paused, for the guest to arrive from another node, and report the address that it is to be sent to.</summary>
@@ -47,6 +53,12 @@ internal abstract record Order(Session Session, ResourceId Id, Token Token)
     {
         /// <summary>What the destination has made its copy from, where the log may not know what the guest was started with; null where it knows.</summary>
         public ResourceDefinition? ReceivedAs { get; init; }
+
+        /// <summary>Who is to get <see cref="SourceLeft"/>; null while a node would not understand that.</summary>
+        public Session? Target { get; init; }
+
+        /// <summary>The guest's memory, on which the migration's timeout may depend.</summary>
+        public int MemoryMib { get; init; }
     }
 
     /// <summary>Hand the guest over; answer whether it departed or runs on here.</summary>

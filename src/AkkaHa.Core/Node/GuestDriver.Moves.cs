@@ -6,8 +6,8 @@ namespace AkkaHa.Core.Node;
 /// <content>The guest's part in a live migration, on either side.</content>
 internal sealed partial record GuestDriver
 {
-    /// <summary>How often a destination looks whether the guest has arrived whole before its copy is ended: ten seconds.</summary>
-    private const int ArrivalLooks = 100;
+    // The source has sent everything, so the target only has to load the state of the guest's devices.
+    private static readonly TimeSpan ArrivalTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>So many percent of a guest's memory are worth a further report.</summary>
     private const int ProgressStep = 10;
@@ -19,6 +19,11 @@ internal sealed partial record GuestDriver
     public bool Migrates { get; init; }
 
     private string? Address { get; init; }
+
+    private Order.Receive? Awaited { get; init; }
+
+    // Whether the source has told the target to resume the guest. It holds until an order that is not of that migration.
+    private bool IsHandedOver { get; init; }
 
     // How much has been sent; null while nothing is being sent.
     private int? Sent { get; init; }
@@ -41,6 +46,24 @@ internal sealed partial record GuestDriver
             : (this with { Sent = percent, Tuning = progress.Tuning }).Tell(GuestState.Sending, progress.Tuning);
     }
 
+    /// <summary>On the source: the hypervisor has sent all of the guest, and will never resume this copy.</summary>
+    public GuestStep Left(Order.Send order) =>
+        // Any later order means that the migration is being given up.
+        order.Target is { } target && Sent is not null && Token == order.Token
+            ? (this with { IsHandedOver = true }).Do(new GuestEffect.TellTarget(new SourceLeft(target, Id, Token)))
+                .Then(g => g.Tell(GuestState.Sending))
+            : Do();
+
+    /// <summary>On the target: resumes the guest, unless another order has come since the one to receive it.</summary>
+    public GuestStep Arrive(SourceLeft word) =>
+        !IsBusy && Stand == GuestState.Incoming && Awaited is { } order && order.Token == word.Token && Token == word.Token
+            ? (this with { IsHandedOver = true, Check = order.Definition.Health }).Tell(GuestState.Starting).Then(g =>
+                g.Ask<StartOutcome>(
+                    new GuestEffect.Resume(order.Definition, order.Token),
+                    (g, outcome) => g.Started(outcome),
+                    (g, why) => g.StartBrokeOff(why)))
+            : Do();
+
     private GuestStep Receive(Order.Receive order) => Stand switch
     {
         GuestState.Running or GuestState.AtSwitchOver =>
@@ -56,7 +79,7 @@ internal sealed partial record GuestDriver
             (g, incoming) =>
             {
                 var process = incoming.Outcome.Guest?.ProcessId;
-                return (g with { Address = incoming.Address }).Done(
+                return (g with { Address = incoming.Address, Awaited = order }).Done(
                     process,
                     incoming.Address is not null ? GuestState.Incoming
                     : process is null ? GuestState.Failed
@@ -69,11 +92,21 @@ internal sealed partial record GuestDriver
     private GuestStep Send(Order.Send order) => Stand != GuestState.Running || !Migrates
         ? Stay(Migrates ? null : $"the hypervisor on {Node} does not support live migration")
         : (this with { Sent = 0, Tuning = null, MayBeSent = true }).Ask<MigrationOutcome>(
-            new GuestEffect.Send(order.Address, order.ReceivedAs),
-            (g, outcome) => outcome.Stage == MigrationStage.AtSwitchOver
-                ? (g with { Sent = null }).Done(g.Process, GuestState.AtSwitchOver, null)
-                : (g with { Sent = null }).NotSent(outcome.Detail),
+            new GuestEffect.Send(order),
+            (g, outcome) => (g with { Sent = null }).Copied(outcome),
             (g, why) => (g with { Sent = null }).RunOn(why));
+
+    private GuestStep Copied(MigrationOutcome outcome) =>
+        outcome.Stage != MigrationStage.AtSwitchOver ? NotSent(outcome.Detail)
+        // No order to complete may follow: the CRM takes the target's word for it.
+        : IsHandedOver ? EndSource()
+        : Done(Process, GuestState.AtSwitchOver, null);
+
+    // What is left is a shell that never runs again by itself; whether it can be killed changes nothing about that.
+    private GuestStep EndSource() => Ask<StopOutcome>(
+        new GuestEffect.Kill(),
+        (g, outcome) => outcome.IsGone ? g.Done(null, GuestState.Departed, null) : g.Done(g.Process, GuestState.Departed, outcome.Detail),
+        (g, why) => g.Done(g.Process, GuestState.Departed, why));
 
     // The CRM often hears first that the destination has exited, which is only the consequence.
     private GuestStep NotSent(string reason) =>
@@ -101,9 +134,7 @@ internal sealed partial record GuestDriver
     /// <summary>The migration has come to an end, or whether it has must be looked at again.</summary>
     private GuestStep Settle(MigrationOutcome outcome, Func<GuestDriver, GuestStep> again, string? reason = null) => outcome.Stage switch
     {
-        // What is left is a shell that never runs again by itself; whether it can be killed changes nothing about that.
-        MigrationStage.Completed when Stand == GuestState.AtSwitchOver =>
-            Kill((g, _) => g.Done(null, GuestState.Departed, null), (g, left) => g.Done(g.Process, GuestState.Departed, left)),
+        MigrationStage.Completed when Stand == GuestState.AtSwitchOver => EndSource(),
         // A guest that arrived by a migration still knows of that one.
         MigrationStage.None or MigrationStage.Failed or MigrationStage.Completed =>
             Done(Process, GuestState.Running, reason ?? (outcome.Stage == MigrationStage.Failed ? outcome.Detail : null)),
@@ -116,7 +147,7 @@ internal sealed partial record GuestDriver
     /// Lets a guest that arrived run. The source's answer may come before its last state is read in here; what a dead source left incomplete
     /// never gets there, and is ended. One that a restarted daemon found here paused is said to run until now, so only the hypervisor is asked.
     /// </summary>
-    private GuestStep LetArrivedRun(Order.Continue order, int looks) => !Receives
+    private GuestStep LetArrivedRun(Order.Continue order, TimeSpan? since = null) => !Receives
         ? Stay()
         : Ask<RunningGuest?>(
             new GuestEffect.Look(),
@@ -126,8 +157,9 @@ internal sealed partial record GuestDriver
                 _ when g.IsCalledBack => g.Stay(),
                 { State: RunState.Arrived or RunState.Paused or RunState.Running } =>
                     g.Ask<StartOutcome>(new GuestEffect.Continue(order.Definition, order.Token), (g, outcome) => g.Started(outcome), (g, why) => g.StartBrokeOff(why)),
-                { State: RunState.Incoming or RunState.Unknown } when looks > 0 => g.Again(g => g.LetArrivedRun(order, looks - 1)),
+                { State: RunState.Incoming or RunState.Unknown } when g.Now - (since ?? g.Now) < ArrivalTimeout =>
+                    g.Again(g => g.LetArrivedRun(order, since ?? g.Now)),
                 _ => g.CleanUp($"{Id} was not transferred completely to {Node}."),
             },
-            (g, _) => g.Again(g => g.LetArrivedRun(order, looks - 1)));
+            (g, _) => g.Again(g => g.LetArrivedRun(order, since)));
 }

@@ -34,6 +34,8 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
 
     private Order? Waiting { get; init; }
 
+    private TimeSpan KillTimeout { get; init; } = GuestTimeouts.Kill(memoryMib: 0);
+
     private Token Token { get; init; }
 
     private Guid Uuid { get; init; }
@@ -104,16 +106,23 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
             return Do();
         var next = order switch
         {
-            Order.Start start => this with { Uuid = start.Definition.Uuid, Check = start.Definition.Health },
-            Order.Continue arrived => this with { Uuid = arrived.Definition.Uuid, Check = arrived.Definition.Health },
-            Order.Receive receive => this with { Uuid = receive.Definition.Uuid },
+            Order.Start start => Knowing(start.Definition) with { Check = start.Definition.Health },
+            Order.Continue arrived => Knowing(arrived.Definition) with { Check = arrived.Definition.Health },
+            Order.Receive receive => Knowing(receive.Definition),
+            Order.Stop { KillTimeout: { } timeout } => this with { KillTimeout = timeout },
             _ => this,
         };
+        next = next with { IsHandedOver = IsHandedOver && order is Order.Complete or Order.Attest or Order.Continue };
+        if (IsBusy && next.IsHandedOver && order is Order.Attest)
+            return next.Tell(GuestState.Starting);
         if (IsBusy)
             return next.Tell(UnderWay(order)).Then(g => order is Order.Stop ? g.Do(new GuestEffect.BreakOff(), new GuestEffect.CallBack()) : g.Do(new GuestEffect.BreakOff()));
         var isAnsweredAtOnce = order is Order.Attest || (order is Order.Start or Order.Continue && Stand == GuestState.Running);
         return (isAnsweredAtOnce ? next.Do() : next.Tell(UnderWay(order))).Then(g => (g with { Waiting = null }).Begin(order));
     }
+
+    private GuestDriver Knowing(ResourceDefinition guest) =>
+        this with { Uuid = guest.Uuid, KillTimeout = GuestTimeouts.Kill(guest) };
 
     private GuestStep Begin(Order order) => order switch
     {
@@ -122,7 +131,8 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         Order.Receive receive => Receive(receive),
         Order.Send send => Send(send),
         Order.Complete => HandOver(),
-        Order.Continue arrived => LetArrivedRun(arrived, ArrivalLooks),
+        Order.Continue when IsHandedOver && Stand == GuestState.Running => Stay(),
+        Order.Continue arrived => LetArrivedRun(arrived),
         Order.Resume => RunOn(null),
         Order.Attest => Stay(),
         _ => throw new InvariantViolation($"the guest's driver does not know the order {order.GetType().Name}"),
@@ -142,13 +152,13 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     /// <param name="since">Since when its hypervisor does not answer. After a power cut daemons are up before it, and nothing is wrong with a guest that waits for that.</param>
     private GuestStep Spawn(Order.Start order, TimeSpan? since = null) => IsCalledBack ? Stay() : Ask<StartOutcome>(
         new GuestEffect.Start(order.Definition, order.Token),
-        (g, outcome) =>
+        (g, outcome) => (outcome.WasKilled ? g.Do(WasKilled(outcome.Detail)) : g.Do()).Then(g =>
             outcome.HeldBy is { } holder ? g.AskAbout(holder, order, outcome)
             : outcome.Verdict is StartVerdict.Unreachable or StartVerdict.Waiting && g.Now - (since ?? g.Now) < HypervisorPatience
                 ? g.Tell(GuestState.Starting, outcome.Detail).Then(g => g.Again(g => g.SpawnAgain(order, outcome, since ?? g.Now), HypervisorPause))
             : outcome is { Verdict: StartVerdict.DiskLocked, Guest: null } && g.Now - (since ?? g.Now) < ImageLockTimeout
                 ? g.AwaitImageLock(order, outcome, since ?? g.Now)
-            : g.Started(outcome),
+            : g.Started(outcome)),
         (g, why) => g.StartBrokeOff(why));
 
     private GuestStep AwaitImageLock(Order.Start order, StartOutcome outcome, TimeSpan since)
@@ -203,8 +213,8 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         _ => ShutDown(order),
     };
 
-    private GuestStep ShutDown(Order.Stop order) => Ask<StopOutcome>(
-        new GuestEffect.ShutDown(order.Within),
+    private GuestStep ShutDown(Order.Stop order) => AwaitExit(
+        new GuestEffect.ShutDown(order.Within, order.MemoryMib),
         (g, outcome) => g.Done(outcome.IsGone ? null : g.Process, !outcome.IsGone ? GuestState.StopFailed : outcome.WasLeaving ? GuestState.Departed : GuestState.Stopped, IsAsMeant(order, outcome) ? null : outcome.Detail)
             .Then(g => outcome.Verdict == StopVerdict.Killed && !IsAsMeant(order, outcome) ? g.Do(WasKilled(outcome.Detail)) : g.Do()),
         (g, why) => g.Done(g.Process, GuestState.StopFailed, why));
@@ -216,7 +226,37 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         outcome.Verdict is StopVerdict.Stopped or StopVerdict.NotRunning || (outcome.Verdict == StopVerdict.Killed && order.Within == TimeSpan.Zero);
 
     private GuestStep Kill(Func<GuestDriver, string, GuestStep> gone, Func<GuestDriver, string, GuestStep> left) =>
-        Ask<StopOutcome>(new GuestEffect.Kill(), (g, outcome) => outcome.WasLeaving ? g.Done(null, GuestState.Departed, outcome.Detail) : (outcome.IsGone ? gone : left)(g, outcome.Detail), left);
+        AwaitExit(
+            new GuestEffect.Kill(),
+            (g, outcome) => outcome.WasLeaving
+                ? g.Done(null, GuestState.Departed, outcome.Detail)
+                : (outcome.IsGone ? gone : left)(g, outcome.Detail),
+            left);
+
+    /// <summary>Carries out a stop or a kill, and repeats the kill while the guest is exiting.</summary>
+    private GuestStep AwaitExit(
+        GuestEffect.Work work,
+        Func<GuestDriver, StopOutcome, GuestStep> next,
+        Func<GuestDriver, string, GuestStep> broken,
+        TimeSpan? since = null)
+    {
+        GuestStep KillAgain(GuestDriver g, TimeSpan first) => g.AwaitExit(new GuestEffect.Kill(), next, broken, first);
+        GuestStep OnOutcome(GuestDriver g, StopOutcome outcome)
+        {
+            var first = since ?? g.Now;
+            if (outcome.IsExiting && g.Now - first < g.KillTimeout)
+            {
+                var pause = new GuestEffect.Wait(LookAgain);
+                return g.Ask<object?>(pause, (g, _) => KillAgain(g, first), (g, _) => KillAgain(g, first));
+            }
+
+            var hasExitedMeanwhile = since is not null && outcome.Verdict == StopVerdict.NotRunning;
+            var killed = outcome with { Verdict = StopVerdict.Killed, Detail = $"{Id} has exited after a kill." };
+            return next(g, hasExitedMeanwhile ? killed : outcome);
+        }
+
+        return Ask<StopOutcome>(work, OnOutcome, broken);
+    }
 
     /// <summary>Ends a copy that waits here, before something else is done; what cannot be ended may still come to life.</summary>
     private GuestStep EndCopy(Func<GuestDriver, GuestStep> then) => Kill((g, _) => then(g), (g, left) => g.Done(g.Process, GuestState.StopFailed, left));
@@ -292,6 +332,7 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         EndedEarlier = EndedBefore == Token,
         IsShutDown = state == GuestState.Stopped && exit == GuestExitReason.GuestShutdown,
         IsMovedByHand = state == GuestState.Departed && !MayBeSent,
+        IsHandedOver = IsHandedOver,
         IsStartingUp = state == GuestState.Running && IsStartingUp,
         Cause = state is GuestState.Failed or GuestState.Stopped ? Cause : FailureCause.Guest,
     }));

@@ -29,6 +29,9 @@ internal abstract record GuestEffect
     /// <summary>Forget the record beside a disk: its guest does not run with it any more.</summary>
     public sealed record Forget(OwnershipRecord Holder) : GuestEffect;
 
+    /// <summary>Tell the target of a migration that it may resume the guest.</summary>
+    public sealed record TellTarget(SourceLeft Word) : GuestEffect;
+
     /// <summary>Something that takes a while; the driver goes on with the answer. There is one at a time.</summary>
     public abstract record Work : GuestEffect;
 
@@ -36,7 +39,7 @@ internal abstract record GuestEffect
     public sealed record Start(ResourceDefinition Definition, Token Token) : Work;
 
     /// <summary>Shut it down, in the node's configured time if none is given: answered by a <see cref="StopOutcome"/>.</summary>
-    public sealed record ShutDown(TimeSpan? Within) : Work;
+    public sealed record ShutDown(TimeSpan? Within, int MemoryMib = 0) : Work;
 
     /// <summary>End its process: answered by a <see cref="StopOutcome"/>.</summary>
     public sealed record Kill : Work;
@@ -48,7 +51,7 @@ internal abstract record GuestEffect
     public sealed record Prepare(ResourceDefinition Definition, Token Token) : Work;
 
     /// <summary>Copy it to the switch-over: answered by a <see cref="MigrationOutcome"/>, like the three that follow.</summary>
-    public sealed record Send(string Address, ResourceDefinition? ReceivedAs) : Work;
+    public sealed record Send(Order.Send Order) : Work;
 
     /// <summary>Hand it over.</summary>
     public sealed record Complete : Work;
@@ -64,6 +67,9 @@ internal abstract record GuestEffect
 
     /// <summary>Let a copy that has arrived run: answered by a <see cref="StartOutcome"/>.</summary>
     public sealed record Continue(ResourceDefinition Definition, Token Token) : Work;
+
+    /// <summary>The same as <see cref="Continue"/>, but the owner records of its disks are written later.</summary>
+    public sealed record Resume(ResourceDefinition Definition, Token Token) : Work;
 
     /// <summary>Ask the CRM whether the guest of that record may still run with the disk: answered by whether it may, or by null where nobody says.</summary>
     public sealed record AskAbout(OwnershipRecord Holder) : Work;

@@ -51,6 +51,9 @@ internal abstract record LocalEffect
     /// <summary>Carry out an order that passed all checks.</summary>
     public sealed record CarryOut(Order Order) : ForGuest(Order.Id);
 
+    /// <summary>The source of the guest's migration has left it.</summary>
+    public sealed record Arrived(SourceLeft Word) : ForGuest(Word.Id);
+
     /// <summary>Write the owner records of a guest that runs here, perhaps without a start of HA. A restored log may lack the guest, and then only they keep others from its disks.</summary>
     public sealed record Claim(ResourceDefinition Definition, Token Token) : LocalEffect;
 

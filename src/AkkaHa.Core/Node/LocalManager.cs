@@ -69,6 +69,10 @@ internal sealed partial record LocalManager(Session Session)
             : (this with { Waiting = Waiting.Remove(order.Id) }).Do(new LocalEffect.CarryOut(order));
     }
 
+    /// <summary>The source of a migration has left its guest. The order to receive it has had a round of the lease.</summary>
+    public LocalStep Take(SourceLeft word) =>
+        Heeds(word.Session) && Guests.ContainsKey(word.Id) ? Do(new LocalEffect.Arrived(word)) : Do();
+
     /// <summary>The round of the lease that an order waited for has ended.</summary>
     /// <param name="id">The resource.</param>
     /// <param name="token">The token of the order.</param>
@@ -88,8 +92,7 @@ internal sealed partial record LocalManager(Session Session)
             if (promised > order.Epoch)
                 return next.Do(new LocalEffect.Say(
                     $"ignoring the order of epoch {order.Epoch} for {id}: epoch {promised} was promised"));
-            var claimed = order is Order.Start { ClaimsDisks: true } confirmed ? confirmed.Definition : (order as Order.Resume)?.RunsAs;
-            return claimed is not null && Guests.GetValueOrDefault(id) is { State: GuestState.Running }
+            return ClaimedBy(order, Guests.GetValueOrDefault(id)) is { } claimed
                 ? next.Do(new LocalEffect.CarryOut(order), new LocalEffect.Claim(claimed, token))
                 : next.Do(new LocalEffect.CarryOut(order));
         }
@@ -124,6 +127,15 @@ internal sealed partial record LocalManager(Session Session)
         var next = this with { EndedWhileLooking = EndedWhileLooking.Add(exit.ProcessId) };
         return exit.Id is { } id && Guests.ContainsKey(id) ? next.Do(new LocalEffect.Ended(id, exit)) : next.Do();
     }
+
+    /// <summary>The definition for the owner records of a guest that the order finds running.</summary>
+    private static ResourceDefinition? ClaimedBy(Order order, GuestReport? guest) => (order, guest) switch
+    {
+        (Order.Start { ClaimsDisks: true } start, { State: GuestState.Running }) => start.Definition,
+        (Order.Resume resume, { State: GuestState.Running }) => resume.RunsAs,
+        (Order.Continue arrived, { IsHandedOver: true, IsReleased: false }) => arrived.Definition,
+        _ => null,
+    };
 
     private Token TokenOf(ResourceId id) => Guests.GetValueOrDefault(id)?.Token ?? Token.None;
 

@@ -18,6 +18,11 @@ internal static partial class StartTrouble
     /// </summary>
     public static bool IsHeld(string words) => Refused().IsMatch(words);
 
+    /// <summary>What is said of a start that has reached its limit, after its subject and without a full stop.</summary>
+    public static string Overdue(ResourceId id, TimeSpan limit) =>
+        FormattableString.Invariant($"was not ready within {limit.TotalSeconds:0.#} s and was killed. ")
+        + $"If it needs longer, run 'akkaha set {id} --start-timeout DURATION'";
+
     [GeneratedRegex(@"Failed to (get (shared )?""[^""]+"" lock|lock byte [0-9]+\b)(?!: No locks available)", RegexOptions.CultureInvariant)]
     private static partial Regex Refused();
 
@@ -26,6 +31,6 @@ internal static partial class StartTrouble
     private static partial Regex Unopened();
 
     // The processor's virtualization, memory, a bridge, and room where the guest's files are.
-    [GeneratedRegex(@"Could not access KVM kernel module|failed to initialize kvm|cannot set up guest memory|bridge helper failed|Cannot get interface MTU on|No space left on device", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"Could not access KVM kernel module|failed to initialize kvm|cannot set up guest memory|unable to map backing store|bridge helper failed|Cannot get interface MTU on|No space left on device", RegexOptions.CultureInvariant)]
     private static partial Regex HostLacks();
 }

@@ -18,6 +18,13 @@ public sealed record VmDefinition(ResourceId Id, Guid Uuid, IReadOnlyList<VmDisk
     /// <inheritdoc cref="ResourceDefinition.Driver" />
     public DriverDefinition? Driver { get; init; }
 
+    /// <inheritdoc cref="ResourceDefinition.StartTimeout" />
+    public TimeSpan? StartTimeout { get; init; }
+
+    /// <summary>The last limit for a start that the platform reports as under way.</summary>
+    internal TimeSpan StartLimit(bool hasHostDevices = false) =>
+        StartTimeout ?? GuestTimeouts.Start(MemoryMib, hasHostDevices);
+
     /// <summary>The guest's hardware record. A new property needs no shortcut below: drivers read it here.</summary>
     public GuestHardware Hardware { get; init; } = GuestHardware.None;
 

@@ -1,3 +1,4 @@
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Node.Settings;
@@ -15,10 +16,12 @@ internal sealed class CommandDriverType(string name) : DriverType(name)
     {
         var (exec, ocf, hour) = (section.Child("exec"), section.Child("ocf"), TimeSpan.FromHours(1));
         ocf.Allow("agent");
+        var start = section.DurationOrAuto("start-timeout", TimeSpan.FromSeconds(1), hour);
         settings = settings with
         {
             Parameters = ocf.TextsByKey("parameters"),
-            StartTimeout = section.Duration("start-timeout", TimeSpan.FromSeconds(1), hour),
+            StartTimeout = start ?? GuestTimeouts.Start(memoryMib: 0),
+            IsStartTimeoutAuto = start is null,
             MonitorInterval = section.Duration("monitor-interval", TimeSpan.FromMilliseconds(100), hour),
         };
         if (!settings.Has(Name))
@@ -41,7 +44,7 @@ internal sealed class CommandDriverType(string name) : DriverType(name)
         var timing = new CommandSettings(hypervisor.RunDirectory)
         {
             SecondDirectory = DeviceFactory.BootFolderOf(settings),
-            StartTimeout = hypervisor.StartTimeout,
+            StartTimeout = hypervisor.IsStartTimeoutAuto ? null : hypervisor.StartTimeout,
             MonitorInterval = hypervisor.MonitorInterval,
         };
         return new CommandHypervisor(commands, timing, host.Tools, host.Time);

@@ -13,6 +13,7 @@ internal static class GuestPropertyTable
 {
     private const long BytesPerMib = 1024 * 1024;
     private const int MaxCpus = 4096;
+    private const string Auto = "auto";
 
     private static readonly GuestProperty[] Summary =
     [
@@ -141,6 +142,21 @@ internal static class GuestPropertyTable
                 Choice<GuestShutdownPolicy>,
                 "restart or stop: what follows a clean shutdown from inside the guest or by virsh.")
             .Shown("on shutdown", v => v.Word()),
+        Of(d => d.StartTimeout, (d, v) => d with { StartTimeout = v })
+            .InApi(
+                g => Time.Taken(g.StartTimeoutSeconds, "startTimeoutSeconds"),
+                (g, v) => g.StartTimeoutSeconds = v?.TotalSeconds)
+            .AsOption("--start-timeout", DurationOrAuto, "How long a start may take, such as 20m, or auto.")
+            .Shown("start timeout", SecondsOrAuto),
+        Of(d => d.StopTimeout, (d, v) => d with { StopTimeout = v })
+            .InApi(
+                g => Time.Taken(g.StopTimeoutSeconds, "stopTimeoutSeconds"),
+                (g, v) => g.StopTimeoutSeconds = v?.TotalSeconds)
+            .AsOption(
+                "--stop-timeout",
+                DurationOrAuto,
+                "How long a shutdown may take before the guest is killed, such as 10m, or auto.")
+            .Shown("stop timeout", SecondsOrAuto),
         Of(d => d.IsCanary, (d, v) => d with { IsCanary = v })
             .InApi(g => g.Canary, (g, v) => g.Canary = v),
     ];
@@ -157,6 +173,10 @@ internal static class GuestPropertyTable
 
     private static Func<string, string, T?> OrNone<T>(Func<string, string, T> parse)
         where T : struct => (text, option) => text == None ? null : parse(text, option);
+
+    private static TimeSpan? DurationOrAuto(string text, string option) => text == Auto ? null : Duration(text, option);
+
+    private static string SecondsOrAuto(TimeSpan? value) => value is { } duration ? Seconds(duration) : Auto;
 
     private static string AsIs(string text, string option) => text;
 

@@ -122,6 +122,8 @@ public sealed record HypervisorSettings(string Type, string RunDirectory, string
     /// <summary>How long a start by a command may take.</summary>
     public TimeSpan StartTimeout { get; init; }
 
+    internal bool IsStartTimeoutAuto { get; init; }
+
     /// <summary>How often a command is asked whether its guest still runs.</summary>
     public TimeSpan MonitorInterval { get; init; }
 }
@@ -202,6 +204,8 @@ public sealed record TimingSettings(
     public TimeSpan SilentGrace { get; init; } = TimeSpan.FromSeconds(15);
 
     internal bool IsRejoinGraceExplicit { get; init; }
+
+    internal bool IsStopTimeoutAuto { get; init; }
 
     /// <summary>How long a node may stand still without being taken for dead.</summary>
     public TimeSpan FreezeTolerance { get; init; } = TimeSpan.FromSeconds(2);

@@ -220,10 +220,14 @@ public static class SettingsReader
     {
         BandwidthBytes = section.IsOff("bandwidth") ? null : section.Bytes("bandwidth"),
         Downtime = section.Duration("downtime", TimeSpan.FromMilliseconds(1), Hour),
-        Timeout = section.Duration("timeout", TimeSpan.FromSeconds(1), TimeSpan.FromHours(24)),
+        Timeout = MigrationTimeout(section) ?? GuestTimeouts.Migration(memoryMib: 0),
+        IsTimeoutAuto = MigrationTimeout(section) is null,
         MaxDowntime = MaxDowntime(section),
         AutoConverge = section.Flag("auto-converge"),
     };
+
+    private static TimeSpan? MigrationTimeout(Section section) =>
+        section.DurationOrAuto("timeout", TimeSpan.FromSeconds(1), GuestTimeouts.Max);
 
     // Whoever has changed downtime alone means it as the limit.
     private static TimeSpan? MaxDowntime(Section section)
@@ -271,9 +275,11 @@ public static class SettingsReader
         TimeSpan Of(string key, int minMilliseconds) => section.Duration(key, TimeSpan.FromMilliseconds(minMilliseconds), Hour);
         TimeSpan? Explicit(string key) => section.DurationOrAuto(key, TimeSpan.FromMilliseconds(100), Hour);
         var (pause, stable, rejoin) = (Explicit("acceptable-pause"), Explicit("stable-after"), Explicit("rejoin-grace"));
+        var stop = section.DurationOrAuto("stop-timeout", TimeSpan.FromSeconds(1), Hour);
         var timing = new TimingSettings(
             Of("heartbeat-interval", 50), pause ?? TimeSpan.FromSeconds(2), stable ?? TimeSpan.FromSeconds(2), Of("gossip-interval", 50),
-            rejoin ?? TimeSpan.FromSeconds(10), Of("authority-ttl", 100), Of("stop-timeout", 1000), Of("quorum-timeout", 1000));
+            rejoin ?? TimeSpan.FromSeconds(10), Of("authority-ttl", 100), stop ?? GuestTimeouts.Shutdown(memoryMib: 0),
+            Of("quorum-timeout", 1000));
         // A file that sets the detection times has chosen when a silent node is fenced.
         var grace = pause is null && stable is null ? timing.SilentGrace : TimeSpan.Zero;
         return timing with
@@ -282,6 +288,7 @@ public static class SettingsReader
             BootGrace = section.Duration("boot-grace", TimeSpan.Zero, Hour),
             SilentGrace = section.DurationOrAuto("silent-grace", TimeSpan.Zero, Hour) ?? grace,
             IsRejoinGraceExplicit = rejoin is not null,
+            IsStopTimeoutAuto = stop is null,
         };
     }
 }

@@ -48,6 +48,9 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
 
     public bool IsHandingOver { get; set; }
 
+    /// <summary>Whether the target of its migration gets no <see cref="SourceLeft"/>, as from an older source.</summary>
+    public bool IsHandOverUntold { get; set; }
+
     /// <summary>Whether libvirt keeps it paused since the client of a migration by hand has died: the destination may run.</summary>
     public bool IsLeftPaused { get; set; }
 
@@ -62,4 +65,7 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
 
     /// <summary>Whether it got a signal to end that has not taken effect yet.</summary>
     public bool IsKilled { get; set; }
+
+    /// <summary>Whether it was killed and executes nothing, while the kernel releases its memory.</summary>
+    public bool IsExiting { get; set; }
 }

@@ -7,7 +7,7 @@ namespace AkkaHa.Simulation.Devices;
 /// Live migration, as QEMU does it: the guest's process copies by itself, whatever becomes of the daemon; it stands still at the switch-over;
 /// when handing over fails it runs on by itself. Where libvirt does it, the source's process ends at the switch-over already.
 /// </summary>
-internal sealed partial class SimulatedVmHost : IMigrationHost, ILiveMigration
+internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver, ILiveMigration
 {
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(50);
 
@@ -67,6 +67,9 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, ILiveMigration
         return arrival;
     }
 
+    public Task<StartOutcome> ResumeAsync(VmDefinition definition, Token token, CancellationToken cancellationToken) =>
+        Task.FromResult(LetArrivedRun(definition.Id));
+
     public Task<MigrationOutcome> CopyToSwitchOverAsync(
         ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress, CancellationToken cancellationToken = default)
     {
@@ -97,7 +100,13 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, ILiveMigration
                     RunOn(guest);
             }
 
-            return _departed.Contains(id) ? new MigrationOutcome(MigrationStage.AtSwitchOver, $"all of {id} has arrived at {address}") : StageOf(id);
+            if (!_departed.Contains(id))
+                return StageOf(id);
+            if (!guest.IsHandOverUntold)
+                limits.OnLeft?.Invoke();
+            // libvirt answers only when the source's process has exited.
+            await process.Delay(SlowPhase(id, World.Settings.SlowKillMax) + Poll);
+            return new MigrationOutcome(MigrationStage.AtSwitchOver, $"all of {id} has arrived at {address}");
         });
     }
 

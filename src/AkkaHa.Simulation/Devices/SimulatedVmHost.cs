@@ -102,7 +102,9 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         for (var left = shutdown < timeout ? shutdown : timeout; left > TimeSpan.Zero && IsStill(guest); left -= SweepPause)
             await process.Delay(left < SweepPause ? left : SweepPause);
         if (!Ends(guest))
-            return new StopOutcome(StopVerdict.Failed, $"{id} cannot be stopped: its process does not end.");
+            return new StopOutcome(StopVerdict.Failed, $"{id} cannot be stopped: its process does not end.") { IsExiting = guest.IsKilled };
+        if (shutdown >= timeout && IsStill(guest) && IsSlow(id))
+            return await KillSlowly(guest);
         if (!IsStill(guest))
             return _departures.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here any more."));
         var asked = shutdown < timeout;
@@ -116,7 +118,9 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             return _departures.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here."));
         await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(5), TimeSpan.FromMilliseconds(60)));
         if (!Ends(guest))
-            return new StopOutcome(StopVerdict.Failed, $"{id} cannot be killed: its process does not end.");
+            return new StopOutcome(StopVerdict.Failed, $"{id} cannot be killed: its process does not end.") { IsExiting = guest.IsKilled };
+        if (IsStill(guest) && IsSlow(id))
+            return await KillSlowly(guest);
         if (IsStill(guest))
             machine.EndGuest(guest, GuestExitReason.Killed, "it was killed");
         return _departures.Note(id, new StopOutcome(StopVerdict.Killed, $"{id} is gone.") { WasLeaving = guest.HasLeft });
@@ -193,8 +197,11 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         _departed.Remove(definition.Id);
         var guest = machine.Spawn(definition, token);
         await process.Delay(machine.Chance.Span(World.Settings.GuestStartMin, World.Settings.GuestStartMax));
-        if (!IsStill(guest))
-            return new StartOutcome(StartVerdict.Failed, $"{definition.Id} ended before it ran.");
+        var ready = World.Elapsed + SlowPhase(definition.Id, World.Settings.SlowStartMax);
+        while (World.Elapsed < ready && IsStill(guest) && !cancellationToken.IsCancellationRequested)
+            await process.Delay(SweepPause * 5);
+        if (!IsStill(guest) || guest.IsExiting)
+            return new StartOutcome(StartVerdict.Failed, $"{definition.Id} ended before it ran.", IsStill(guest) ? Seen(guest) : null);
         if (cancellationToken.IsCancellationRequested)
         {
             machine.EndGuest(guest, GuestExitReason.Killed, "its start was cancelled");
@@ -217,6 +224,35 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         return new StartOutcome(StartVerdict.Started, $"{definition.Id} runs.", Seen(guest));
     }
 
+    // Every second guest, so that slow and quick ones meet.
+    private bool IsSlow(ResourceId id) => World.Settings.HasSlowGuests && id.Number % 2 == 1;
+
+    private TimeSpan SlowPhase(ResourceId id, TimeSpan max) => IsSlow(id) ? machine.Chance.Span(max / 8, max) : TimeSpan.Zero;
+
+    /// <summary>The kernel releases a large guest's memory, whatever becomes of the daemon.</summary>
+    private void BeginExit(Guest guest)
+    {
+        if (guest.IsExiting)
+            return;
+        (guest.IsExiting, guest.State, guest.Stage) = (true, RunState.Unknown, MigrationStage.Unknown);
+        World.Trace.Add(machine.Name.Value, $"{guest.Id} was killed, and is exiting");
+        World.Loop.After(SlowPhase(guest.Id, World.Settings.SlowKillMax), () =>
+        {
+            if (IsStill(guest))
+                machine.EndGuest(guest, GuestExitReason.Killed, "it was killed");
+        });
+    }
+
+    private async Task<StopOutcome> KillSlowly(Guest guest)
+    {
+        BeginExit(guest);
+        for (var waited = TimeSpan.Zero; waited < AnswerTimeout && IsStill(guest); waited += SweepPause)
+            await process.Delay(SweepPause);
+        return IsStill(guest)
+            ? StopOutcome.Exiting(guest.Id.ToString())
+            : _departures.Note(guest.Id, new StopOutcome(StopVerdict.Killed, $"{guest.Id} is gone.") { WasLeaving = guest.HasLeft });
+    }
+
     private async Task<GateClosed> KillEverything(string reason, TimeSpan timeout)
     {
         var began = World.Elapsed;
@@ -227,7 +263,11 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             {
                 killed.Add(guest.Definition.GuestName);
                 World.Oracles.Availability.GateKills(machine, guest);
-                await KillAsync(guest.Id, CancellationToken.None);
+                // The real host kills all at once, so that none waits for a large one.
+                if (IsSlow(guest.Id) && IsStill(guest) && Ends(guest))
+                    BeginExit(guest);
+                else
+                    await KillAsync(guest.Id, CancellationToken.None);
             }
 
             var isDone = machine.Guests.Count == 0;

@@ -56,7 +56,8 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
             var bound = settings.Lease.NodeTtl + (2 * settings.Watchdog.Timeout) + Margin;
             var alone = world.Elapsed - LastWithMajority(machine.Name);
             // What a person has just put there is ended as soon as the node sees it.
-            if (alone > bound && world.Elapsed - _excusedUntil.GetValueOrDefault(machine.Name) > bound && machine.Guests.Values.Any(g => g.Token != Token.None || world.Elapsed - g.SpawnedAt > bound))
+            if (alone > bound && world.Elapsed - _excusedUntil.GetValueOrDefault(machine.Name) > bound
+                && machine.Guests.Values.Any(g => !g.IsExiting && (g.Token != Token.None || world.Elapsed - g.SpawnedAt > bound)))
             {
                 board.Violated("S2", FormattableString.Invariant(
                     $"{machine.Name} runs {string.Join(", ", machine.Guests.Keys)}, {alone.TotalSeconds:0.0} s after a majority of the votes could last renew its lease."));

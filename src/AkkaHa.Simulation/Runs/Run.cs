@@ -66,6 +66,7 @@ public sealed class Run
                 MeasuresLoad = plan.Operator.Any(step => step.Verb == "rebalance"),
                 SharesConfig = plan.Operator.Any(ConfigChanges.IsStep),
                 SourcesEndEarly = plan.SourcesEndEarly,
+                HasSlowGuests = plan.HasSlowGuests,
                 StartsByCommand = plan.StartsByCommand,
                 HasManualTools = plan.HasManualTools,
                 ClockDrift = plan.DriftPercent / 100,

@@ -68,6 +68,9 @@ public sealed record RunPlan
     /// <summary>Whether commands of the host start the guests, as with OCF agents: their work goes on without the daemon, and no guest moves live.</summary>
     public bool StartsByCommand { get; init; }
 
+    /// <summary>Whether the guests with odd numbers take long to start and to exit after a kill.</summary>
+    public bool HasSlowGuests { get; init; }
+
     /// <summary>Whether the hypervisor has its own tools that start guests, as libvirt has.</summary>
     public bool HasManualTools { get; init; } = true;
 

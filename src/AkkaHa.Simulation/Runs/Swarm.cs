@@ -60,6 +60,9 @@ public static class Swarm
     // Clusters whose guests libvirt runs.
     private const double ShareWithEarlyEnds = 0.25;
 
+    // Clusters with large guests.
+    private const double ShareWithSlowGuests = 0.2;
+
     // People who move guests with the hypervisor's own tools.
     private const double ShareWithHandMoves = 0.25;
 
@@ -119,6 +122,7 @@ public static class Swarm
             HasSbd = chance.Is(0.3),
             HasStorage = chance.Is(0.4),
             SourcesEndEarly = new Chance(seed, "sources that end early").Is(ShareWithEarlyEnds),
+            HasSlowGuests = new Chance(seed, "slow guests").Is(ShareWithSlowGuests),
             StartsByCommand = new Chance(seed, "starts by command").Is(ShareWithCommands),
             RestoresDisarmed = new Chance(seed, "disarmed restores").Is(ShareWithDisarmedRestores),
             DriftPercent = chance.Is(0.5) ? 1 : 0,

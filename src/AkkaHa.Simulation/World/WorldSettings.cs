@@ -91,6 +91,15 @@ internal sealed record WorldSettings
     /// <summary>The longest such time.</summary>
     public TimeSpan GuestStartMax { get; init; } = TimeSpan.FromMilliseconds(900);
 
+    /// <summary>Whether the guests with odd numbers are large, and take long to start and to exit after a kill.</summary>
+    public bool HasSlowGuests { get; init; }
+
+    /// <summary>The most that a large guest needs in addition to start.</summary>
+    public TimeSpan SlowStartMax { get; init; } = TimeSpan.FromSeconds(40);
+
+    /// <summary>The most that a large guest needs to exit.</summary>
+    public TimeSpan SlowKillMax { get; init; } = TimeSpan.FromSeconds(16);
+
     /// <summary>How long a guest takes to shut down.</summary>
     public TimeSpan GuestStopMin { get; init; } = TimeSpan.FromMilliseconds(500);
 

@@ -95,8 +95,8 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
         await Real.RunAsync("virsh", "-c", uri, "create", folder["own.xml"]);
         try
         {
-            // Before the daemon knows which guests are HA's, the name counts.
-            Assert.Single(await hypervisor.ListAsync());
+            // Also before the daemon knows which guests are HA's, as when it has no lease yet.
+            Assert.Empty(await hypervisor.ListAsync());
             ((ICopyFinder)hypervisor).Know([new GuestTraits(ResourceId.Vm(104), Guid.NewGuid(), [])]);
 
             Assert.Empty(await hypervisor.ListAsync());

@@ -76,6 +76,27 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_target_can_resume_it_as_soon_as_the_source_tells_that_it_has_left()
+    {
+        await RunsAsync();
+        var source = Assert.Single(await _source.ListAsync()).ProcessId;
+        var resumed = new TaskCompletionSource<Task<StartOutcome>>();
+        var limits = new MigrationLimits { OnLeft = () => resumed.SetResult(_target.ContinueAsync(Id)) };
+
+        var copied = await _source.CopyToSwitchOverAsync(Id, await AwaitedAsync(5), limits, _ => { });
+
+        Assert.True(copied.Stage == MigrationStage.AtSwitchOver, copied.Detail);
+        Assert.True(resumed.Task.IsCompleted);
+        Assert.True((await await resumed.Task).Runs);
+        Assert.False(ProcessStat.Read(source) is { IsDead: false });
+        // The CRM's order follows after the commit.
+        Assert.True((await _target.ContinueAsync(Id)).Runs);
+        await ProgressAsync();
+        var state = CanaryDisk.Read(_folder["disk"]).State!;
+        Assert.Equal((0u, 1u), (state.Conflicts, state.Boots));
+    }
+
+    [Fact]
     public async Task A_busy_guest_is_throttled_until_it_converges()
     {
         BusyDisk.Create(_folder["disk"]);

@@ -58,6 +58,8 @@ public sealed class SlowArrivalTests
         cluster.Client.Submit(cluster.Other, new MoveResource(_vm, cluster.Other, MoveKind.Migrate, "an operator wants it"));
         Assert.True(cluster.World.RunUntil(() => cluster.Guest.Stage == MigrationStage.Copying, TimeSpan.FromSeconds(10)));
         cluster.World.Machine(cluster.Other).Storage = StorageState.Hanging;
+        // Otherwise the target resumes the guest at once, without its storage.
+        cluster.Guest.IsHandOverUntold = true;
         Assert.True(cluster.World.RunUntil(() => cluster.Resource.Migration?.Phase == MigrationPhase.Arriving, TimeSpan.FromSeconds(10)));
         cluster.World.RunFor(TimeSpan.FromSeconds(1));
         return cluster;

@@ -71,6 +71,8 @@ public sealed class VotesTests(ITestOutputHelper output)
         var world = Formed();
         var refusedWhileQuorate = Assert.IsType<CommandRefused>(Call(world, _n1, new ForceExpected(2, [_n3], true)));
         Assert.Contains("the cluster has quorum", refusedWhileQuorate.Reason, StringComparison.Ordinal);
+        // Past the grace for nodes that have just joined.
+        world.RunFor(TimeSpan.FromSeconds(15));
         world.Machine(_n2).CutMains();
         world.Machine(_n3).CutMains();
         Await(world, () => Quorum(world, _n1) is { IsQuorate: false }, "n1 has no quorum");

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
@@ -8,7 +9,7 @@ namespace AkkaHa.Cli.Commands;
 /// <summary><c>akkaha migrate | relocate</c>: move a resource to another node. Each returns when the move is committed, or with <c>--wait</c> when it is over.</summary>
 internal static class MoveCommands
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     public static Command Migrate() => Build(
         "migrate", "Live-migrate a guest to another node. A container is stopped and restarted instead.",
@@ -26,7 +27,7 @@ internal static class MoveCommands
         };
         var force = new Option<bool>("--force")
         {
-            Description = "Ignore the node's capacity limit and quarantine. "
+            Description = "Ignore the node's capacity limit, its quarantine and an incompatible CPU. "
                 + "Rules, storage checks and the check for other instances still apply.",
         };
         return OperatorCommand.Asking(name, description, [id, target], kind == MoveKind.Migrate ? [wait, force] : [wait], parsed =>
@@ -47,7 +48,9 @@ internal static class MoveCommands
     private static async Task<int> Wait(OperatorClient client, NodeEndpoint endpoint, MoveResource move, CancellationToken stop)
     {
         var last = "";
-        var progress = new Waiting(client, endpoint, Patience, SystemClock.Instance);
+        var known = await client.Ask(endpoint, new ResourceQuery(move.Id)).ConfigureAwait(false);
+        var guest = known.Resources.FirstOrDefault()?.Running;
+        var progress = new Waiting(client, endpoint, Patience + LongestMove(guest), SystemClock.Instance);
         var end = await progress.Until(
             status =>
             {
@@ -78,6 +81,10 @@ internal static class MoveCommands
         }
         return ExitCodes.Failed;
     }
+
+    private static TimeSpan LongestMove(ResourceDefinition? guest) => guest is null
+        ? TimeSpan.Zero
+        : GuestTimeouts.Migration(guest.MemoryMib) + (guest.StartTimeout ?? default) + (guest.StopTimeout ?? default);
 
     private static bool IsOver(ResourceStatus resource) => resource.Actual is "started" or "stopped" or "error" or "frozen";
 }

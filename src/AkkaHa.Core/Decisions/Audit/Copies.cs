@@ -199,6 +199,7 @@ public static class Copies
     // What stands still writes nothing: while somebody migrates a guest by hand, both nodes have a process of it, and one of them runs.
     // But a copy that is only paused would go on, over what the other one has written.
     internal static bool IsAlive(GuestReport guest) =>
-        !guest.KnowsNoCopy && (!guest.IsStill || Standstills.GoesOn(guest.Standstill))
+        guest is not { State: GuestState.Sending, IsHandedOver: true }
+        && !guest.KnowsNoCopy && (!guest.IsStill || Standstills.GoesOn(guest.Standstill))
         && guest.State is GuestState.Running or GuestState.Stopping or GuestState.StopFailed or GuestState.Sending or GuestState.AtSwitchOver;
 }

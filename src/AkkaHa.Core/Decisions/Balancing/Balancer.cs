@@ -132,6 +132,7 @@ internal sealed class Balancer
 
     private bool IsAllowed(ResourceRecord guest, NodeName target) =>
         _round.SuitsAsWell(guest, target)
+        && _round.TakesLive(guest, target)
         && MoveRefusals.Of(_state, Migration(guest.Id, target)) is null
         && MoveRefusals.KindOf(_state, Migration(guest.Id, target)) == MoveKind.Migrate;
 }

@@ -13,6 +13,8 @@ internal static class DriverRefusals
     /// <summary>Why the command is refused; null if it is not.</summary>
     public static string? Of(ClusterState state, LogCommand command, Observations seen) => command switch
     {
+        AddResource add when OfTimeouts(add.Definition, seen) is { } refusal => refusal,
+        SetResource set when OfTimeouts(set.Definition, seen) is { } refusal => refusal,
         AddResource { Definition: { Driver.BoundBecause: { } reason } added } => $"{added.Id} was not added. {reason}",
         AddResource { Definition: { Driver: { } driver } added } => OfSize(added) ?? OfNodes(added.Id, driver, seen),
         SetResource { Definition: var next } when state.Resources.GetValueOrDefault(next.Id) is { Removed: false } known
@@ -42,6 +44,12 @@ internal static class DriverRefusals
             + $"and firmware state. Wait for {home} or a failover, or move the stopped guest with "
             + $"'akkaha relocate {id} NODE'. To discard that copy, run 'akkaha set {id} --state ignored' first.";
     }
+
+    // The replica of an older node would drop them.
+    private static string? OfTimeouts(ResourceDefinition definition, Observations seen) =>
+        !seen.Outdated.IsEmpty && (definition.StartTimeout ?? definition.StopTimeout) is not null
+            ? $"{definition.Id}: upgrade AkkaHa on {string.Join(", ", seen.Outdated)} before setting its timeouts."
+            : null;
 
     private static string? OfSize(ResourceDefinition definition) =>
         definition.Driver?.Content.Length > DriverDefinition.MaxContentLength

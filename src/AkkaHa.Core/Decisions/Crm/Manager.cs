@@ -34,6 +34,9 @@ public static class Manager
     {
         if (projected.Configuration is not { } configuration || !configuration.IsMajority(seen.Reached))
             return [];
+        var arrivals = DirectHandOvers.Decide(projected, seen).Where(command => IsApplicable(projected, command)).ToImmutableList();
+        if (!arrivals.IsEmpty)
+            return arrivals;
         // Disarmed, it only takes note of what comes and goes by itself, and ends what is under way: a guest between two nodes would stand still.
         if (!projected.IsArmed)
         {
@@ -74,7 +77,9 @@ public static class Manager
         var starts = Plan.Starts(projected, seen, settings.Placement).Where(command => IsApplicable(projected, command)).ToImmutableList();
         if (!starts.IsEmpty)
             return starts;
-        var stranded = StorageFailures.Decide(projected, seen, settings.Placement).Where(command => IsApplicable(projected, command)).ToImmutableList<LogCommand>();
+        var stranded = StorageFailures.Decide(projected, seen, settings.Placement)
+            .Concat<LogCommand>(StorageFailures.StuckStarts(projected, seen, settings.Placement))
+            .Where(command => IsApplicable(projected, command)).ToImmutableList();
         if (!stranded.IsEmpty)
             return stranded;
         var evacuation = Evacuation.Decide(projected, seen, settings.Placement).Where(command => IsApplicable(projected, command)).ToImmutableList();

@@ -67,9 +67,22 @@ internal static class Orders
                 [new Order.Start(session, resource.Running, resource.Token) { IsConfirmation = true, ClaimsDisks = !resource.IsStartInDoubt }],
             // It runs there, but a migration away may have left it standing still.
             ActualState.Started => [new Order.Resume(session, resource.Id, resource.Token) { RunsAs = resource.IsStartInDoubt || !resource.MayStartOn(session.Boot) ? null : resource.Running }],
-            ActualState.Stopping or ActualState.Relocating =>
-                [new Order.Stop(session, resource.Id, resource.Token) { Within = resource.LostStorage is null ? resource.StopWithin : TimeSpan.Zero }],
+            ActualState.Stopping or ActualState.Relocating => [StopOf(resource, session)],
             _ => [],
+        };
+    }
+
+    private static Order.Stop StopOf(ResourceRecord resource, Session session)
+    {
+        var guest = resource.Running;
+        var hasLostStorage = resource.LostStorage is not null;
+        // Its administrator prefers a fenced node to a guest that waits for a hung kill.
+        var isFencedIfHung = hasLostStorage && guest.OnStopFailure == StopFailurePolicy.Fence;
+        return new Order.Stop(session, resource.Id, resource.Token)
+        {
+            Within = hasLostStorage ? TimeSpan.Zero : resource.StopWithin ?? resource.Definition.StopTimeout,
+            MemoryMib = guest.MemoryMib,
+            KillTimeout = isFencedIfHung ? GuestTimeouts.KillOnLostStorage(guest.MemoryMib) : GuestTimeouts.Kill(guest),
         };
     }
 

@@ -11,8 +11,8 @@ namespace AkkaHa.Core.Decisions.Crm;
 internal sealed record SlowRound(string Subject, string Text);
 
 /// <summary>Notices, once each, the commits and orders that take too long. What it remembers can be lost with its CRM.</summary>
-/// <param name="StopTimeout">How long a guest may take to shut down where nothing else is said.</param>
-internal sealed record SlowRounds(TimeSpan StopTimeout)
+/// <param name="StopTimeout">The shutdown time of a guest with so many MiB that has no timeout of its own.</param>
+internal sealed record SlowRounds(Func<int, TimeSpan> StopTimeout)
 {
     /// <summary>How long a commit may take.</summary>
     public static readonly TimeSpan CommitLimit = TimeSpan.FromSeconds(5);
@@ -29,6 +29,10 @@ internal sealed record SlowRounds(TimeSpan StopTimeout)
     private ImmutableDictionary<(ResourceId Id, Token Token), Wait> Ordered { get; init; } = ImmutableDictionary<(ResourceId, Token), Wait>.Empty;
 
     private TimeSpan? LookedAt { get; init; }
+
+    /// <summary>When the start or stop that is under way was first seen; null if there is none.</summary>
+    public TimeSpan? OrderedAt(ResourceRecord resource) =>
+        Ordered.TryGetValue((resource.Id, resource.Token), out var wait) ? wait.Since : null;
 
     /// <summary>Looks at the commit under way.</summary>
     public (SlowRounds Next, SlowRound? Slow) OfCommit(Leader leader, TimeSpan now)
@@ -57,7 +61,8 @@ internal sealed record SlowRounds(TimeSpan StopTimeout)
             if (resource.Owner is not { } owner || resource.Actual is not (ActualState.Starting or ActualState.Stopping or ActualState.Relocating))
                 continue;
             var wait = Ordered.TryGetValue((resource.Id, resource.Token), out var known) ? known : new Wait(seen.Now, false);
-            var limit = resource.Actual == ActualState.Starting ? OrderLimit : OrderLimit + (resource.StopWithin ?? StopTimeout);
+            var shutdown = resource.StopWithin ?? resource.Definition.StopTimeout ?? StopTimeout(resource.Running.MemoryMib);
+            var limit = resource.Actual == ActualState.Starting ? OrderLimit : OrderLimit + shutdown;
             if (!wait.IsTold && seen.Now - wait.Since >= limit)
             {
                 slow.Add(new SlowRound(resource.Id.ToString(), Describe(committed, resource, owner.Node, seen, seen.Now - wait.Since)));

@@ -1,3 +1,4 @@
+using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -49,6 +50,10 @@ internal static class Admissions
                 // One that leaves before it was admitted needs no admission any more.
                 if (!report.IsLeaving)
                     yield return new AdmitBoot(report);
+            }
+            else if (DirectHandOvers.AwaitsTarget(state, report, seen))
+            {
+                continue;
             }
             else if (!GuestSearch.Missing(state, report).Any() && Of(state, node, report, seen.Clock) is { } command)
             {

@@ -47,6 +47,9 @@ internal sealed class FreezePermits
     {
         var position = new LogPosition(seen.Epoch.Number, committed.AppliedIndex);
         var owned = committed.Resources.Values.ToLookup(r => r.Owner?.Boot, r => r.Id);
+        // The target of a migration resumes the guest before it owns it.
+        var awaited = committed.Resources.Values.Where(r => r.Migration is not null)
+            .ToLookup(r => (Boot?)r.Migration!.Target.Boot, r => r.Id);
         return
             from node in committed.Nodes.Values
             where node is { IsOnline: true, Freeze: not null }
@@ -56,7 +59,7 @@ internal sealed class FreezePermits
                 .Where(g => !g.IsReleased && MayStay(committed, node, g.Id)).Select(g => g.Id)
             select new FreezePermit(
                 report.Session, committed.ClusterId, position, node.Freeze!, node.HeartbeatSlot,
-                [.. owned[node.Admitted], .. others])
+                [.. owned[node.Admitted].Union(awaited[node.Admitted]), .. others])
             { IsInMaintenance = node.Maintenance };
     }
 

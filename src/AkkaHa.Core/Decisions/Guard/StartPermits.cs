@@ -57,7 +57,7 @@ internal static class StartPermits
         if (guest is not { Actual: ActualState.Started, IsWanted: true, Owner: { } owner } || owner.Node == node)
             return Busy(guest);
         var move = new MoveResource(guest.Id, node, MoveKind.Migrate, "a manual migration");
-        return MoveChecks.Refusal(state, move, seen, settings) is { } reason ? Refuse(reason) : null;
+        return MoveChecks.PlacementRefusal(state, move, seen, settings) is { } reason ? Refuse(reason) : null;
     }
 
     private static PermitDecision? StartRefusal(

@@ -24,7 +24,7 @@ internal static class Evacuation
         if (state.OpenDrill is null && !state.Nodes.Values.Any(n => n.Maintenance || n.Leaving is not null || n.Condemned is not null)
             && !state.Resources.Values.Any(r => r.ReturnTo is not null))
             yield break;
-        var round = new PlacementRound(state, seen, settings);
+        var round = new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
         var moving = new Dictionary<NodeName, int>();
         foreach (var (_, resource) in state.Resources)
         {
@@ -54,22 +54,26 @@ internal static class Evacuation
         if (node.Leaving is { Policy: ShutdownPolicy.Freeze or ShutdownPolicy.Failover })
             return new OrderStop(resource.Id);
         if (node.IsEvacuated || state.OpenDrill?.KeepsOff(resource, node.Name) == true)
-            return Away(resource, node, seen, round, moving);
+            return Away(state, resource, node, seen, round, moving);
         return resource.ReturnTo is { } home ? Back(state, resource, node, home, seen, round, moving) : null;
     }
 
     private static MoveResource? Away(
-        ResourceRecord resource, NodeRecord node, Observations seen, PlacementRound round, Dictionary<NodeName, int> moving)
+        ClusterState state, ResourceRecord resource, NodeRecord node, Observations seen, PlacementRound round, Dictionary<NodeName, int> moving)
     {
         if (seen.PausedMoves.Contains(resource.Id) || moving.GetValueOrDefault(node.Name) >= MovesPerNode)
             return null;
         // What could not be moved to one node is tried with another.
         var free = MoveChecks.Placeable(resource) with { FailedNodes = resource.FailedTarget is { } last ? [last] : [], FailedAt = null };
-        if (round.Best(free, out _) is not { } target || target.Name == node.Name)
+        var live = round.Best(free, out _);
+        // A guest that can migrate nowhere is restarted elsewhere only if it would go down with its node.
+        var isDoomed = node.Leaving is not null || node.Condemned is not null;
+        if ((live ?? (isDoomed ? round.Fork(state).Best(free, out _) : null)) is not { } target || target.Name == node.Name)
             return null;
         moving[node.Name] = moving.GetValueOrDefault(node.Name) + 1;
         round.Reserve(resource, target.Name);
-        var kind = node.Leaving is not null && resource.FailedMoves >= MigrationTries ? MoveKind.Relocate : MoveKind.Migrate;
+        var isRestarted = live is null || (node.Leaving is not null && resource.FailedMoves >= MigrationTries);
+        var kind = isRestarted ? MoveKind.Relocate : MoveKind.Migrate;
         return new MoveResource(
             resource.Id,
             target.Name,

@@ -22,7 +22,7 @@ internal static class Failback
             if (!MayGoBack(state, resource, seen) || state.GroupOf(resource.Definition) is not { } group || !HasBetter(state, group, resource.Owner!.Value.Node)
                 || !state.Affinity.UnitOf(resource.Id).IsEmpty)
                 continue;
-            round ??= new PlacementRound(state, seen, settings);
+            round ??= new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
             if (round.Best(MoveChecks.Placeable(resource), out _) is not { } better || Rank.PriorityOf(group, better.Name) >= Rank.PriorityOf(group, resource.Owner!.Value.Node))
                 continue;
             round.Reserve(resource, better.Name);
@@ -34,7 +34,7 @@ internal static class Failback
             ImmutableList<ResourceRecord> members = [.. unit.Select(id => state.Resources.GetValueOrDefault(id)).OfType<ResourceRecord>().Where(r => r.Owner is not null)];
             if (members.IsEmpty || !members.All(m => MayGoBack(state, m, seen) && m.Owner!.Value.Node == members[0].Owner!.Value.Node) || !HasBetter(state, members))
                 continue;
-            round ??= new PlacementRound(state, seen, settings);
+            round ??= new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
             if (round.BestForUnit(members[0]) is not { } target || Sum(state, members, target) >= Sum(state, members, members[0].Owner!.Value.Node))
                 continue;
             foreach (var member in members)

@@ -65,7 +65,7 @@ internal static class RollingChecks
         if (request is { Reboots: true, AllowsDowntime: false } && report is { Foreign.Guests: > 0 })
             return $"{name} runs unmanaged guests, which a reboot would stop; move them, or give --allow-downtime";
 
-        var round = new PlacementRound(state.With(node with { Maintenance = true }), seen, limits);
+        var round = new PlacementRound(state.With(node with { Maintenance = true }), seen, limits) { IsForLiveMoves = true };
         foreach (var guest in state.Resources.Values)
         {
             var isLeftAlone = guest.Removed || guest.Requested is RequestedState.Ignored or RequestedState.Disabled;

@@ -18,7 +18,15 @@ internal static class MigrationOrders
                 yield return new Order.Receive(migration.Target, resource.Running, token);
                 var known = state.Nodes.TryGetValue(migration.Target.Node, out var node) && node.Session == migration.Target ? seen.ReportOf(node)?.Of(id) : null;
                 if (known is { State: GuestState.Incoming, Address: { } address } && known.Token >= token)
-                    yield return new Order.Send(migration.Source, id, token, address) { ReceivedAs = resource.IsStartInDoubt ? resource.Running : null };
+                {
+                    yield return new Order.Send(migration.Source, id, token, address)
+                    {
+                        ReceivedAs = resource.IsStartInDoubt ? resource.Running : null,
+                        Target = seen.Outdated.IsEmpty ? migration.Target : null,
+                        MemoryMib = resource.Running.MemoryMib,
+                    };
+                }
+
                 break;
             case MigrationPhase.HandingOver:
                 yield return new Order.Complete(migration.Source, id, token);

@@ -11,7 +11,11 @@ internal static class MoveChecks
     private const double NoLimit = 1e6;
 
     /// <summary>The reason against; null where nothing is.</summary>
-    public static string? Refusal(ClusterState projected, MoveResource move, Observations seen, PlacementSettings settings)
+    public static string? Refusal(ClusterState projected, MoveResource move, Observations seen, PlacementSettings settings) =>
+        PlacementRefusal(projected, move, seen, settings) ?? LiveRefusal(projected, move, seen);
+
+    /// <summary>The same without the comparison of CPUs, for a move whose tool has no way to force it.</summary>
+    public static string? PlacementRefusal(ClusterState projected, MoveResource move, Observations seen, PlacementSettings settings)
     {
         if (MoveRefusals.Of(projected, move) is { } refusal)
             return refusal;
@@ -32,12 +36,19 @@ internal static class MoveChecks
         if (move.IsForced && canForce)
             return null;
         return $"{move.Id}: it cannot run on {move.Target}: {infeasible}." + (move.IsForced
-            ? " --force overrides only capacity and quarantine, and only for a live migration."
+            ? " --force overrides only capacity, quarantine and the CPU check, and only for a live migration."
             : canForce ? " Use --force to move it anyway." : "");
     }
 
     /// <summary>The resource as placement is to see it: that it runs where it is now, or failed somewhere before, says nothing against another node.</summary>
     internal static ResourceRecord Placeable(ResourceRecord resource) => resource with { MayRun = [], FailedNodes = [] };
+
+    private static string? LiveRefusal(ClusterState state, MoveResource move, Observations seen) =>
+        !move.IsForced && MoveRefusals.KindOf(state, move) == MoveKind.Migrate
+        && DriverFit.LiveRefusal(state.Resources[move.Id], seen.Reports.GetValueOrDefault(move.Target)) is { } reason
+            ? $"{move.Id}: it cannot migrate live to {move.Target}: {reason}. Run 'akkaha relocate {move.Id} {move.Target}' "
+                + "to stop it and start it there, or use --force to try anyway."
+            : null;
 
     private static string? Infeasible(ClusterState state, MoveResource move, Observations seen, PlacementSettings settings)
     {

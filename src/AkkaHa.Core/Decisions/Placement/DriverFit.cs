@@ -22,6 +22,12 @@ internal static class DriverFit
             : report.CannotRun.GetValueOrDefault(resource.Id);
     }
 
+    /// <summary>Why a running guest cannot migrate live to the node; null if it can, or the node has not checked yet.</summary>
+    public static string? LiveRefusal(ResourceRecord resource, NodeReport? report) =>
+        report is { CannotReceive.IsEmpty: false } && resource.Owner is { } owner && owner.Node != report.Session.Node
+            ? report.CannotReceive.GetValueOrDefault(resource.Id)
+            : null;
+
     /// <summary>The guests that none of the other reporting nodes could start, each with a message.</summary>
     public static ImmutableSortedDictionary<ResourceId, string> WithoutFailover(ClusterState state, Observations seen)
     {

@@ -26,7 +26,9 @@ internal static class Explain
         // What waits is placed under the load of what is placed before it.
         var verdict = Plan.Check(state, seen, settings).FirstOrDefault(v => v.Guest.Id == id);
         var blockers = verdict?.Blockers ?? [];
-        var decision = (verdict?.Placement ?? new PlacementRound(state, seen, settings).Choose(resource)) with
+        var mustMigrate = resource.Owner is { } home && state.Nodes.GetValueOrDefault(home.Node) is { Maintenance: true };
+        PlacementRound Round() => new(state, seen, settings) { IsForLiveMoves = mustMigrate };
+        var decision = (verdict?.Placement ?? Round().Choose(resource)) with
         {
             WaitsFor = blockers.FirstOrDefault(blocker => blocker.IsQueued)?.Text,
         };

@@ -31,11 +31,13 @@ internal sealed partial class PlacementRound
     }
 
     /// <summary>What a resource needs of a node beside room on it and the neighbours there.</summary>
-    private static Obstacle CheckOwn(ResourceRecord resource, NodeSlot slot, ResourceGroup? group)
+    private Obstacle CheckOwn(ResourceRecord resource, NodeSlot slot, ResourceGroup? group)
     {
         if (group is { Restricted: true } && !group.Nodes.ContainsKey(slot.Name))
             return Obstacle.Restricted;
         if (slot.Report is not null && DriverFit.Refusal(resource, slot.Report) is not null)
+            return Obstacle.Driver;
+        if (IsForLiveMoves && DriverFit.LiveRefusal(resource, slot.Report) is not null)
             return Obstacle.Driver;
         if (slot.Report is not { Storages.IsEmpty: false } report)
             return Obstacle.None;

@@ -10,6 +10,9 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// <remarks>What keeps a resource from a node, and the words for it, how good a node is, and what the rules say stand in files of their own.</remarks>
 internal sealed partial class PlacementRound
 {
+    // A start that takes longer no longer counts against the node's limit, so that it holds up no other guest.
+    private static readonly TimeSpan SlowStart = TimeSpan.FromSeconds(5);
+
     private readonly ClusterState _state;
     private readonly Observations _seen;
     private readonly NodeSlot[] _slots;
@@ -35,7 +38,7 @@ internal sealed partial class PlacementRound
             if (resource.Owner is { } owner && _byName.TryGetValue(owner.Node, out var slot))
             {
                 slot.Add(resource.Definition);
-                if (resource.Actual == ActualState.Starting
+                if (resource.Actual == ActualState.Starting && seen.TimeTakenBy(resource) < SlowStart
                     && seen.Reports.GetValueOrDefault(owner.Node)?.Of(resource.Id) is not { AwaitsImageLock: true })
                     slot.AddStart();
             }
@@ -57,6 +60,9 @@ internal sealed partial class PlacementRound
         _byName = _slots.ToDictionary(slot => slot.Name);
         _placed = origin._placed.ToDictionary(placed => placed.Key, placed => _slots[placed.Value.Index]);
     }
+
+    /// <summary>Whether running guests are placed only where they can migrate live. A fork does not inherit this.</summary>
+    public bool IsForLiveMoves { get; init; }
 
     /// <summary>Whether any node may have one more start under way.</summary>
     public bool TakesStarts
@@ -189,6 +195,8 @@ internal sealed partial class PlacementRound
             && TakesUnit(guest, slot, view)
             && view.SoftOn(slot.Index) <= view.SoftOn(current.Index);
     }
+
+    internal bool TakesLive(ResourceRecord guest, NodeName node) => DriverFit.LiveRefusal(guest, _byName[node].Report) is null;
 
     // As the destination of a migration by hand has.
     private static bool HasSecondCopy(NodeSlot slot, ResourceRecord resource) => resource.Owner is not null && slot.Report?.Of(resource.Id) is { IsReleased: false };

@@ -23,7 +23,7 @@ internal static class RuleRepair
             // What moves or starts may mend it by itself.
             if (running.Count == 0 || !running.All(r => IsSettled(r, seen)) || !IsBroken(state, running))
                 continue;
-            round ??= new PlacementRound(state, seen, settings);
+            round ??= new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
             if (round.BestForUnit(running[0]) is not { } target)
                 continue;
             foreach (var member in running.Where(r => r.Owner!.Value.Node != target))
@@ -41,7 +41,7 @@ internal static class RuleRepair
         {
             if (!IsSettled(resource, seen) || !state.Affinity.UnitOf(resource.Id).IsEmpty || Breaks(state, resource) is not { } why)
                 continue;
-            round ??= new PlacementRound(state, seen, settings);
+            round ??= new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
             if (round.Best(MoveChecks.Placeable(resource), out _) is not { } slot || slot.Name == resource.Owner!.Value.Node)
                 continue;
             round.Reserve(resource, slot.Name);

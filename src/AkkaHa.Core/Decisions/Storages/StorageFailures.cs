@@ -11,6 +11,9 @@ namespace AkkaHa.Core.Decisions.Storages;
 /// </summary>
 internal static class StorageFailures
 {
+    // Such a start usually fails by itself before this.
+    private static readonly TimeSpan StuckStart = TimeSpan.FromSeconds(15);
+
     /// <summary>The guests that are to leave their nodes.</summary>
     public static IEnumerable<LeaveStorage> Decide(ClusterState state, Observations seen, PlacementSettings settings)
     {
@@ -34,6 +37,21 @@ internal static class StorageFailures
             round.Reserve(resource, slot.Name);
             yield return new LeaveStorage(resource.Id, storage, slot.Name);
         }
+    }
+
+    /// <summary>Calls back the starts that wait for a storage which their node has lost, if another node can start them.</summary>
+    public static IEnumerable<OrderStop> StuckStarts(ClusterState state, Observations seen, PlacementSettings settings)
+    {
+        if (!seen.Reports.Values.Any(report => report.Storages.Values.Any(sight => sight.HasFailed)))
+            return [];
+        var round = new Lazy<PlacementRound>(() => new PlacementRound(state, seen, settings));
+        return
+            from resource in state.Resources.Values
+            where resource is { Actual: ActualState.Starting, Owner: not null } && seen.TimeTakenBy(resource) >= StuckStart
+            let report = seen.Reports.GetValueOrDefault(resource.Owner!.Value.Node)
+            where resource.Running.Storages.Any(storage => report?.Storages.GetValueOrDefault(storage).HasFailed == true)
+            where round.Value.Best(MoveChecks.Placeable(resource), out _) is not null
+            select new OrderStop(resource.Id);
     }
 
     /// <summary>What people should know: guests that run on, or hang, though their node has lost a storage of theirs, and other nodes that could not take them for that reason.</summary>

@@ -48,6 +48,9 @@ public sealed record StartOutcome(StartVerdict Verdict, string Detail, RunningGu
     /// <summary>The record of another guest that may still run with one of its disks, where that is why it was not started.</summary>
     public OwnershipRecord? HeldBy { get; init; }
 
+    /// <summary>Whether the driver gave the attempt up and killed its process.</summary>
+    internal bool WasKilled { get; init; }
+
     /// <summary>Whether the guest runs now.</summary>
     public bool Runs => Verdict is StartVerdict.Started or StartVerdict.AlreadyRunning;
 }
@@ -73,6 +76,14 @@ public enum StopVerdict
 /// <param name="Detail">A sentence naming guest and cause.</param>
 public sealed record StopOutcome(StopVerdict Verdict, string Detail)
 {
+    /// <summary>The outcome for a process that has not exited yet after SIGKILL.</summary>
+    internal static StopOutcome Exiting(string process) => new(
+        StopVerdict.Failed,
+        $"{process} was sent SIGKILL and has not exited: its storage may be hung. It is treated as running.")
+    {
+        IsExiting = true,
+    };
+
     /// <summary>What a kill came to that followed a shutdown which did not come in time.</summary>
     /// <param name="id">The guest.</param>
     /// <param name="timeout">The time that it had.</param>
@@ -86,6 +97,12 @@ public sealed record StopOutcome(StopVerdict Verdict, string Detail)
 
     /// <summary>Whether what was ended was the source of a migration by hand, so that the guest may live on elsewhere.</summary>
     public bool WasLeaving { get; init; }
+
+    /// <summary>
+    /// Whether a kill that has not succeeded is still under way, as while the kernel releases a large guest's memory.
+    /// The kill is then repeated until the guest's limit, and only then counts as failed.
+    /// </summary>
+    public bool IsExiting { get; init; }
 
     /// <summary>Whether it is certain that the guest does not run here.</summary>
     public bool IsGone => Verdict != StopVerdict.Failed;

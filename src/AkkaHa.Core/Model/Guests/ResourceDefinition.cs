@@ -117,6 +117,12 @@ public sealed record ResourceDefinition(
     /// <summary>The recovery time that it is promised; null where none is.</summary>
     public TimeSpan? Rto { get; init; }
 
+    /// <summary>How long a start may take; null for a limit that grows with the guest's memory.</summary>
+    public TimeSpan? StartTimeout { get; init; }
+
+    /// <summary>How long the guest may take to shut down before it is killed; null for the node's setting.</summary>
+    public TimeSpan? StopTimeout { get; init; }
+
     /// <summary>What a stop that failed leads to.</summary>
     public StopFailurePolicy OnStopFailure { get; init; }
 

@@ -99,6 +99,9 @@ public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Tok
     /// <summary>Whether it has <see cref="GuestState.Departed"/> by a migration that HA did not order.</summary>
     public bool IsMovedByHand { get; init; }
 
+    /// <summary>Whether the source of its migration has sent <see cref="SourceLeft"/>. Both ends report this.</summary>
+    internal bool IsHandedOver { get; init; }
+
     /// <summary>Where the source of a migration is to send the guest, while it is <see cref="GuestState.Incoming"/>; null if that is not known.</summary>
     public string? Address { get; init; }
 
@@ -167,6 +170,10 @@ public sealed record NodeReport(
     public ImmutableSortedDictionary<ResourceId, string> CannotRun { get; init; } =
         ImmutableSortedDictionary<ResourceId, string>.Empty;
 
+    /// <summary>The running guests that cannot migrate live to the node, each with the reason.</summary>
+    internal ImmutableSortedDictionary<ResourceId, string> CannotReceive { get; init; } =
+        ImmutableSortedDictionary<ResourceId, string>.Empty;
+
     /// <summary>The guests of which this node has a replica, each with the time of its data.</summary>
     public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Replicas { get; init; } =
         ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty;
@@ -207,9 +214,22 @@ public sealed record NodeReport(
 
     /// <summary>Whether the other report of the node says the same, whatever number it has.</summary>
     public bool SaysTheSameAs(NodeReport other) =>
-        this with { Drivers = other.Drivers, CannotRun = other.CannotRun, Replicas = other.Replicas, Sequence = other.Sequence, Storages = other.Storages, Guests = other.Guests, Concerns = other.Concerns, SecondCopies = other.SecondCopies, KilledUnjoined = other.KilledUnjoined, MovedByHand = other.MovedByHand } == other
+        this with
+        {
+            Drivers = other.Drivers,
+            CannotRun = other.CannotRun,
+            CannotReceive = other.CannotReceive,
+            Replicas = other.Replicas,
+            Sequence = other.Sequence,
+            Storages = other.Storages,
+            Guests = other.Guests,
+            Concerns = other.Concerns,
+            SecondCopies = other.SecondCopies,
+            KilledUnjoined = other.KilledUnjoined,
+            MovedByHand = other.MovedByHand,
+        } == other
         && Drivers.SequenceEqual(other.Drivers) && CannotRun.SequenceEqual(other.CannotRun)
-        && Replicas.SequenceEqual(other.Replicas)
+        && CannotReceive.SequenceEqual(other.CannotReceive) && Replicas.SequenceEqual(other.Replicas)
         && KilledUnjoined.SequenceEqual(other.KilledUnjoined) && MovedByHand.SequenceEqual(other.MovedByHand)
         && SecondCopies.SequenceEqual(other.SecondCopies) && Concerns.SequenceEqual(other.Concerns) && Storages.SequenceEqual(other.Storages) && Guests.Values.SequenceEqual(other.Guests.Values);
 

@@ -17,6 +17,8 @@ internal static class Definitions
             return $"{id}: max-restart and max-relocate must be 0 or more.";
         if (definition.StartDelay < TimeSpan.Zero || definition.ReadinessTimeout < TimeSpan.Zero || definition.Rto <= TimeSpan.Zero)
             return $"{id}: the start delay and readiness timeout must not be negative, and the rto must be above 0.";
+        if (IsOutOfRange(definition.StartTimeout) || IsOutOfRange(definition.StopTimeout))
+            return $"{id}: the start and stop timeouts must be between 1 s and 24 h.";
         if (definition.Health?.Problem is { } problem)
             return $"{id}: invalid health check: {problem}.";
         return RuleTransitions.GroupRefusal(state, definition) ?? AfterRefusal(state, definition);
@@ -26,6 +28,9 @@ internal static class Definitions
     public static bool AreSame(ResourceDefinition one, ResourceDefinition other) =>
         one with { Uuid = other.Uuid, Disks = other.Disks, After = other.After } == other
         && one.Disks.SequenceEqual(other.Disks) && one.After.SetEquals(other.After);
+
+    private static bool IsOutOfRange(TimeSpan? timeout) =>
+        timeout < TimeSpan.FromSeconds(1) || timeout > GuestTimeouts.Max;
 
     private static string? AfterRefusal(ClusterState state, ResourceDefinition definition)
     {

@@ -13,11 +13,14 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 /// </summary>
 internal sealed class DiskAliases(TimeProvider time)
 {
+    // Each start of a failover makes one call, and they all start at once.
+    private const int MaxCalls = 64;
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
     // One for each storage: one that hangs hides no disk of another.
     private readonly ConcurrentDictionary<string, DeviceThread> _threads = new(StringComparer.Ordinal);
-    private readonly DeviceThread _processes = new("open disks");
+    private readonly DeviceThread _processes = new("open disks", MaxCalls);
     private readonly ConcurrentDictionary<string, ImmutableArray<string>> _aliases = new(StringComparer.Ordinal);
 
     /// <summary>The guest with the other paths of its disks, as far as they are known.</summary>
@@ -39,7 +42,7 @@ internal sealed class DiskAliases(TimeProvider time)
             return false;
         var open = await WithinAsync(_processes, OpenFiles).ConfigureAwait(false) ?? Enumerable.Empty<(int, string Path)>().ToLookup(none => none.Path);
         var found = await Task.WhenAll(storages.Select(storage => WithinAsync(
-            _threads.GetOrAdd(storage.Key, name => new DeviceThread($"disks of {name}")),
+            _threads.GetOrAdd(storage.Key, name => new DeviceThread($"disks of {name}", MaxCalls)),
             () => storage.DistinctBy(disk => disk.Path).ToDictionary(disk => disk.Path, disk => AliasesOf(disk.Path, disk.Format != DiskFormat.Raw, open))))).ConfigureAwait(false);
         var isNew = false;
         foreach (var (disk, aliases) in found.SelectMany(storage => storage ?? []))

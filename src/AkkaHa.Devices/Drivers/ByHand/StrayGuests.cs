@@ -238,10 +238,7 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
                 ? outcome
                     ?? new StopOutcome(
                         StopVerdict.Killed, $"The process {stray.Process.Id}, an unmanaged instance of {id}, is gone.")
-                : new StopOutcome(
-                    StopVerdict.Failed,
-                    $"The process {stray.Process.Id}, an unmanaged instance of {id}, has not exited after SIGKILL. "
-                    + "It is treated as running.");
+                : StopOutcome.Exiting($"The process {stray.Process.Id}, an unmanaged instance of {id},");
         }
 
         return outcome;

@@ -96,7 +96,7 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
         {
             record = new GuestRecord(definition, token);
             InheritedStop.End(record, [_commands.Call(GuestAction.Stop, record, _settings.KillTimeout), _commands.Call(GuestAction.Kill, record, _settings.KillTimeout)], _settings.RunDirectory);
-            record = record with { StartArguments = _commands.Call(GuestAction.Start, record, _settings.StartTimeout).Arguments, Command = _commands.Origin };
+            record = record with { StartArguments = _commands.Call(GuestAction.Start, record, StartLimit(record)).Arguments, Command = _commands.Origin };
             CallLogOf(record)?.Begin();
             (turn.IsOwn, turn.IsLeftToLibvirt, turn.AwaitsLibvirt, turn.CameUp, turn.UnansweredSince) = (true, false, false, null, null);
             await _records.WriteAsync(record, cancellationToken).ConfigureAwait(false);
@@ -123,7 +123,7 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
         string failure;
         try
         {
-            var (result, problem) = await CallAsync(GuestAction.Start, record, _settings.StartTimeout, start).ConfigureAwait(false);
+            var (result, problem) = await CallAsync(GuestAction.Start, record, StartLimit(record), start).ConfigureAwait(false);
             turn.IsUnstarted = result is null or { TimedOut: false, Exit.Code: > 0 };
             var (status, doubt) = await StatusAsync(record with { HasStarted = true }, start).ConfigureAwait(false);
             if (result is { Succeeded: true } && status == GuestStatus.Running)
@@ -390,7 +390,10 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
     private Task<bool> EndInheritedStartAsync(GuestRecord record, Turn turn) =>
         IsInherited(record, turn) ? InheritedStart.EndAsync(record, StartOf(record), _settings.RunDirectory, Spared(record), _settings.KillTimeout, _time) : Task.FromResult(true);
 
-    private ToolCommand StartOf(GuestRecord record) => CommandsOf(record).Call(GuestAction.Start, record, _settings.StartTimeout);
+    private TimeSpan StartLimit(GuestRecord record) =>
+        record.Definition.StartTimeout ?? _settings.StartTimeout ?? record.Definition.StartLimit();
+
+    private ToolCommand StartOf(GuestRecord record) => CommandsOf(record).Call(GuestAction.Start, record, StartLimit(record));
 
     /// <summary>A start that was broken off may have left its work to others. They would let the guest run after everybody was told that it does not.</summary>
     private Task<bool> EndRestOfStartAsync(GuestRecord record) =>
@@ -407,7 +410,10 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
     private GuestCommands CommandsOf(GuestRecord record) => record.Command is { } origin ? _commands.With(origin) : _commands;
 
     private static StopOutcome StartGoesOn(ResourceId id) =>
-        new(StopVerdict.Failed, $"{id} is treated as running: processes left by its start cannot be killed.");
+        new(StopVerdict.Failed, $"{id} is treated as running: processes left by its start cannot be killed.")
+        {
+            IsExiting = true,
+        };
 
     private async Task<StopOutcome> EndAsync(GuestRecord record, GuestAction action, TimeSpan timeout)
     {
@@ -435,8 +441,13 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
             problem = "Its agent reported a successful stop, but still reports it as failed. "
                 + "Check that the agent's configuration and programs exist on this node.";
         if (status != GuestStatus.NotRunning || (!hasEnded && _commands.StopsWhatDoesNotRun))
-            return new StopOutcome(
-                StopVerdict.Failed, $"{record.Definition.Id} is treated as running. {problem} {doubt}".TrimEnd());
+        {
+            var detail = $"{record.Definition.Id} is treated as running. {problem} {doubt}".TrimEnd();
+            // A command that reports a failure has finished. One that is slow, or reports success early, has not.
+            var isExiting = result is { TimedOut: true } || (hasEnded && status == GuestStatus.Running);
+            return new StopOutcome(StopVerdict.Failed, detail) { IsExiting = isExiting };
+        }
+
         CallLogOf(record)?.End();
         await _records.RemoveAsync(record.Definition.Id).ConfigureAwait(false);
         return new StopOutcome(

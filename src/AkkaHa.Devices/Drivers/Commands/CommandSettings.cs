@@ -7,8 +7,8 @@ internal sealed record CommandSettings(string RunDirectory)
     /// <summary>Where they are kept as well: a folder of this boot that stays when a service manager empties the run directory.</summary>
     public string? SecondDirectory { get; init; }
 
-    /// <summary>How long a start may take.</summary>
-    public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(60);
+    /// <summary>How long the start of a guest without a timeout of its own may take; null to go by its memory.</summary>
+    public TimeSpan? StartTimeout { get; init; }
 
     /// <summary>How long a kill may take.</summary>
     public TimeSpan KillTimeout { get; init; } = TimeSpan.FromSeconds(20);

@@ -98,7 +98,8 @@ internal sealed class GuestStarter(
         return new IncomingOutcome(ClosedMeanwhile(definition.Id));
     }
 
-    public async Task<StartOutcome> ContinueIncomingAsync(VmDefinition definition, Token token, CancellationToken cancellationToken)
+    /// <summary>Resumes a guest that has arrived. Without a token, its owner records are left for later.</summary>
+    public async Task<StartOutcome> ContinueIncomingAsync(VmDefinition definition, Token? token, CancellationToken cancellationToken)
     {
         var id = definition.Id;
         using var admission = gate.Admit(cancellationToken);
@@ -107,7 +108,7 @@ internal sealed class GuestStarter(
                 StartVerdict.GateClosed, $"{id} was not resumed: this node's start gate is closed.");
         try
         {
-            if (await NotOwnedAsync(definition, token, arrives: true, admission.Abort).ConfigureAwait(false) is { } refused)
+            if (token is { } ordered && await NotOwnedAsync(definition, ordered, arrives: true, admission.Abort).ConfigureAwait(false) is { } refused)
                 return await EndCopyAsync(definition, refused).ConfigureAwait(false);
             // A stop may have been ordered while the storage hung.
             cancellationToken.ThrowIfCancellationRequested();

@@ -74,7 +74,10 @@ internal sealed class GuestStopper(
             if (timeout == TimeSpan.Zero)
                 await byDriver().ConfigureAwait(false);
             if (!await pending.WaitAsync(id, time, cancellationToken).ConfigureAwait(false))
-                return new StopOutcome(StopVerdict.Failed, $"The hypervisor has not finished a start of {id}.");
+            {
+                var detail = $"The hypervisor has not finished a start of {id}.";
+                return new StopOutcome(StopVerdict.Failed, detail) { IsExiting = true };
+            }
         }
 
         catalog.Strays.NoteEnding(id);

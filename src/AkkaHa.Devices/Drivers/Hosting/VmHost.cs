@@ -10,7 +10,8 @@ namespace AkkaHa.Devices.Hypervisors;
 
 /// <inheritdoc cref="IVmHost" />
 public sealed class VmHost
-    : IVmHost, IMigrationHost, IGuestHost, IGuestSearch, ICopyFinder, IGuestFinder, IGuestRepair, IAsyncDisposable
+    : IVmHost, IMigrationHost, IDirectHandOver, IGuestHost, IGuestSearch, ICopyFinder, IGuestFinder, IGuestRepair,
+        IAsyncDisposable
 {
     private readonly IHypervisor _hypervisor;
     private readonly Departures _departures;
@@ -105,6 +106,9 @@ public sealed class VmHost
     public Task<StartOutcome> ContinueIncomingAsync(
         VmDefinition definition, Token token, CancellationToken cancellationToken = default) =>
         _starter.ContinueIncomingAsync(definition, token, cancellationToken);
+
+    Task<StartOutcome> IDirectHandOver.ResumeAsync(VmDefinition definition, Token token, CancellationToken cancellationToken) =>
+        _starter.ContinueIncomingAsync(definition, token: null, cancellationToken);
 
     /// <inheritdoc />
     public Task<StopOutcome> StopAsync(

@@ -7,13 +7,19 @@ internal static class DomainStates
 {
     private const string Domain = "Domain: '";
     private const string State = "state.state=";
+    private const string ShutOff = State + "5";
     private const string Reason = "state.reason=";
 
     /// <summary>
     /// The states by name: a line with the domain's name, then <c>state.state</c>, a virDomainState, and <c>state.reason</c>. Of a domain that is paused for
     /// a migration nothing more can be asked: libvirt lets no other job in.
     /// </summary>
-    public static Dictionary<string, RunState> Of(string output)
+    public static Dictionary<string, RunState> Of(string output) => Read(output, skipsInactive: false);
+
+    /// <summary>The same without the domains that are shut off.</summary>
+    public static Dictionary<string, RunState> OfActive(string output) => Read(output, skipsInactive: true);
+
+    private static Dictionary<string, RunState> Read(string output, bool skipsInactive)
     {
         var states = new Dictionary<string, RunState>(StringComparer.Ordinal);
         var name = "";
@@ -21,6 +27,8 @@ internal static class DomainStates
         {
             if (line.StartsWith(Domain, StringComparison.Ordinal))
                 name = line[Domain.Length..].TrimEnd('\'');
+            else if (line == ShutOff && skipsInactive)
+                continue;
             else if (line.StartsWith(State, StringComparison.Ordinal))
                 states[name] = line[State.Length..] switch { "1" or "2" => RunState.Running, "3" or "7" => RunState.Paused, "4" or "5" or "6" => RunState.Stopped, _ => RunState.Unknown };
             // Paused for a migration, being started, or the source of a post-copy migration that goes on or has failed.

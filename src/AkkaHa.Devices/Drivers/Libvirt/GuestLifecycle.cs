@@ -1,18 +1,37 @@
-using System.Globalization;
+using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
 /// <summary>Starts, resets, stops and kills guests. A kill is a signal, because libvirt may hang.</summary>
 internal sealed class GuestLifecycle(
     LibvirtSettings settings, Virsh virsh, GuestTable table, GuestMonitor monitor, MigrationMarks marks,
-    UnansweredStarts starts, DomainStore store, TimeProvider time)
+    UnansweredStarts starts, DomainStore store, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan _poll = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan _killPoll = TimeSpan.FromMilliseconds(250);
 
     // The end of a lease leaves no more time for a libvirt that hangs.
     private static readonly TimeSpan _lastQuery = TimeSpan.FromMilliseconds(300);
+
+    private readonly SlowCalls _slow = new(virsh, settings.Timeouts, time);
+    private readonly ConcurrentDictionary<ResourceId, VirshSession> _sessions = new();
+
+    /// <summary>Connects to libvirt now, so that this does not lie inside the pause of a guest that is to arrive.</summary>
+    public void PrepareResume(ResourceId id)
+    {
+        TakeSession(id)?.Dispose();
+        if (VirshSession.Open(settings) is { } session)
+            _sessions[id] = session;
+    }
+
+    public void Dispose()
+    {
+        foreach (var id in _sessions.Keys)
+            TakeSession(id)?.Dispose();
+    }
 
     public async Task<StartOutcome> SpawnPausedAsync(
         VmDefinition definition, Token token, CancellationToken cancellationToken = default)
@@ -48,13 +67,13 @@ internal sealed class GuestLifecycle(
 
         if (!isGenerated)
             return null;
-        var autostarted = await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "list", "--all",
-            "--autostart", "--name", "--uuid").ConfigureAwait(false);
-        var verdict = autostarted.IsHeard ? StartVerdict.Failed : StartVerdict.Unreachable;
-        if (autostarted.Problem is { } problem)
-            return Failed(problem + ".") with { Verdict = verdict };
-        return autostarted.Output.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries)
-            .Any(word => word == definition.GuestName || word == definition.Uuid.ToString())
+        // A list of all domains would wait for each one that is in a slow hook.
+        var namesakes = await virsh.RunAsync(
+            settings.Timeouts.Spawn, cancellationToken, $"dominfo {definition.GuestName}; dominfo {definition.Uuid}")
+            .ConfigureAwait(false);
+        if (!namesakes.IsHeard)
+            return Failed(namesakes.Problem + ".") with { Verdict = StartVerdict.Unreachable };
+        return DomainClient.Info(namesakes.Output)["Autostart"].Contains("enable")
             ? Failed(
                 "libvirt autostarts it when this host boots. "
                 + $"Run 'virsh -c {settings.Uri} autostart --disable {definition.GuestName}'.")
@@ -63,14 +82,18 @@ internal sealed class GuestLifecycle(
 
     public async Task<StartOutcome> ContinueAsync(ResourceId id, CancellationToken cancellationToken = default)
     {
+        using var session = TakeSession(id);
         if (table.Find(id) is not { } guest)
             return new StartOutcome(StartVerdict.Failed, $"{id} cannot be resumed: it is not active on this node.");
         starts.Claim(guest);
         try
         {
-            var resumed = await virsh.RunAsync(settings.Timeouts.Spawn, cancellationToken, "resume", guest.Domain)
+            if (session is not null)
+                await session.RunAsync($"resume {guest.Uuid}", settings.Timeouts.Command, time, cancellationToken).ConfigureAwait(false);
+            var limit = GuestTimeouts.Start(memoryMib: 0);
+            var resumed = await _slow.RunAsync(["resume", guest.Domain], "", limit, cancellationToken)
                 .ConfigureAwait(false);
-            if (resumed.Problem is null)
+            if (resumed.Problem?.Contains("already running", StringComparison.Ordinal) != false || IsRunning(guest))
                 return new StartOutcome(StartVerdict.Started, $"{id} runs (process {guest.Process.Id}).",
                     guest.Report(monitor.HasRun(guest)));
 
@@ -91,6 +114,7 @@ internal sealed class GuestLifecycle(
     public async Task<StopOutcome> StopAsync(
         ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default)
     {
+        TakeSession(id)?.Dispose();
         if (table.Find(id) is not { } guest)
             return new StopOutcome(StopVerdict.NotRunning, $"{id} is not active on this node.");
         // A guest that does not listen is killed when its time is over.
@@ -113,6 +137,7 @@ internal sealed class GuestLifecycle(
     public async Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default)
     {
         marks.RefuseArrival(id);
+        TakeSession(id)?.Dispose();
         return table.Find(id) is { } guest
             ? await KillAsync(guest, cancellationToken).ConfigureAwait(false)
             : new StopOutcome(StopVerdict.NotRunning, $"{id} is not active on this node.");
@@ -127,6 +152,15 @@ internal sealed class GuestLifecycle(
             .ConfigureAwait(false)).Problem is { } problem ? $"{id} cannot be reset: {problem}"
         : null;
 
+    private VirshSession? TakeSession(ResourceId id) => _sessions.TryRemove(id, out var session) ? session : null;
+
+    // libvirt may have gone away just after it had resumed the guest.
+    private static bool IsRunning(LibvirtGuest guest)
+    {
+        using var status = new DomainStatus(guest.Process.Id, guest.Domain);
+        return status.IsRunning();
+    }
+
     private async Task<StartOutcome> SpawnAsync(
         VmDefinition definition, Token token, CancellationToken cancellationToken)
     {
@@ -138,11 +172,10 @@ internal sealed class GuestLifecycle(
             Directory.CreateDirectory(settings.RunDirectory);
             marks.ForgetArrival(definition.GuestName);
             marks.ForgetSending(definition.GuestName);
-            // Libvirt goes on with what it has begun, whoever asked for it: its answer is waited for, and what it
-            // made is ended then.
+            Task<VirshAnswer> Create(string xml) => CreateAsync(definition, xml, cancellationToken);
             var created = definition.Driver is { IsFollowed: true }
-                ? await store.StartAsync(definition, token, CreateAsync, cancellationToken).ConfigureAwait(false)
-                : await CreateAsync(DomainXml.Of(definition, token, settings)).ConfigureAwait(false);
+                ? await store.StartAsync(definition, token, Create, cancellationToken).ConfigureAwait(false)
+                : await Create(DomainXml.Of(definition, token, settings)).ConfigureAwait(false);
             if (!created.IsHeard)
                 starts.GiveUp(definition.GuestName, token);
             cancellationToken.ThrowIfCancellationRequested();
@@ -150,9 +183,8 @@ internal sealed class GuestLifecycle(
                 return new StartOutcome(
                     StartVerdict.Started, $"{definition.Id} is spawned and paused (process {guest.Process.Id}).",
                     guest.Report(RunState.Prelaunch));
-            var failed = await NotSpawnedAsync(definition, created.Problem ?? "its process exited immediately")
-                .ConfigureAwait(false);
-            return failed is { Verdict: StartVerdict.Failed, Guest: null } && !created.IsHeard
+            var failed = await NotSpawnedAsync(definition, created).ConfigureAwait(false);
+            return failed is { Verdict: StartVerdict.Failed, Guest: null } && created is { IsHeard: false, IsOverdue: false }
                 ? failed with { Verdict = StartVerdict.Unreachable }
                 : failed;
         }
@@ -164,22 +196,51 @@ internal sealed class GuestLifecycle(
     }
 
     /// <summary>Creates the domain. One that has just ended may still be in libvirt's books for a moment.</summary>
-    private async Task<VirshAnswer> CreateAsync(string xml)
+    private async Task<VirshAnswer> CreateAsync(VmDefinition definition, string xml, CancellationToken cancellationToken)
     {
+        var limit = definition.StartLimit(hasHostDevices: xml.Contains("hostdev", StringComparison.Ordinal));
         var started = time.GetTimestamp();
         while (true)
         {
-            var answer = await virsh.RunAsync(xml, settings.Timeouts.Spawn, CancellationToken.None,
-                ["create", "/dev/stdin", "--paused"]).ConfigureAwait(false);
+            var answer = await CreateOnceAsync(definition.Id, xml, limit, cancellationToken).ConfigureAwait(false);
+            if (answer.IsOverdue)
+                return answer with { Problem = $"it {StartTrouble.Overdue(definition.Id, limit)}" };
             if (answer.Problem?.Contains("already active", StringComparison.Ordinal) != true
                 || time.GetElapsedTime(started) >= settings.Timeouts.Death)
                 return answer;
-            await Task.Delay(_poll, time).ConfigureAwait(false);
+            await Task.Delay(_poll, time, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    private async Task<StartOutcome> NotSpawnedAsync(VmDefinition definition, string problem)
+    // libvirt goes on with a start whose client is gone. Killing the process is the only way to cancel one.
+    private async Task<VirshAnswer> CreateOnceAsync(
+        ResourceId id, string xml, TimeSpan limit, CancellationToken cancellationToken)
     {
+        using var abandon = new CancellationTokenSource();
+        var creating = _slow.RunAsync(["create", "/dev/stdin", "--paused"], xml, limit, abandon.Token);
+        await ((Task)creating.WaitAsync(cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var cancelled = time.GetTimestamp();
+        while (!await creating.IsCompletedWithinAsync(_killPoll, time, CancellationToken.None).ConfigureAwait(false))
+        {
+            if (table.Find(id) is { } guest)
+            {
+                guest.KillSent = true;
+                guest.Process.Kill();
+            }
+
+            if (time.GetElapsedTime(cancelled) >= settings.Timeouts.Spawn)
+            {
+                await abandon.CancelAsync().ConfigureAwait(false);
+                return new VirshAnswer("", "it was cancelled") { IsHeard = false };
+            }
+        }
+
+        return await creating.ConfigureAwait(false);
+    }
+
+    private async Task<StartOutcome> NotSpawnedAsync(VmDefinition definition, VirshAnswer created)
+    {
+        var problem = created.Problem ?? "its process exited immediately";
         // An answer that did not come in time says nothing: libvirt may have spawned it all the same.
         var killed = await KillAsync(definition.Id, CancellationToken.None).ConfigureAwait(false);
         if (!killed.IsGone && table.Find(definition.Id) is { } left)
@@ -187,7 +248,10 @@ internal sealed class GuestLifecycle(
         var verdict = StartTrouble.Judge(problem);
         return new StartOutcome(verdict, verdict == StartVerdict.DiskLocked
             ? $"{definition.Id} was not started: a disk is held by another process, here or on another node. {problem}."
-            : $"{definition.Id} did not start: {problem}.");
+            : $"{definition.Id} did not start: {problem}.")
+        {
+            WasKilled = !created.IsHeard && killed.Verdict == StopVerdict.Killed,
+        };
     }
 
     private async Task<StopOutcome> KillAsync(LibvirtGuest guest, CancellationToken cancellationToken)
@@ -196,15 +260,7 @@ internal sealed class GuestLifecycle(
         if (!guest.Process.HasExited)
             guest.KillSent = true;
         if (!await guest.Process.KillAndWaitAsync(settings.Timeouts.Death, time).ConfigureAwait(false))
-        {
-            return new StopOutcome(StopVerdict.Failed,
-                $"The process {guest.Process.Id} of {guest.Name} was sent SIGKILL and has not exited after "
-                + string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{settings.Timeouts.Death.TotalSeconds:0.#} s: its storage may be hung. "
-                    + $"It is treated as running."));
-        }
-
+            return StopOutcome.Exiting($"The process {guest.Process.Id} of {guest.Name}");
         await table.ForgottenAsync(guest, cancellationToken).ConfigureAwait(false);
         return new StopOutcome(StopVerdict.Killed, $"The process {guest.Process.Id} of {guest.Name} is gone.")
         {

@@ -28,7 +28,7 @@ internal sealed class GuestMonitor(
         return answer.Problem is not { } problem ? AgentAnswer.Answers
             : problem.Contains("agent is not configured", StringComparison.Ordinal) ? AgentAnswer.NoChannel
             // A silent agent and a silent libvirt end the call in the same way.
-            : (await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "list", "--name")
+            : (await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "domid", $"{guest.Uuid}")
                 .ConfigureAwait(false)).Problem is null ? AgentAnswer.Silent
             : AgentAnswer.NotAsked;
     }
@@ -69,9 +69,9 @@ internal sealed class GuestMonitor(
             refused.Process.Kill();
         if (table.Guests.Count == 0 && arrived.Count == 0)
             return [];
-        var stats = await virsh.RunAsync(
-            settings.Timeouts.Command, cancellationToken, "domstats", "--state", "--list-active").ConfigureAwait(false);
-        var states = DomainStates.Of(stats.Output);
+        var domains = table.Guests.Values.Select(guest => guest.Uuid).Union(arrived.Select(guest => guest.Uuid));
+        var stats = await StatesAsync(domains, cancellationToken).ConfigureAwait(false);
+        var states = DomainStates.OfActive(stats.Output);
         // Nodes of a lab may share one table of processes: what another libvirt runs is no guest of this one. While
         // this one is silent, all count.
         foreach (var guest in arrived.Where(guest => stats.Problem is not null || states.ContainsKey(guest.Domain)))
@@ -97,6 +97,17 @@ internal sealed class GuestMonitor(
             };
             return guest.Report(starts.Judge(guest, state));
         }
+    }
+
+    // A list of all domains waits for each one that is in a slow hook, but a list by name fails if one is unknown.
+    private async Task<VirshAnswer> StatesAsync(IEnumerable<Guid> domains, CancellationToken cancellationToken)
+    {
+        string[] all = ["domstats", "--state", "--list-active"];
+        string[] named = ["domstats", "--state", .. domains.Select(uuid => $"{uuid}")];
+        var stats = await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, named).ConfigureAwait(false);
+        return stats is { IsHeard: true, Problem: not null }
+            ? await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, all).ConfigureAwait(false)
+            : stats;
     }
 
     /// <summary>

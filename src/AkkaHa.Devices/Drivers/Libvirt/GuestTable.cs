@@ -8,20 +8,37 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt;
 /// <summary>Tracks the QEMU processes of managed guests, and reports why each one exits.</summary>
 internal sealed class GuestTable(
     LibvirtSettings settings, Virsh virsh, LibvirtFiles files, MigrationMarks marks, DomainStore store,
-    TimeProvider time)
+    TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan _poll = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan _logPoll = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan _logDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan _reportTimeout = TimeSpan.FromSeconds(2);
 
+    // Within the time that a list waits for a report.
+    private static readonly TimeSpan _eventTimeout = TimeSpan.FromSeconds(1.5);
+
     private readonly ConcurrentDictionary<string, LibvirtGuest> _guests = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<LibvirtGuest, bool> _unreported = new();
     private volatile IReadOnlyDictionary<Guid, string>? _resources;
+    private LifecycleEvents? _events;
 
     public IReadOnlyDictionary<string, LibvirtGuest> Guests => _guests;
 
     public ExitWatchers Watchers { get; } = new();
+
+    private LifecycleEvents Events =>
+        LazyInitializer.EnsureInitialized(ref _events, () => new LifecycleEvents(settings.Uri, OnEvent, time));
+
+    /// <summary>Follows libvirt's events from now on.</summary>
+    public void Listen() => Events.Start();
+
+    /// <summary>Stops watching; the guests keep running.</summary>
+    public void Dispose()
+    {
+        Watchers.Clear();
+        Events.Dispose();
+    }
 
     /// <summary>Waits a moment for exits to be reported, so that no list shows a shutdown as a crash.</summary>
     public Task AwaitExitReportsAsync() => Task.WhenAll(
@@ -33,15 +50,10 @@ internal sealed class GuestTable(
     {
         var isFirst = _resources is null;
         _resources = resources;
-        // Before, a name alone made a guest of HA. Later nothing is forgotten while it lives: a guest that was
-        // removed from HA still has its disks.
         var living = isFirst ? LibvirtProcess.FindAll(resources) : null;
-        var own = living?.Select(process => process.Id).ToHashSet();
         // What an earlier daemon was sending has left since. Its mark would be taken for one of the next copy here.
         foreach (var name in living is null ? [] : resources.Values.Except(living.Select(process => process.Name)))
             marks.ForgetSending(name);
-        foreach (var guest in _guests.Where(guest => own?.Contains(guest.Value.Process.Id) == false))
-            _guests.TryRemove(guest);
     }
 
     public LibvirtGuest? Find(ResourceId id)
@@ -83,6 +95,7 @@ internal sealed class GuestTable(
         if (!_guests.TryAdd(found.Name, guest))
             return;
         _unreported[guest] = true;
+        Listen();
         store.NoteShutdown(guest.Uuid, hasShutDown: false);
         _ = ReportExitAsync(guest, found);
     }
@@ -96,10 +109,11 @@ internal sealed class GuestTable(
         var started = time.GetTimestamp();
         while (time.GetElapsedTime(started) < settings.Timeouts.Command)
         {
-            var answer = await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "list", "--name")
+            // An inactive domain has the id "-", and a transient one is no longer found.
+            var answer = await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "domid", $"{guest.Uuid}")
                 .ConfigureAwait(false);
-            if (answer.Problem is not null || !answer.Output.Split('\n').Contains(guest.Domain))
-                return answer.Problem is null;
+            if (answer.Problem is not null || answer.Output.Trim() == "-")
+                return answer.IsHeard;
             await Task.Delay(_poll, time, cancellationToken).ConfigureAwait(false);
         }
 
@@ -115,11 +129,7 @@ internal sealed class GuestTable(
         // Libvirt ends the process before it says that the guest has left.
         var hasLeft = await guest.Departure.IsCompletedWithinAsync(settings.Timeouts.Command, time)
             .ConfigureAwait(false) && await guest.Departure.ConfigureAwait(false);
-        if (!hasLeft && guest is { KillSent: false, StopAsked: false })
-            await AwaitReasonAsync(log, status).ConfigureAwait(false);
-        // Of a crash libvirt writes only afterwards. One that is away has migrated nothing.
-        var isUntold = !hasLeft && guest is { KillSent: false, StopAsked: false } && log.IsSilent
-            && await ForgottenAsync(guest, CancellationToken.None).ConfigureAwait(false) && log.IsSilent;
+        var cause = hasLeft ? ExitCause.Migration : await CauseAsync(guest, log, status).ConfigureAwait(false);
         var (reason, why) = guest switch
         {
             _ when hasLeft => (GuestExitReason.MigratedAway, "the guest migrated to another node"),
@@ -127,14 +137,14 @@ internal sealed class GuestTable(
             { IsLeftOver: true } =>
                 (GuestExitReason.Crashed, "it was left paused by a start that libvirt did not answer, and never ran"),
             // What became of a migration of HA's own whose answer was lost, the nodes are asked.
-            _ when !marks.IsSending(guest.Name) && log.TellsOfMigration() =>
+            _ when !marks.IsSending(guest.Name) && cause == ExitCause.Migration =>
                 (GuestExitReason.MigratedAway, "it was migrated manually"),
             { Standstill: Standstill.Leaving } =>
                 (GuestExitReason.MigratedAway, "it was paused by a manual migration"),
             { KillSent: true } => (GuestExitReason.Killed, "this node killed it"),
             { StopAsked: true } => (GuestExitReason.Stopped, "it was asked to shut down"),
-            _ when log.TellsOfShutdown() => (GuestExitReason.GuestShutdown, "the guest shut down"),
-            _ when isUntold => (GuestExitReason.MigratedAway, DomainLog.Silence),
+            _ when cause == ExitCause.Shutdown => (GuestExitReason.GuestShutdown, "the guest shut down"),
+            _ when cause == ExitCause.Unrecorded => (GuestExitReason.MigratedAway, DomainLog.Silence),
             _ => (GuestExitReason.Crashed, "it crashed or was killed; see libvirt's log of the domain"),
         };
         marks.ForgetSending(guest.Name);
@@ -143,6 +153,34 @@ internal sealed class GuestTable(
             $"The process {guest.Process.Id} of {guest.Name} {exit}: {why}."));
         guest.EndTold.TrySetResult(reason);
         _unreported.TryRemove(guest, out _);
+    }
+
+    private void OnEvent(LifecycleEvent happened)
+    {
+        // The search for its process must not lie inside its pause, and a refused one is killed before it is complete.
+        if (happened is { Kind: "Started", Detail: "Migrated" })
+            Adopt();
+        foreach (var guest in _unreported.Keys.Where(guest => guest.Domain == happened.Domain))
+            guest.Note(happened);
+    }
+
+    /// <summary>libvirt's event tells the cause. Its log and status file do if libvirt hangs or has been away.</summary>
+    private async Task<ExitCause> CauseAsync(LibvirtGuest guest, DomainLog log, DomainStatus status)
+    {
+        var isUnexpected = guest is { KillSent: false, StopAsked: false };
+        if (isUnexpected && Events.IsListening)
+            await guest.Stopped.IsCompletedWithinAsync(_eventTimeout, time).ConfigureAwait(false);
+        if (isUnexpected && !guest.Stopped.IsCompleted)
+            await AwaitReasonAsync(log, status).ConfigureAwait(false);
+        if (guest.Stopped.IsCompleted)
+            return await guest.Stopped.ConfigureAwait(false);
+        // Of a crash libvirt writes only afterwards. One that is away has migrated nothing.
+        var isUnrecorded = isUnexpected && log.IsSilent
+            && await ForgottenAsync(guest, CancellationToken.None).ConfigureAwait(false) && log.IsSilent;
+        return log.TellsOfMigration() ? ExitCause.Migration
+            : log.TellsOfShutdown() ? ExitCause.Shutdown
+            : isUnrecorded ? ExitCause.Unrecorded
+            : ExitCause.Failure;
     }
 
     // libvirt logs a shutdown only after its cleanup, which can take seconds. A crash does not wait for that.

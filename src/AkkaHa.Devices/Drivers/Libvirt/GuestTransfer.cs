@@ -36,6 +36,8 @@ internal sealed class GuestTransfer(
                 new StartOutcome(StartVerdict.Failed, $"{definition.Id} cannot be received: {e.Message}"));
         }
 
+        table.Listen();
+        lifecycle.PrepareResume(definition.Id);
         var here = LibvirtDestination.Here(settings, uri, listen, token) with { KeepsDomain = keepsDomain };
         return new IncomingOutcome(
             new StartOutcome(StartVerdict.Started, $"Waiting for the incoming migration of {definition.Id}."),

@@ -8,6 +8,9 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt;
 internal sealed class LibvirtGuest(string name, string domain, Guid uuid, WatchedProcess process, LibvirtFiles files)
     : ProcessGuest(name, uuid, process)
 {
+    private readonly TaskCompletionSource<ExitCause> _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private string? _shutdown;
+
     /// <summary>What libvirt calls it.</summary>
     public string Domain => domain;
 
@@ -31,6 +34,26 @@ internal sealed class LibvirtGuest(string name, string domain, Guid uuid, Watche
 
     /// <summary>Ends when everybody who watches was told of its end.</summary>
     public TaskCompletionSource<GuestExitReason> EndTold { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes when libvirt's events have told why its process ended.</summary>
+    public Task<ExitCause> Stopped => _stopped.Task;
+
+    /// <summary>Takes an event of its domain.</summary>
+    public void Note(LifecycleEvent happened)
+    {
+        if (happened.Kind == "Shutdown")
+            _shutdown = happened.Detail;
+        // While the process lives, the event is a late one of the domain's previous run.
+        if (happened.Kind != "Stopped" || (!Process.HasExited && ProcessStat.Read(Process.Id) is { IsDead: false }))
+            return;
+        _stopped.TrySetResult(happened.Detail switch
+        {
+            "Migrated" => ExitCause.Migration,
+            // libvirt also calls a SIGTERM from somebody else a shutdown.
+            "Shutdown" when _shutdown != "Finished after host request" => ExitCause.Shutdown,
+            _ => ExitCause.Failure,
+        });
+    }
 
     private Token? TokenInStatusFile()
     {

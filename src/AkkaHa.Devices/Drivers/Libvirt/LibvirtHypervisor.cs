@@ -11,7 +11,8 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt;
 /// Runs guests through libvirt (<c>virsh</c>). A domain that was added keeps its own definition. A guest that has only
 /// a hardware record runs as a transient domain that is generated from it.
 /// </summary>
-public sealed class LibvirtHypervisor : IHypervisor, IGuestControl, ILiveMigration, IGuestFinder, ICopyFinder
+public sealed class LibvirtHypervisor
+    : IHypervisor, IGuestControl, ILiveMigration, ILiveMoveCheck, IGuestFinder, ICopyFinder
 {
     private readonly LibvirtSettings _settings;
     private readonly Virsh _virsh;
@@ -33,7 +34,7 @@ public sealed class LibvirtHypervisor : IHypervisor, IGuestControl, ILiveMigrati
         var store = new DomainStore(settings, client, files, time);
         var marks = new MigrationMarks(settings.RunDirectory);
         var starts = new UnansweredStarts(marks);
-        var migration = new LibvirtMigration(settings, _virsh, time);
+        var migration = new LibvirtMigration(settings, _virsh, files, time);
         var disks = new DeviceThread("libvirt-check");
         _table = new GuestTable(settings, _virsh, files, marks, store, time);
         _monitor = new GuestMonitor(settings, _virsh, _table, marks, starts, migration);
@@ -41,7 +42,7 @@ public sealed class LibvirtHypervisor : IHypervisor, IGuestControl, ILiveMigrati
         _transfer = new GuestTransfer(settings, _table, _lifecycle, marks, migration, store, time);
         _finder = new DomainFinder(client, files, new DomainSummary(settings.Node, client, files), store);
         _autostart = new AutostartGuard(_virsh, store.IsReleased, settings.Timeouts.Command, time);
-        _newCheck = () => new HostCheck(client, files, disks, time);
+        _newCheck = () => new HostCheck(client, files, disks, guest => _table.Guests.ContainsKey(guest.GuestName), time);
         Definitions = store;
         Directory.CreateDirectory(settings.RunDirectory);
         LibvirtProcess.Note(settings.RunDirectory, settings.Node);
@@ -82,6 +83,9 @@ public sealed class LibvirtHypervisor : IHypervisor, IGuestControl, ILiveMigrati
     public Task<IReadOnlyDictionary<ResourceId, string>> CheckAsync(
         IReadOnlyList<VmDefinition> guests, CancellationToken cancellationToken = default) =>
         _newCheck().RunAsync(guests, cancellationToken);
+
+    Task<IReadOnlyDictionary<ResourceId, string>> ILiveMoveCheck.CheckLiveMovesAsync(IReadOnlyList<VmDefinition> guests) =>
+        _newCheck().LiveMovesAsync(_settings.MigrationUri is null ? [] : guests);
 
     /// <inheritdoc />
     public Task<StartOutcome> SpawnPausedAsync(
@@ -163,7 +167,8 @@ public sealed class LibvirtHypervisor : IHypervisor, IGuestControl, ILiveMigrati
     /// <summary>Stops watching; the guests keep running.</summary>
     public ValueTask DisposeAsync()
     {
-        _table.Watchers.Clear();
+        _table.Dispose();
+        _lifecycle.Dispose();
         _autostart.Stop();
         return ValueTask.CompletedTask;
     }

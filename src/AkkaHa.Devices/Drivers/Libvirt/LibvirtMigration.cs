@@ -1,15 +1,16 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
 /// <summary>
 /// The source's side of a live migration by libvirt. The two libvirts carry it out between themselves (<c>--p2p</c>), whatever becomes of this daemon, and
-/// the destination is left paused (<c>--suspend</c>): nobody but HA lets it run. The source's process ends as soon as all of the guest has arrived; until
-/// then it can run on.
+/// the destination is left paused (<c>--suspend</c>): nobody but HA lets it run. Without that, libvirt would run both copies if the
+/// destination's last reply is lost. The source's process ends as soon as all of the guest has arrived; until then it can run on.
 /// </summary>
-internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, TimeProvider time)
+internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, LibvirtFiles files, TimeProvider time)
 {
     private const long BytesPerMib = 1024 * 1024;
 
@@ -62,7 +63,9 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
     public async Task<MigrationOutcome> SendAsync(
         LibvirtGuest guest, ResourceId id, string described, LibvirtDestination target, MigrationLimits limits, Action<MigrationProgress> onProgress, CancellationToken cancellationToken)
     {
-        var sending = virsh.RunAsync(ArrivingDomain.Of(described, target), limits.Timeout + LongestEnd, CancellationToken.None, Command(guest, target, limits));
+        using var source = new SourceWatch(files, guest.Domain, limits.OnLeft);
+        var migrating = virsh.RunAsync(ArrivingDomain.Of(described, target), limits.Timeout + LongestEnd, CancellationToken.None, Command(guest, target, limits));
+        var sending = Task.WhenAny(migrating, source.Left);
         var started = time.GetTimestamp();
         var tuner = new MigrationTuner(id, limits);
         var tuning = new LibvirtTuning(virsh, guest.Domain, tuner, settings.Timeouts.Command);
@@ -82,10 +85,15 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Ti
         // Not at every moment does libvirt let go of it.
         while (!await sending.IsCompletedWithinAsync(AbortInterval, time, CancellationToken.None).ConfigureAwait(false))
             await AskAsync("domjobabort", guest.Domain).ConfigureAwait(false);
-        return (await sending.ConfigureAwait(false)).Problem is { } problem
-            ? await RunOnAsync(guest, id, target, givenUp ?? problem, LongestEnd).ConfigureAwait(false)
-            : new MigrationOutcome(
-                MigrationStage.AtSwitchOver, $"{id} has been fully transferred to {target.Node} and is paused there.");
+        var problem = migrating.IsCompleted ? (await migrating.ConfigureAwait(false)).Problem : null;
+        if (problem is null)
+            source.Confirm();
+        source.Dispose();
+        if (!source.Left.IsCompletedSuccessfully)
+            return await RunOnAsync(guest, id, target, givenUp ?? problem!, LongestEnd).ConfigureAwait(false);
+        // libvirt is ending the source. After a kill, Ceph would keep the source's lock on a disk for about 30 s.
+        await migrating.IsCompletedWithinAsync(LongestEnd, time, CancellationToken.None).ConfigureAwait(false);
+        return new MigrationOutcome(MigrationStage.AtSwitchOver, $"{id} has been fully transferred to {target.Node}.");
     }
 
     /// <summary>Ends what is left of a migration of HA's own, and sees to it that the guest runs: it may stand still with nobody left to let it go.</summary>

@@ -59,8 +59,8 @@ internal sealed record LibvirtProcess(int Id, string Name, string Domain, Guid U
         if (process.Arguments() is not { } arguments || DomainOf(arguments) is not { } domain || !Guid.TryParse(ProcessStat.ValueOf(arguments, "-uuid"), out var uuid))
             return null;
         var startedOn = arguments.FirstOrDefault(a => a.StartsWith(NodeKey, StringComparison.Ordinal))?[NodeKey.Length..];
-        // Once it is known what HA cares for, a name alone makes nothing a guest of HA: an administrator may have a vm-100 of their own.
-        var isNamed = (startedOn is not null || known is null) && ResourceId.TryParse(domain.Replace('-', ':'), out _);
+        // A name alone makes nothing a guest of HA: an administrator may have a vm-100 of their own.
+        var isNamed = startedOn is not null && ResourceId.TryParse(domain.Replace('-', ':'), out _);
         var name = known?.GetValueOrDefault(uuid) ?? (isNamed ? domain : null);
         return name is null ? null : new LibvirtProcess(process.Id, name, domain, uuid, startedOn);
     }

@@ -10,6 +10,9 @@ internal sealed record VirshAnswer(string Output, string? Problem)
 {
     /// <summary>Whether libvirt answered at all, if only with a refusal.</summary>
     public bool IsHeard { get; init; } = true;
+
+    /// <summary>Whether libvirt answered other commands, but did not finish this one within its limit.</summary>
+    public bool IsOverdue { get; init; }
 }
 
 /// <summary>Talks to libvirt through its shell.</summary>

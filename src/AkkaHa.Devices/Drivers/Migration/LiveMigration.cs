@@ -23,6 +23,19 @@ public sealed record MigrationLimits
     /// <summary>For reaching the switch-over; after it the migration is cancelled and the guest runs on where it was.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(10);
 
+    /// <summary>
+    /// Called once by a driver whose platform ends the source by itself, as soon as the destination has all of the guest
+    /// and the source can never run again. The copy must then end with <see cref="MigrationStage.AtSwitchOver"/>.
+    /// </summary>
+    internal Action? OnLeft { get; init; }
+
+    /// <summary>Whether <see cref="Timeout"/> grows with the guest's memory.</summary>
+    internal bool IsTimeoutAuto { get; init; }
+
+    /// <summary>The limits for a guest of this size.</summary>
+    internal MigrationLimits For(int memoryMib) =>
+        IsTimeoutAuto ? this with { Timeout = GuestTimeouts.Migration(memoryMib) } : this;
+
     /// <summary>The disks that the destination has opened: a guest that was started with others is not sent. Null where they are known to be its own.</summary>
     public IReadOnlyList<DiskDefinition>? Disks { get; init; }
 }

@@ -79,7 +79,9 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     /// <exception cref="QmpException">There is no answer, or the process has ended.</exception>
     public async Task<QmpClient> QmpAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
-        await _connecting.WaitAsync(cancellationToken).ConfigureAwait(false);
+        // A start may wait minutes for the monitor, and must not hold up the list of all guests.
+        if (!await _connecting.WaitAsync(timeout, cancellationToken).ConfigureAwait(false))
+            throw new QmpException($"{files.Name} has not opened its monitor yet.");
         try
         {
             if (_qmp is { Closed.IsCompleted: false } open)

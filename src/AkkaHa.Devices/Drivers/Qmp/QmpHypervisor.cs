@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
-using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Processes;
@@ -106,7 +105,7 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         {
             await BeforeRunAsync(guest, cancellationToken).ConfigureAwait(false);
             // One that has arrived by a migration opens its disks only now.
-            await guest.ExecuteAsync("cont", null, _timeouts.Spawn, cancellationToken).ConfigureAwait(false);
+            await guest.ExecuteAsync("cont", null, GuestTimeouts.Start(memoryMib: 0), cancellationToken).ConfigureAwait(false);
             return new StartOutcome(StartVerdict.Started, $"{id} runs (process {guest.Process.Id}).", guest.Report(guest.HasRun()));
         }
         catch (OperationCanceledException)
@@ -211,6 +210,8 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
     private static Task<StartOutcome> Failed(VmDefinition definition, string detail) =>
         Task.FromResult(new StartOutcome(StartVerdict.Failed, $"{definition.Id} was not started: {detail}"));
 
+    private static bool IsHostDevice(string argument) => argument.Contains("vfio-", StringComparison.Ordinal);
+
     private static RunningGuest? LeftBehind(LiveGuest guest, StopOutcome killed)
     {
         if (killed.IsGone)
@@ -233,14 +234,15 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         // In the table before the first await: a kill that comes meanwhile finds it.
         _guests[guest.Files.Name] = guest;
         _ = ReportExitAsync(guest, logged);
+        var limit = definition.StartLimit(definition.Hardware.ExtraArguments.Any(IsHostDevice));
         try
         {
-            var state = await guest.StateAsync(_timeouts.Spawn, cancellationToken).ConfigureAwait(false);
+            var state = await guest.StateAsync(limit, cancellationToken).ConfigureAwait(false);
             guest.IsAnnounced = state is RunState.Prelaunch or RunState.Incoming;
             if (guest.IsAnnounced)
             {
                 foreach (var (command, arguments) in _program.FirstCommands(definition))
-                    await guest.ExecuteAsync(command, arguments, _timeouts.Command, cancellationToken).ConfigureAwait(false);
+                    await guest.ExecuteAsync(command, arguments, _timeouts.Spawn, cancellationToken).ConfigureAwait(false);
             }
 
             if (guest is { IsAnnounced: true, Process.HasExited: false })
@@ -269,8 +271,10 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         if (!endedByItself)
             return new StartOutcome(
                 StartVerdict.DiskMissing,
-                $"{definition.Id} was not ready within "
-                + $"{FormattableString.Invariant($"{_timeouts.Spawn.TotalSeconds:0.#}")} s and was killed. {words}");
+                $"{definition.Id} {StartTrouble.Overdue(definition.Id, limit)}. {words}".TrimEnd())
+            {
+                WasKilled = true,
+            };
         var verdict = guest.KillSent && words.Length == 0 ? StartVerdict.Failed : _program.Judge(words);
         return new StartOutcome(verdict, verdict == StartVerdict.DiskLocked
             ? $"{definition.Id} was not started: a disk is held by another process, here or on another node. {words}"
@@ -289,14 +293,8 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         guest.Process.Kill();
         return await guest.Process.Exited.IsCompletedWithinAsync(_timeouts.Death, _time, cancellationToken).ConfigureAwait(false)
             ? new StopOutcome(StopVerdict.Killed, $"The process {guest.Process.Id} of {id} is gone.") { WasLeaving = guest.HasLeft }
-            : new StopOutcome(
-                StopVerdict.Failed,
-                $"The process {guest.Process.Id} of {id} was sent SIGKILL and has not exited after "
-                + string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{_timeouts.Death.TotalSeconds:0.#} s (kernel state "
-                    + $"{ProcessStat.Read(guest.Process.Id)?.State}): its storage may be hung. "
-                    + $"It is treated as running."));
+            : StopOutcome.Exiting(
+                $"The process {guest.Process.Id} of {id} (kernel state {ProcessStat.Read(guest.Process.Id)?.State})");
     }
 
     /// <summary>

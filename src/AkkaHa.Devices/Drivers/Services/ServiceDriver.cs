@@ -56,7 +56,10 @@ public abstract class ServiceDriver(DriverContext context) : IHypervisor
         return hasEnded
             ? new StopOutcome(StopVerdict.Stopped, $"{id} has stopped.")
             : new StopOutcome(
-                StopVerdict.Failed, $"{id} ignores its cancellation token. Restart the program on {context.Node}.");
+                StopVerdict.Failed, $"{id} ignores its cancellation token. Restart the program on {context.Node}.")
+            {
+                IsExiting = true,
+            };
     }
 
     /// <summary>A task cannot be killed, so this is a stop without a grace period.</summary>

@@ -79,6 +79,10 @@ internal static class ModelMapping
             wire.BootOrder = order;
         if (definition.Rto is { } rto)
             wire.RtoTicks = rto.Ticks;
+        if (definition.StartTimeout is { } startTimeout)
+            wire.StartTimeoutTicks = startTimeout.Ticks;
+        if (definition.StopTimeout is { } stopTimeout)
+            wire.StopTimeoutTicks = stopTimeout.Ticks;
         wire.After.AddRange(definition.After.Select(a => a.ToString()));
         wire.Disks.AddRange(definition.Disks.Select(d => d.ToWire()));
         wire.Hardware = definition.Hardware.ToWire();
@@ -102,6 +106,8 @@ internal static class ModelMapping
                 After = [.. wire.After.Select(ResourceId.Parse)],
                 ReadinessTimeout = wire.HasReadinessTimeoutTicks ? TimeSpan.FromTicks(wire.ReadinessTimeoutTicks) : TimeSpan.FromMinutes(5),
                 Rto = TimeMapping.Duration(wire.HasRtoTicks, wire.RtoTicks),
+                StartTimeout = TimeMapping.Duration(wire.HasStartTimeoutTicks, wire.StartTimeoutTicks),
+                StopTimeout = TimeMapping.Duration(wire.HasStopTimeoutTicks, wire.StopTimeoutTicks),
                 OnStopFailure = Enum<StopFailurePolicy>(wire.OnStopFailure),
                 Hardware = wire.Hardware.FromWire(),
                 OnStorageFailure = Enum<StorageFailurePolicy>(wire.OnStorageFailure),
@@ -128,6 +134,7 @@ internal static class ModelMapping
             MigratesLive = report.MigratesLive,
             Drivers = { report.Drivers },
             Replicas = { report.Replicas.ToDictionary(r => r.Key.ToString(), r => (uint)r.Value.ToUnixTimeSeconds()) },
+            CannotReceive = { report.CannotReceive.ToDictionary(guest => guest.Key.ToString(), guest => guest.Value) },
             CannotRun = { report.CannotRun.ToDictionary(guest => guest.Key.ToString(), guest => guest.Value) },
             SearchesGuests = report.SearchesGuests,
             HidesStrangers = report.HidesStrangers,
@@ -166,6 +173,7 @@ internal static class ModelMapping
                 KnowsNoCopy = guest.KnowsNoCopy,
                 EndedEarlier = guest.EndedEarlier,
                 MovedDisk = guest.HasMovedDisk,
+                HandedOver = guest.IsHandedOver,
                 ShutDown = guest.IsShutDown,
                 Standstill = (int)guest.Standstill,
             };
@@ -205,6 +213,7 @@ internal static class ModelMapping
                 Drivers = [.. wire.Drivers],
                 Replicas = wire.Replicas.ToImmutableSortedDictionary(
                     replica => ResourceId.Parse(replica.Key), replica => DateTimeOffset.FromUnixTimeSeconds(replica.Value)),
+                CannotReceive = wire.CannotReceive.ToImmutableSortedDictionary(g => ResourceId.Parse(g.Key), g => g.Value),
                 CannotRun = wire.CannotRun.ToImmutableSortedDictionary(g => ResourceId.Parse(g.Key), g => g.Value),
                 SearchesGuests = wire.SearchesGuests,
                 HidesStrangers = wire.HidesStrangers,
@@ -251,6 +260,7 @@ internal static class ModelMapping
         KnowsNoCopy = wire.KnowsNoCopy,
         EndedEarlier = wire.EndedEarlier,
         HasMovedDisk = wire.MovedDisk,
+        IsHandedOver = wire.HandedOver,
         IsShutDown = wire.ShutDown,
         // Earlier versions say no more than that it does, and later ones may know more reasons.
         Standstill = !wire.Still ? Standstill.None : wire.Standstill > 0 && System.Enum.IsDefined((Standstill)wire.Standstill) ? (Standstill)wire.Standstill : Standstill.Unsaid,

@@ -23,6 +23,9 @@ internal static class NodeMapping
         wire.StopIsRepeated = order is Order.Stop { IsRepeated: true };
         if (order is Order.Stop { Within: { } within })
             wire.StopWithinTicks = within.Ticks;
+        if (order is Order.Stop { KillTimeout: { } killTimeout })
+            wire.KillTimeoutTicks = killTimeout.Ticks;
+        wire.MemoryMib = (order as Order.Stop)?.MemoryMib ?? 0;
         return wire;
     }
 
@@ -34,6 +37,8 @@ internal static class NodeMapping
         {
             Within = TimeMapping.Duration(wire.HasStopWithinTicks, wire.StopWithinTicks),
             IsRepeated = wire.StopIsRepeated,
+            MemoryMib = wire.MemoryMib,
+            KillTimeout = TimeMapping.Duration(wire.HasKillTimeoutTicks, wire.KillTimeoutTicks),
         };
 
     public static FormationQuestionPb ToWire(this FormationQuestion m) =>

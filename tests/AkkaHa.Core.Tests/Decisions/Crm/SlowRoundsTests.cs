@@ -11,7 +11,7 @@ public class SlowRoundsTests
 {
     private static readonly TimeSpan _now = TimeSpan.FromHours(1);
 
-    private SlowRounds _slow = new(StopTimeout: TimeSpan.FromSeconds(60));
+    private SlowRounds _slow = new(StopTimeout: _ => TimeSpan.FromSeconds(60));
 
     [Fact]
     public void A_commit_that_takes_too_long_is_told_once_with_the_replicas_that_it_waits_for()

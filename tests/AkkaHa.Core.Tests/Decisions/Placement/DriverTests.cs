@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Crm;
+using AkkaHa.Core.Decisions.Maintenance;
+using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
@@ -131,6 +133,63 @@ public class DriverTests
         Assert.Contains("pve1 is not online", Refusal(offline), StringComparison.Ordinal);
         Assert.Null(Refusal(offline.With(_cluster[1] with { Requested = RequestedState.Ignored })));
     }
+
+    [Fact]
+    public void An_operator_must_force_a_live_migration_to_a_host_with_a_lesser_CPU()
+    {
+        _cluster.Change(state => state.Nodes.Values.Aggregate(state, (all, node) => all.With(node with { MigratesLive = true })));
+        var move = new MoveResource(Guest.Id, Cluster.Node(2), MoveKind.Migrate, "");
+        string? Refusal(MoveResource asked) => MoveChecks.Refusal(_cluster.State, asked, WithLesserCpu(2), _cluster.Settings);
+
+        Assert.Matches("no AVX.*relocate.*--force", Refusal(move));
+        Assert.Null(Refusal(move with { IsForced = true }));
+        Assert.Null(Refusal(move with { Kind = MoveKind.Relocate }));
+        Assert.Null(Refusal(move with { Target = Cluster.Node(3) }));
+    }
+
+    [Theory]
+    [InlineData(2, 3)]
+    [InlineData(3, 2)]
+    public void Maintenance_migrates_it_only_to_a_host_with_its_CPU(int lesser, int chosen)
+    {
+        _cluster.Give(new SetMaintenance(Cluster.Node(1), true));
+
+        var move = Assert.Single(Moves(WithLesserCpu(lesser)));
+
+        Assert.Equal((Cluster.Node(chosen), MoveKind.Migrate), (move.Target, move.Kind));
+        Assert.Empty(Moves(WithLesserCpu(2, 3)));
+    }
+
+    [Fact]
+    public void Without_such_a_host_it_is_restarted_elsewhere_when_its_host_shuts_down()
+    {
+        _cluster.Change(state => state with { ShutdownPolicy = ShutdownPolicy.Migrate });
+        _cluster.Give(new BeginLeave(Cluster.Node(1), LeaveKind.Shutdown));
+
+        Assert.Equal(MoveKind.Relocate, Assert.Single(Moves(WithLesserCpu(2, 3))).Kind);
+    }
+
+    [Fact]
+    public void Its_timeouts_are_not_set_beside_a_node_that_would_drop_them()
+    {
+        var set = new SetResource(Guest with { StartTimeout = TimeSpan.FromMinutes(20) });
+        var mixed = Seen() with { Outdated = [Cluster.Node(2)] };
+
+        Assert.Null(DriverRefusals.Of(_cluster.State, set, Seen()));
+        Assert.Contains("upgrade AkkaHa on pve2", DriverRefusals.Of(_cluster.State, set, mixed), StringComparison.Ordinal);
+    }
+
+    private IEnumerable<MoveResource> Moves(Observations seen) =>
+        Evacuation.Decide(_cluster.State, seen, _cluster.Settings).OfType<MoveResource>();
+
+    private Observations WithLesserCpu(params int[] nodes) => Seen() with
+    {
+        Reports = Seen().Reports.ToImmutableSortedDictionary(
+            each => each.Key,
+            each => nodes.Select(Cluster.Node).Contains(each.Key)
+                ? each.Value with { CannotReceive = each.Value.CannotReceive.Add(Guest.Id, "no AVX") }
+                : each.Value),
+    };
 
     private SetResource Update(int node, ResourceDefinition read) =>
         DefinitionDuties.Update(_cluster[1], read with { Driver = read.Driver! with { Source = Cluster.Node(node) } })!;

@@ -30,6 +30,10 @@ internal sealed partial record DomainBundle(
     /// <summary>Whether each firmware state file, by path, is on shared storage where the guest last ran.</summary>
     public Dictionary<string, bool>? StateSharing { get; init; }
 
+    /// <summary>The <see cref="Domains.RunningCpu"/> of its last run; null if its definition names the model.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RunningCpu { get; init; }
+
     /// <summary>Reads a definition.</summary>
     /// <exception cref="IOException">It is damaged, or of a later version.</exception>
     public static DomainBundle Decode(DriverDefinition definition)

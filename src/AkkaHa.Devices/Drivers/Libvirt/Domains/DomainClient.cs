@@ -19,6 +19,9 @@ internal sealed record LocalDomain(string Xml, DomainMarker? Marker, IReadOnlyLi
 
     public bool HasManagedSave { get; init; }
 
+    /// <summary>Its <see cref="Domains.RunningCpu"/>; null unless it runs.</summary>
+    public string? Cpu { get; init; }
+
     public bool IsActive => LiveDevices is not null;
 }
 
@@ -54,17 +57,18 @@ internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
         string[] dump = ["dumpxml", $"{uuid}", "--security-info"];
         var persistent = await TryAsync([.. dump, "--inactive"]).ConfigureAwait(false);
         if (persistent.Problem is { } problem)
-            return (await ListAsync().ConfigureAwait(false)).ContainsKey(uuid) ? throw new IOException(problem) : null;
+            return await IsUnknownAsync(uuid).ConfigureAwait(false) ? null : throw new IOException(problem);
         var live = await RunAsync([.. dump, "--migratable"]).ConfigureAwait(false);
 
         // Last: a guest that has just crashed must not look like one that runs without its hot-plugged devices.
-        var info = (await LinesAsync("dominfo", $"{uuid}").ConfigureAwait(false))
-            .Select(line => line.Split(':', 2, StringSplitOptions.TrimEntries)).ToLookup(row => row[0], row => row[^1]);
+        var info = Info(await RunAsync(["dominfo", $"{uuid}"]).ConfigureAwait(false));
         var domain = DomainElements.Parse(persistent.Output);
-        var devices = info["Id"].Contains("-") ? null : LiveChanges.Between(domain, DomainElements.Parse(live));
+        var running = info["Id"].Contains("-") ? null : DomainElements.Parse(live);
+        var devices = running is null ? null : LiveChanges.Between(domain, running);
         return new LocalDomain(DomainMarker.Strip(persistent.Output), DomainMarker.Of(domain), devices)
         {
             Name = domain.DomainName(),
+            Cpu = running is null ? null : await RunningCpu.ReadAsync(domain, running, this).ConfigureAwait(false),
             IsPersistent = info["Persistent"].Contains("yes"),
             HasAutostart = info["Autostart"].Contains("enable"),
             HasManagedSave = info["Managed save"].Contains("yes"),
@@ -132,6 +136,15 @@ internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
 
         return path.Problem is null ? path.Output.TrimEnd('\n') : null;
     }
+
+    /// <summary>The rows that <c>dominfo</c> prints, by name.</summary>
+    public static ILookup<string, string> Info(string output) => output.Split('\n')
+        .Select(line => line.Split(':', 2, StringSplitOptions.TrimEntries)).ToLookup(row => row[0], row => row[^1]);
+
+    // A list of all domains would wait for each one that is in a slow hook.
+    private async Task<bool> IsUnknownAsync(Guid uuid) =>
+        (await TryAsync(["domname", $"{uuid}"]).ConfigureAwait(false)).Problem is { } problem
+        && problem.Contains("failed to get domain", StringComparison.Ordinal);
 
     private async Task<string> CurrentSnapshotAsync(Guid uuid) =>
         (await TryAsync(["snapshot-current", $"{uuid}", "--name"]).ConfigureAwait(false)).Output.TrimEnd('\n');

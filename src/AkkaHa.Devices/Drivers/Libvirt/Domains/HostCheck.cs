@@ -9,7 +9,8 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 /// One pass that checks whether this host has what domains need. A finding keeps a guest off this node, so only what is
 /// certainly missing is reported.
 /// </summary>
-internal sealed class HostCheck(DomainClient client, LibvirtFiles files, DeviceThread disks, TimeProvider time)
+internal sealed class HostCheck(
+    DomainClient client, LibvirtFiles files, DeviceThread disks, Func<VmDefinition, bool> isActive, TimeProvider time)
 {
     private const int MaxChainLength = 200;
 
@@ -39,16 +40,71 @@ internal sealed class HostCheck(DomainClient client, LibvirtFiles files, DeviceT
         return found;
     }
 
+    /// <summary>The running guests that cannot migrate to this host, although it may be able to start them.</summary>
+    public async Task<IReadOnlyDictionary<ResourceId, string>> LiveMovesAsync(IEnumerable<VmDefinition> guests)
+    {
+        var found = new Dictionary<ResourceId, string>();
+        foreach (var guest in guests.Where(guest => guest.Driver is { IsFollowed: true, Name: DomainBundle.Driver }))
+        {
+            try
+            {
+                var bundle = DomainBundle.Decode(guest.Driver!);
+                var domain = bundle.Effective();
+                if (RunningCpu.Obstacle(domain) is { } obstacle)
+                    found[guest.Id] = obstacle;
+                else if (bundle.RunningCpu is { } cpu && await IsIncompatibleAsync(domain, cpu).ConfigureAwait(false))
+                    found[guest.Id] = "the guest uses CPU features of its present host that this one lacks";
+            }
+            catch (IOException e)
+            {
+                found[guest.Id] = e.Message;
+            }
+        }
+
+        return found;
+    }
+
+    private async Task<bool> IsIncompatibleAsync(XElement domain, string cpu) =>
+        (await AskAsync(RunningCpu.Compare(domain), cpu).ConfigureAwait(false)).Problem is { } difference
+        && (difference.Contains("incompatible", StringComparison.Ordinal)
+            // The other host's libvirt knows a newer CPU than this one's.
+            || difference.Contains("Unknown CPU", StringComparison.OrdinalIgnoreCase));
+
+    private async Task<Dictionary<Guid, string>> DomainsAsync()
+    {
+        try
+        {
+            return await client.ListAsync().ConfigureAwait(false);
+        }
+        catch (LibvirtUnreachableException)
+        {
+            // The list waits for every domain that is in a slow hook. If libvirt is away, the next call finds that.
+            return [];
+        }
+    }
+
+    private async Task<List<string>> ResourcesAsync(XElement domain, bool holdsItsPages)
+    {
+        List<string> problems = [];
+        if (HostResources.AreNamedBy(domain) && await AskAsync(["capabilities"]).ConfigureAwait(false) is { Problem: null } host)
+            problems.AddRange(new HostResources(DomainElements.Parse(host.Output)).Problems(domain));
+        if (!holdsItsPages && domain.Elements("memoryBacking").Elements("hugepages").Any()
+            && await AskAsync(["freepages", "--all"]).ConfigureAwait(false) is { Problem: null } free)
+            problems.AddRange(HostResources.MissingPages(domain, free.Output, HostDevices.DefaultHugePageKib()));
+        return problems;
+    }
+
     private async Task<List<string>> ProblemsAsync(VmDefinition guest)
     {
         var bundle = DomainBundle.Decode(guest.Driver!);
         var domain = bundle.Effective();
-        var namesakes = (await (_domains ??= client.ListAsync()).ConfigureAwait(false))
+        var namesakes = (await (_domains ??= DomainsAsync()).ConfigureAwait(false))
             .Where(other => other.Value == domain.DomainName() && other.Key != guest.Uuid);
         return
         [
             .. namesakes.Select(other => $"another domain is named {other.Value} (virsh domrename)"),
             .. await EmulatorAsync(domain).ConfigureAwait(false),
+            .. await ResourcesAsync(domain, isActive(guest)).ConfigureAwait(false),
             .. await FilesAsync(domain).ConfigureAwait(false),
             .. await NetworksAsync(domain).ConfigureAwait(false),
             .. await SecretsAsync(domain).ConfigureAwait(false),
@@ -60,13 +116,7 @@ internal sealed class HostCheck(DomainClient client, LibvirtFiles files, DeviceT
     private async Task<List<string>> EmulatorAsync(XElement domain)
     {
         var os = domain.Element("os");
-        var emulator = domain.Devices("emulator").FirstOrDefault()?.Value;
-        string[] machine =
-        [
-            $"--virttype={domain.Get("type")}", $"--arch={os.Get("type", "arch")}",
-            $"--machine={os.Get("type", "machine")}",
-        ];
-        var answer = await AskAsync(["domcapabilities", $"--emulatorbin={emulator}", .. machine]).ConfigureAwait(false);
+        var answer = await AskAsync(["domcapabilities", .. RunningCpu.Machine(domain, "--emulatorbin")]).ConfigureAwait(false);
         if (answer.Problem is { } refusal)
             return [$"<os> or <emulator> is not supported (install the same QEMU): {refusal}"];
         var host = DomainElements.Parse(answer.Output);
@@ -76,15 +126,11 @@ internal sealed class HostCheck(DomainClient client, LibvirtFiles files, DeviceT
         if (FirmwareState.TpmEmulators(domain).Any() && !Offers(host.Devices("tpm"), "emulator"))
             problems.Add("<tpm> finds no emulator (install swtpm and swtpm-tools)");
         var cpu = domain.Element("cpu");
-        if (cpu?.Element("model") is { } model && cpu.Get("mode") == "custom" && cpu.Get("check") != "none")
-        {
-            string[] compare =
-                ["hypervisor-cpu-compare", "/dev/stdin", "--error", $"--emulator={emulator}", .. machine];
-            if ((await AskAsync(compare, cpu.Text()).ConfigureAwait(false)).Problem is { } difference
-                && difference.Contains("incompatible", StringComparison.Ordinal))
-                problems.Add($"<cpu> {model.Value} needs features that the host lacks (choose an older model)");
-        }
-
+        if (cpu?.Element("model") is { } model && cpu.Get("mode") == "custom" && cpu.Get("check") != "none"
+            && await IsIncompatibleAsync(domain, cpu.Text()).ConfigureAwait(false))
+            problems.Add($"<cpu> {model.Value} needs features that the host lacks (choose an older model)");
+        if ((int?)host.Element("vcpu")?.Attribute("max") is { } most && (int?)domain.Element("vcpu") > most)
+            problems.Add(FormattableString.Invariant($"<vcpu> exceeds the host's limit of {most} (lower it)"));
         return problems;
 
         static bool Offers(IEnumerable<XElement> section, string value) =>

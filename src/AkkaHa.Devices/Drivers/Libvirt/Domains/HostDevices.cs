@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Xml.Linq;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
@@ -29,6 +30,11 @@ internal static class HostDevices
 
     public static bool HasInterface(string name) =>
         File.ReadLines("/proc/self/net/dev").Any(line => line.Split(':')[0].Trim() == name);
+
+    /// <summary>The size of the kernel's default huge page; 0 if it has none.</summary>
+    public static long DefaultHugePageKib() => File.ReadLines("/proc/meminfo")
+        .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        .Select(row => row is ["Hugepagesize:", var kib, _] ? long.Parse(kib, CultureInfo.InvariantCulture) : 0).Max();
 
     private static string? ModelIn(string directory, params string[] files) => File.Exists($"{directory}/{files[0]}")
         ? Hex(string.Join(':', files.Select(file => File.ReadAllText($"{directory}/{file}").Trim())))

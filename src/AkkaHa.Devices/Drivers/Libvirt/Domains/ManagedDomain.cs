@@ -210,6 +210,7 @@ internal sealed class ManagedDomain(
             local.Xml, devices, snapshots, _cache.Firmware.Read(committed?.State), [],
             committed?.HadAutostart ?? local.HasAutostart)
         {
+            RunningCpu = local.IsActive ? local.Cpu : committed?.RunningCpu,
             StateSharing = _cache.Firmware.Sharing(local.IsActive ? null : committed?.StateSharing),
         };
         foreach (var address in HostDevices.PciAddresses(bundle.Effective()))

@@ -1,0 +1,11 @@
+namespace AkkaHa.Core.Model;
+
+/// <summary>
+/// The source of a migration tells its target that all of the guest has arrived, and that the source can never run
+/// again. The target resumes the guest at once, so that no commit lies inside its pause. If the message is lost, the
+/// CRM orders the same after the hand-over is committed.
+/// </summary>
+/// <param name="Session">The target's session.</param>
+/// <param name="Id">The resource.</param>
+/// <param name="Token">The token of the migration. Any later order to the target makes the message void.</param>
+internal sealed record SourceLeft(Session Session, ResourceId Id, Token Token);

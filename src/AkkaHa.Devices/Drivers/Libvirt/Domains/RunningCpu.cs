@@ -1,0 +1,61 @@
+using System.Xml.Linq;
+
+namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+
+/// <summary>
+/// The CPU of a running guest that took its model from its host. libvirt migrates a <c>host-passthrough</c> guest to
+/// any host, where it may crash on an instruction that is gone.
+/// </summary>
+internal static class RunningCpu
+{
+    private const string InvariantTsc = "invtsc";
+
+    /// <summary>The arguments that name a domain's machine to <c>domcapabilities</c> and its relatives.</summary>
+    public static string[] Machine(XElement domain, string emulatorOption) =>
+    [
+        $"{emulatorOption}={domain.Devices("emulator").FirstOrDefault()?.Value}",
+        $"--virttype={domain.Get("type")}",
+        $"--arch={domain.Element("os").Get("type", "arch")}",
+        $"--machine={domain.Element("os").Get("type", "machine")}",
+    ];
+
+    /// <summary>The command that compares the CPU on its input with what this host offers the domain.</summary>
+    public static string[] Compare(XElement domain) =>
+        ["hypervisor-cpu-compare", "/dev/stdin", "--error", .. Machine(domain, "--emulator")];
+
+    /// <summary>The CPU as a custom model; null if the definition names one itself, or libvirt cannot tell.</summary>
+    /// <param name="defined">The persistent definition.</param>
+    /// <param name="live">The running domain.</param>
+    /// <param name="client">Asks for the host's model.</param>
+    public static async Task<string?> ReadAsync(XElement defined, XElement live, DomainClient client)
+    {
+        var cpu = live.Element("cpu");
+        if (cpu.Get("mode") is not ("host-passthrough" or "maximum"))
+            return cpu?.Element("model") is not null && defined.Get("cpu", "mode") != "custom" ? Custom(cpu, []) : null;
+        var host = await client.TryAsync(["domcapabilities", .. Machine(live, "--emulatorbin")]).ConfigureAwait(false);
+        var model = host.Problem is not null ? null : DomainElements.Parse(host.Output).Elements("cpu").Elements("mode")
+            .FirstOrDefault(mode => mode.Get("name") == "host-model" && mode.Element("model") is not null);
+        var disabled = cpu!.Elements("feature").Where(feature => feature.Get("policy") is "disable" or "forbid");
+        return model is null ? null : Custom(model, [.. disabled.Select(feature => feature.Get("name"))]);
+    }
+
+    /// <summary>Why libvirt migrates the domain to no host; null if its CPU allows it.</summary>
+    public static string? Obstacle(XElement domain) =>
+        HostResources.TscFrequency(domain) == 0 && domain.Elements("cpu").Elements("feature")
+            .Any(feature => feature.Get("name") == InvariantTsc && feature.Get("policy") is "require" or "force")
+            ? "<cpu> has invtsc without a fixed frequency (add <timer name='tsc' frequency='HZ'/> to <clock>)"
+            : null;
+
+    // A guest gets invtsc only if it asks for it, and then its frequency is what counts.
+    private static string Custom(XElement cpu, HashSet<string?> disabled) => new XElement(
+        "cpu",
+        new XAttribute("mode", "custom"),
+        new XAttribute("match", "exact"),
+        new XElement("model", cpu.Element("model")!.Value),
+        cpu.Element("vendor"),
+        from feature in cpu.Elements("feature")
+        where feature.Get("name") != InvariantTsc && !disabled.Contains(feature.Get("name"))
+        select feature,
+        from name in disabled.Order(StringComparer.Ordinal)
+        select new XElement("feature", new XAttribute("policy", "disable"), new XAttribute("name", name))).Text();
+}

@@ -1,0 +1,91 @@
+using System.ComponentModel;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Hypervisors.Libvirt;
+
+/// <summary>A lifecycle event of libvirt.</summary>
+/// <param name="Domain">The domain's name.</param>
+/// <param name="Kind">The event, such as <c>Stopped</c>.</param>
+/// <param name="Detail">Its detail, such as <c>Migrated</c>.</param>
+internal sealed record LifecycleEvent(string Domain, string Kind, string Detail)
+{
+    private const string Prefix = "event 'lifecycle' for domain '";
+    private const string Separator = "': ";
+
+    /// <summary>Reads a line of <c>virsh event</c>; null if it is no lifecycle event.</summary>
+    public static LifecycleEvent? Parse(string line)
+    {
+        var end = line.LastIndexOf(Separator, StringComparison.Ordinal);
+        return line.StartsWith(Prefix, StringComparison.Ordinal) && end >= Prefix.Length
+            && line[(end + Separator.Length)..].Split(' ', 2) is [var kind, var detail]
+            ? new LifecycleEvent(line[Prefix.Length..end], kind, detail)
+            : null;
+    }
+}
+
+/// <summary>Follows libvirt's lifecycle events. Those that occur while libvirt is away or restarts are lost.</summary>
+internal sealed class LifecycleEvents(string uri, Action<LifecycleEvent> onEvent, TimeProvider time) : IDisposable
+{
+    // virsh would outlive a daemon that is killed, so the end of its input ends it.
+    private const string Script =
+        """exec 3<&0; (read -r _ <&3; kill 0) >/dev/null & exec virsh --connect "$1" event --loop --event lifecycle""";
+
+    private static readonly TimeSpan _reconnectPause = TimeSpan.FromSeconds(5);
+
+    private static readonly Dictionary<string, string?> _environment = new()
+    {
+        ["LC_ALL"] = "C",
+        ["LANGUAGE"] = null,
+        ["LIBVIRT_AUTOSTART"] = "0",
+    };
+
+    private readonly CancellationTokenSource _stop = new();
+    private int _isStarted;
+    private volatile bool _isListening;
+
+    public bool IsListening => _isListening;
+
+    /// <summary>Begins to listen, unless it does already.</summary>
+    public void Start()
+    {
+        if (Interlocked.Exchange(ref _isStarted, 1) == 0)
+            _ = RunAsync(_stop.Token);
+    }
+
+    public void Dispose() => _stop.Cancel();
+
+    private async Task RunAsync(CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested)
+        {
+            try
+            {
+                await ListenAsync(stop).ConfigureAwait(false);
+            }
+            catch (Exception e) when (e is IOException or ToolMissingException or Win32Exception or OperationCanceledException)
+            {
+                // libvirt's files and log tell why a guest ends meanwhile.
+            }
+
+            _isListening = false;
+            await Task.Delay(_reconnectPause, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task ListenAsync(CancellationToken stop)
+    {
+        using var virsh = ChildProcess.Start(new ChildOptions("sh", ["-c", Script, "sh", uri])
+        {
+            Input = ChildStream.Pipe,
+            Output = ChildStream.Pipe,
+            Environment = _environment,
+        });
+        using var lines = new StreamReader(virsh.Output!);
+        _isListening = true;
+        while (await lines.ReadLineAsync(stop).ConfigureAwait(false) is { } line)
+        {
+            if (LifecycleEvent.Parse(line) is { } happened)
+                onEvent(happened);
+        }
+    }
+}

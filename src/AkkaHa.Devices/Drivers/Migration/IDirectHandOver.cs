@@ -1,0 +1,13 @@
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Devices.Hypervisors;
+
+/// <summary>The target's part in <see cref="SourceLeft"/>.</summary>
+internal interface IDirectHandOver
+{
+    /// <summary>
+    /// Resumes a guest that has arrived, if the gate is open. It writes no owner record, because the guest would stand
+    /// still for the storage.
+    /// </summary>
+    Task<StartOutcome> ResumeAsync(VmDefinition definition, Token token, CancellationToken cancellationToken);
+}

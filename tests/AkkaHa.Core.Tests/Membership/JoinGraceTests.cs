@@ -1,0 +1,32 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Membership;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Core.Tests.Membership;
+
+/// <summary>A member that has just joined is too busy to report.</summary>
+public sealed class JoinGraceTests
+{
+    private static readonly Peer _old = new(new NodeName("pve1"), 1);
+    private static readonly Peer _new = new(new NodeName("pve2"), 1);
+
+    [Theory]
+    [InlineData(0, 14, LinkCondition.Changing)]
+    [InlineData(1, 14, LinkCondition.Changing)]
+    [InlineData(1, 15, LinkCondition.Cut)]
+    [InlineData(20, 22, LinkCondition.Cut)]
+    public void Its_links_count_as_cut_only_after_the_grace(int silentFrom, int judgedAt, LinkCondition expected)
+    {
+        var joined = TimeSpan.FromMinutes(1);
+        var links = new Links(ResolverSettings.Default with { JoinGrace = TimeSpan.FromSeconds(15) })
+            .Observe([_old], ImmutableHashSet<(Peer, Peer)>.Empty, _ => true, TimeSpan.Zero);
+
+        for (var second = 0; second <= judgedAt; second++)
+        {
+            HashSet<(Peer, Peer)> apart = second >= silentFrom ? [(_old, _new)] : [];
+            links = links.Observe([_old, _new], apart, peer => peer == _old, joined + TimeSpan.FromSeconds(second));
+        }
+
+        Assert.Equal(expected, links.Between(_old, _new, joined + TimeSpan.FromSeconds(judgedAt)));
+    }
+}
