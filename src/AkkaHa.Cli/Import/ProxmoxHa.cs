@@ -35,13 +35,39 @@ internal sealed class ProxmoxHa(ImmutableList<ProxmoxSection> resources, Immutab
 {
     private const string LeftAlone = "ignored";
 
-    /// <summary>Reads the folder; a file that is not there says nothing.</summary>
-    public static ProxmoxHa Read(string folder)
-    {
-        return new ProxmoxHa(Sections("resources.cfg"), Sections("groups.cfg"), Sections("rules.cfg"));
+    /// <summary>The nodes that can run guests. A rule that avoids some becomes a group of the others.</summary>
+    public IReadOnlyList<NodeName> Nodes { get; init; } = [];
 
-        ImmutableList<ProxmoxSection> Sections(string name) =>
-            Path.Combine(folder, name) is var file && File.Exists(file) ? ProxmoxFile.Sections(ImportFile.Lines(file)) : [];
+    /// <summary>What has no counterpart here, a message each.</summary>
+    public IEnumerable<string> Losses => resources
+        .Where(resource => !ProxmoxFile.IsOn(resource.Property("auto-rebalance") ?? "1"))
+        .Select(resource => $"the exemption of {resource.Type}:{resource.Name} from rebalancing");
+
+    /// <summary>Reads the directory; a file that is not there says nothing.</summary>
+    /// <param name="folder">The directory.</param>
+    /// <param name="nodes">The <see cref="Nodes"/>; null for those of the Proxmox cluster.</param>
+    /// <exception cref="FormatException">A file has an entry that is not understood.</exception>
+    public static ProxmoxHa Read(string folder, IEnumerable<NodeName>? nodes = null)
+    {
+        List<string> unknown = [];
+        var known = new DirectoryInfo(Path.Combine(folder, "..", "nodes"));
+        nodes ??= known.Exists ? known.GetDirectories().Select(node => new NodeName(node.Name)) : [];
+        var ha = new ProxmoxHa(Sections("resources.cfg"), Sections("groups.cfg"), Sections("rules.cfg"))
+        {
+            Nodes = [.. nodes],
+        };
+        return unknown.Count == 0
+            ? ha
+            : throw new FormatException(string.Join(
+                "\n  ", ["Nothing was changed.", .. unknown, "Remove that with ha-manager, or upgrade AkkaHa."]));
+
+        ImmutableList<ProxmoxSection> Sections(string name)
+        {
+            var file = Path.Combine(folder, name);
+            var sections = File.Exists(file) ? ProxmoxFile.Sections(ImportFile.Lines(file)) : [];
+            unknown.AddRange(ProxmoxHaSchema.Unknown(name, sections));
+            return sections;
+        }
     }
 
     /// <summary>Why a guest is not to be taken yet; null where Proxmox's HA leaves it alone.</summary>
@@ -60,7 +86,7 @@ internal sealed class ProxmoxHa(ImmutableList<ProxmoxSection> resources, Immutab
         return new HaSettings
         {
             Group = group is not null ? Group(group)
-                : rule is not null ? Group(rule, rule.Property("strict"), failback: true)
+                : rule is not null ? NodeRule(rule)
                 : null,
             Failback = own?.Property("failback") is { } failback ? ProxmoxFile.IsOn(failback) : null,
             MaxRestart = Number(own?.Property("max_restart")),
@@ -74,6 +100,22 @@ internal sealed class ProxmoxHa(ImmutableList<ProxmoxSection> resources, Immutab
     public bool Has(ResourceId id) => ResourceOf(id) is not null;
 
     public IEnumerable<string>? MembersOfRule(string name) => rules.Find(rule => rule.Name == name)?.List("resources");
+
+    public bool AvoidsNodes(string name) =>
+        rules.Exists(
+            rule => rule.Name == name && rule.Type == "node-affinity" && rule.Property("affinity") == "negative");
+
+    private ResourceGroup NodeRule(ProxmoxSection rule)
+    {
+        var group = Group(rule, rule.Property("strict"), failback: true);
+        if (rule.Property("affinity") != "negative")
+            return group;
+        var others = Nodes.Except(group.Nodes.Keys).ToImmutableSortedDictionary(node => node, _ => 0);
+        return others.IsEmpty
+            ? throw new FormatException($"The rule {rule.Name} avoids {string.Join(", ", group.Nodes.Keys)}, and no "
+                + "other node is known. Change it with ha-manager, or copy /etc/pve/nodes beside the directory ha.")
+            : group with { Nodes = others };
+    }
 
     private static ResourceGroup Group(ProxmoxSection group) =>
         Group(group, group.Property("restricted"), !ProxmoxFile.IsOn(group.Property("nofailback")));

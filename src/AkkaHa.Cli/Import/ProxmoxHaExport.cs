@@ -11,15 +11,15 @@ internal sealed class ProxmoxHaExport(ProxmoxHa present, bool hasRules, IReadOnl
 {
     public IEnumerable<string[]> Commands(IEnumerable<ResourceGroup> groups, IEnumerable<AffinityRule> rules)
     {
-        var used = groups.Where(group => guests.Any(guest => guest.Group == group.Name)).ToList();
+        var used = Used(groups);
         var resources = guests.Select(guest => Resource(guest, used.Find(group => group.Name == guest.Group)));
         return hasRules
-            ? resources.Concat(used.Select(NodeRule)).Concat(rules.Where(IsExported).Select(ResourceRule))
+            ? resources.Concat(used.Select(NodeRule)).Concat(Sort(used, rules).Taken.Select(ResourceRule))
             : used.Select(Group).Concat(resources);
     }
 
-    public IEnumerable<string> Losses(IEnumerable<AffinityRule> rules) =>
-        rules.Where(rule => Members(rule).Count > 0 && !IsExported(rule)).Select(rule => $"the rule {rule.Name}")
+    public IEnumerable<string> Losses(IEnumerable<ResourceGroup> groups, IEnumerable<AffinityRule> rules) =>
+        Sort(Used(groups), rules).Lost
             .Concat(guests.Where(guest => guest.Health is not null).Select(guest => $"the health check of {guest.Id}"))
             .Concat(guests.Where(guest => guest.BootOrder is not null || !guest.After.IsEmpty)
                 .Select(guest => $"the start order of {guest.Id}"));
@@ -47,6 +47,7 @@ internal sealed class ProxmoxHaExport(ProxmoxHa present, bool hasRules, IReadOnl
     [
         .. Rule("node-affinity", group.Name.Value, guests.Where(guest => guest.Group == group.Name).Select(g => g.Id)),
         "--nodes", Nodes(group), "--strict", Flag(group.Restricted),
+        .. present.AvoidsNodes(Name(group.Name.Value)) ? ["--affinity", "positive"] : Array.Empty<string>(),
     ];
 
     private string[] ResourceRule(AffinityRule rule) =>
@@ -62,7 +63,54 @@ internal sealed class ProxmoxHaExport(ProxmoxHa present, bool hasRules, IReadOnl
         return ["rules", known is null ? "add" : "set", type, Name(name), "--resources", all];
     }
 
-    private bool IsExported(AffinityRule rule) => hasRules && rule.Strict && Members(rule).Count > 1;
+    private List<ResourceGroup> Used(IEnumerable<ResourceGroup> groups) =>
+        [.. groups.Where(group => guests.Any(guest => guest.Group == group.Name))];
+
+    private (List<AffinityRule> Taken, List<string> Lost) Sort(
+        List<ResourceGroup> groups, IEnumerable<AffinityRule> rules)
+    {
+        (List<AffinityRule> taken, List<string> lost) = ([], []);
+        foreach (var rule in rules.Where(rule => Members(rule).Count > 0))
+        {
+            if (Rejection(rule, groups, taken) is { } reason)
+                lost.Add($"the rule {rule.Name}, because {reason}");
+            else
+                taken.Add(rule);
+        }
+
+        return (taken, lost);
+    }
+
+    // The checks of ha-manager 5.2, which AkkaHa's own rules need not pass.
+    private string? Rejection(AffinityRule rule, List<ResourceGroup> groups, List<AffinityRule> taken)
+    {
+        var members = Members(rule);
+        var isApart = rule.Kind == AffinityKind.Apart;
+        var located = (isApart ? members : Unit(members, taken))
+            .Select(id => groups.Find(group => group.Name == guests.First(guest => guest.Id == id).Group))
+            .OfType<ResourceGroup>().ToList();
+        if (!hasRules)
+            return "Proxmox 8 has no rules";
+        if (!rule.Strict)
+            return "Proxmox has only strict rules between guests";
+        if (members.Count < 2)
+            return "it has fewer than two Proxmox guests";
+        if (located.Find(group => group.Nodes.Values.Distinct().Count() > 1) is { } ranked)
+            return $"Proxmox rejects it for guests of a group with several priorities ({ranked.Name})";
+        if (!isApart && located.DistinctBy(group => group.Name).Count() > 1)
+            return "Proxmox does not keep guests of different groups together";
+        var hasTooFewNodes = members.Count > present.Nodes.Count
+            || located.Count > located.SelectMany(group => group.Nodes.Keys).Distinct().Count();
+        return isApart && hasTooFewNodes ? "Proxmox needs a node for each of its guests, within their groups" : null;
+    }
+
+    // Proxmox merges the positive rules that share a guest.
+    private List<ResourceId> Unit(List<ResourceId> members, List<AffinityRule> taken)
+    {
+        var joined = taken.Where(rule => rule.Kind == AffinityKind.Together && members.Exists(rule.Resources.Contains));
+        var unit = members.Union(joined.SelectMany(Members)).ToList();
+        return unit.Count == members.Count ? members : Unit(unit, taken);
+    }
 
     private List<ResourceId> Members(AffinityRule rule) => [.. guests.Select(g => g.Id).Where(rule.Resources.Contains)];
 

@@ -21,7 +21,8 @@ internal static class ProxmoxCommand
                     .Run(parsed.GetValue(replicated), stop)),
             OperatorCommand.Asking(
                 "switch-back", "Hand all Proxmox guests to ha-manager, with their groups and rules.", [], [dryRun],
-                parsed => (client, endpoint, _) => SwitchBack.Run(client, endpoint, new(parsed.GetValue(dryRun)))),
+                parsed => (client, endpoint, stop) =>
+                    SwitchBack.Run(client, endpoint, new(parsed.GetValue(dryRun)), stop)),
             Watchdog(),
         };
     }

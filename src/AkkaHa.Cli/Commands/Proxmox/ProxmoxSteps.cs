@@ -1,3 +1,4 @@
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.Proxmox;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Operator;
@@ -20,6 +21,11 @@ internal sealed class ProxmoxSteps(bool isDryRun)
         ? view
         : throw new InvalidOperationException("Nothing was changed: corosync has no quorum. See: pvecm status");
 
+    /// <summary>The nodes that can run guests.</summary>
+    public static async Task<IEnumerable<NodeName>> Nodes(OperatorClient client, NodeEndpoint endpoint) =>
+        (await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false)).Nodes
+            .Where(node => node.Condition != "arbiter").Select(node => node.Name);
+
     public Task Do(string what, Func<Task> step)
     {
         Console.WriteLine(what);
@@ -32,8 +38,7 @@ internal sealed class ProxmoxSteps(bool isDryRun)
     public async Task<int> Finish(OperatorClient client, NodeEndpoint endpoint, string script, string result)
     {
         var (view, code) = (ProxmoxView.Read(Host), ExitCodes.Ok);
-        var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
-        foreach (var node in status.Nodes.Where(node => node.Condition != "arbiter").Select(node => node.Name.Value))
+        foreach (var node in (await Nodes(client, endpoint).ConfigureAwait(false)).Select(node => node.Value))
         {
             try
             {

@@ -6,10 +6,11 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>Moves guests from AkkaHa to ha-manager, which ignores each until AkkaHa has removed it.</summary>
+/// <summary>Moves guests from AkkaHa to ha-manager, which ignores each until AkkaHa has let go of it.</summary>
 internal static class SwitchBack
 {
-    public static async Task<int> Run(OperatorClient client, NodeEndpoint endpoint, ProxmoxSteps steps)
+    public static async Task<int> Run(
+        OperatorClient client, NodeEndpoint endpoint, ProxmoxSteps steps, CancellationToken stop)
     {
         var view = steps.ReadQuorate();
         var known = await client.Resources(endpoint, null).ConfigureAwait(false);
@@ -24,25 +25,50 @@ internal static class SwitchBack
 
         var handed = guests.FindAll(guest => !guest.Definition.IsCanary && !view.IsHaManaged(guest.Id));
         var hasRules = File.Exists("/usr/share/perl5/PVE/HA/Rules.pm");
-        var export = new ProxmoxHaExport(
-            ProxmoxHa.Read(steps.Host.Etc + "/ha"), hasRules, handed.ConvertAll(guest => guest.Definition));
-        foreach (var loss in export.Losses(known.Rules))
+        var directory = steps.Host.Etc + "/ha";
+        var ha = ProxmoxHa.Read(directory, await ProxmoxSteps.Nodes(client, endpoint).ConfigureAwait(false));
+        var export = new ProxmoxHaExport(ha, hasRules, handed.ConvertAll(guest => guest.Definition));
+        foreach (var loss in export.Losses(known.Groups, known.Rules))
             Console.WriteLine($"Not carried over: {loss}");
-        foreach (var arguments in export.Commands(known.Groups, known.Rules))
-            await steps.Run(["ha-manager", .. arguments]).ConfigureAwait(false);
+
+        // ha-manager's files are restored before AkkaHa takes a guest back, or it would yield again.
+        var files = new HaFiles(directory);
+        var managed = handed.FindAll(guest => guest.Requested is RequestedState.Started or RequestedState.Stopped);
+        await UndoableSteps.Run(
+            [
+                (() => Task.CompletedTask, RestoreFiles),
+                .. export.Commands(known.Groups, known.Rules).Select(arguments => HaManager(arguments, undo: null)),
+                .. managed.Select(Ignore),
+                .. managed.Select(
+                    guest => HaManager(["set", $"{guest.Id}", "--state", guest.Requested.Word()], RestoreFiles)),
+            ],
+            stop).ConfigureAwait(false);
+
+        // ha-manager has all guests now. If a removal fails, the same command finishes the rest.
         foreach (var guest in guests)
         {
             var remove = new RemoveResource(guest.Id) { Purge = true };
             await steps.Do($"remove {guest.Id} from AkkaHa", () => client.Ask(endpoint, new Submit(remove)))
                 .ConfigureAwait(false);
-            if (handed.Contains(guest) && guest.Requested is RequestedState.Started or RequestedState.Stopped)
-            {
-                var state = guest.Requested == RequestedState.Started ? "started" : "stopped";
-                await steps.Run("ha-manager", "set", guest.Id.ToString(), "--state", state).ConfigureAwait(false);
-            }
         }
 
         var result = $"Guests switched to ha-manager: {handed.Count}.";
         return await steps.Finish(client, endpoint, "akkaha proxmox watchdog --release", result).ConfigureAwait(false);
+
+        Task RestoreFiles()
+        {
+            files.Restore();
+            return Task.CompletedTask;
+        }
+
+        (Func<Task>, Func<Task>?) HaManager(string[] arguments, Func<Task>? undo) =>
+            (() => steps.Run(["ha-manager", .. arguments]), undo);
+
+        (Func<Task>, Func<Task>?) Ignore(ResourceRecord guest) =>
+            (() => Request(guest.Id, RequestedState.Ignored), () => Request(guest.Id, guest.Requested));
+
+        Task Request(ResourceId id, RequestedState state) => steps.Do(
+            $"set {id} to {state.Word()} in AkkaHa",
+            () => client.Ask(endpoint, new Submit(new SetRequested(id, state))));
     }
 }

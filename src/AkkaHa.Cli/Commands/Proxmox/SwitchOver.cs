@@ -19,7 +19,8 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, P
 
     public async Task<int> Run(bool acceptsDataLoss, CancellationToken stop)
     {
-        var (view, ha) = (steps.ReadQuorate(), ProxmoxHa.Read(Folder));
+        var (view, policy) = (steps.ReadQuorate(), Policy());
+        var ha = ProxmoxHa.Read(Folder, await ProxmoxSteps.Nodes(client, endpoint).ConfigureAwait(false));
         var known = await client.Resources(endpoint, null).ConfigureAwait(false);
         var guests = await Plan(view, ha, acceptsDataLoss).ConfigureAwait(false);
         // Guests that an interrupted run has added are still listed there, as ignored.
@@ -27,6 +28,8 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, P
             .Union(guests.Select(guest => guest.Definition.Id)).ToList();
         foreach (var id in view.HaResources.Select(IdOf).Except(all))
             Console.WriteLine($"{id} is skipped, because ha-manager ignores it. To add it: akkaha add {id}");
+        foreach (var loss in ha.Losses)
+            Console.WriteLine($"Not carried over: {loss}");
         var backup = FormattableString.Invariant(
             $"/var/backups/proxmox-ha-{SystemClock.Instance.GetUtcNow():yyyyMMdd-HHmmss}");
         if (all.Count > 0)
@@ -47,8 +50,8 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, P
                 await Give($"rule {rule.Name}: {string.Join(", ", rule.Resources)}", new PutAffinity(rule)).ConfigureAwait(false);
         }
 
-        if (Policy() is { } policy && Enum.TryParse<ShutdownPolicy>(policy, ignoreCase: true, out var parsed))
-            await Give($"shutdown policy: {policy}", new SetShutdownPolicy(parsed)).ConfigureAwait(false);
+        if (policy is { } chosen)
+            await Give($"shutdown policy: {chosen.Word()}", new SetShutdownPolicy(chosen)).ConfigureAwait(false);
         foreach (var id in all)
             await steps.Run("ha-manager", "remove", id.ToString()).ConfigureAwait(false);
         return await steps.Finish(client, endpoint, "akkaha proxmox watchdog", $"Guests switched to AkkaHa: {all.Count}.")
@@ -145,9 +148,19 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, P
             : [];
     }
 
-    private string? Policy() => steps.Host.Etc + "/datacenter.cfg" is var file && File.Exists(file)
-        ? ProxmoxValue.Parse(ProxmoxFile.Guest(ImportFile.Lines(file)).GetValueOrDefault("ha", "")).Option("shutdown_policy")
-        : null;
+    private ShutdownPolicy? Policy()
+    {
+        var file = steps.Host.Etc + "/datacenter.cfg";
+        var text = File.Exists(file) ? ProxmoxFile.Guest(ImportFile.Lines(file)).GetValueOrDefault("ha") : null;
+        if (text is null)
+            return null;
+        var value = ProxmoxValue.Parse(text);
+        return value is { Main: "", Options.Count: 1 }
+            && Enum.TryParse<ShutdownPolicy>(value.Option("shutdown_policy"), ignoreCase: true, out var policy)
+                ? policy
+                : throw new FormatException($"Nothing was changed: {file} has the unknown setting 'ha: {text}'. "
+                    + "Reset it under Datacenter > Options > HA Settings, or upgrade AkkaHa.");
+    }
 
     private Task Give(string what, LogCommand command) =>
         steps.Do(what, () => client.Ask(endpoint, new Submit(command)));

@@ -1,0 +1,26 @@
+namespace AkkaHa.Cli.Commands;
+
+/// <summary>A copy of ha-manager's configuration. Its commands have no transactions.</summary>
+internal sealed class HaFiles(string directory)
+{
+    private static readonly string[] Names = ["resources.cfg", "groups.cfg", "rules.cfg"];
+
+    private readonly Dictionary<string, byte[]?> _before =
+        Names.Select(name => Path.Combine(directory, name)).ToDictionary(path => path, Read);
+
+    /// <summary>Puts back the files that have changed since this copy was made.</summary>
+    public void Restore()
+    {
+        foreach (var (path, content) in _before)
+        {
+            if (content is null && File.Exists(path))
+                File.Delete(path);
+            if (content is null || Read(path)?.SequenceEqual(content) == true)
+                continue;
+            File.WriteAllBytes(path + ".tmp.akkaha", content);
+            File.Move(path + ".tmp.akkaha", path, overwrite: true);
+        }
+    }
+
+    private static byte[]? Read(string path) => File.Exists(path) ? File.ReadAllBytes(path) : null;
+}
