@@ -270,8 +270,11 @@ public sealed record ClusterTimes(
     /// <summary>Whether <see cref="StopTimeout"/> grows with the guest's memory.</summary>
     internal bool IsStopTimeoutAuto { get; init; }
 
+    /// <summary>The platform's own default, below which an automatic stop timeout never falls.</summary>
+    internal TimeSpan PlatformStopTimeout { get; init; }
+
     internal TimeSpan StopTimeoutOf(int memoryMib) =>
-        IsStopTimeoutAuto ? GuestTimeouts.Shutdown(memoryMib) : StopTimeout;
+        IsStopTimeoutAuto ? new[] { GuestTimeouts.Shutdown(memoryMib), PlatformStopTimeout }.Max() : StopTimeout;
 
     /// <summary>The defaults.</summary>
     public static ClusterTimes Default { get; } = new(

@@ -60,7 +60,8 @@ internal sealed class HostShutdown(NodeName node, Func<object, TimeSpan, Task<ob
     {
         var known = await AskAsync(new ResourceQuery(null)).ConfigureAwait(false) as ResourceReply;
         return (known?.Resources ?? []).Where(guest => guest.Owner?.Node == node)
-            .Select(guest => guest.Definition.StopTimeout ?? byMemory(guest.Running.MemoryMib)).Append(byMemory(0)).Max();
+            .Select(guest => PlatformStartup.StopTimeoutOf(guest.Definition) ?? byMemory(guest.Running.MemoryMib))
+            .Append(byMemory(0)).Max();
     }
 
     private async Task<bool> IsAnnouncedAsync(LeaveKind kind)

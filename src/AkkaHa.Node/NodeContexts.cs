@@ -69,6 +69,7 @@ internal static class NodeContexts
                 AuthorityTtl = timing.AuthorityTtl,
                 StopTimeout = timing.StopTimeout,
                 IsStopTimeoutAuto = timing.IsStopTimeoutAuto,
+                PlatformStopTimeout = settings.Hypervisor.PlatformStopTimeout,
             },
             Manager = new ManagerSettings(timing.RejoinGrace)
             {

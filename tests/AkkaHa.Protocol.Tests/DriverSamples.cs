@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Protocol.Tests;
@@ -14,7 +15,15 @@ internal static class DriverSamples
 
     public static ResourceDefinition Guest { get; } = new(ResourceId.Vm(100), Guid.AllBitsSet, "web01", 64, 1, [])
     {
-        Driver = new("libvirt") { Version = 1, Content = "secret", Revision = 7, Source = _node, BoundBecause = "USB" },
+        Driver = new("libvirt")
+        {
+            Version = 1,
+            Content = "secret",
+            Revision = 7,
+            Source = _node,
+            BoundBecause = "USB",
+            Startup = new(0, TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(300)),
+        },
     };
 
     public static IEnumerable<object> All =>
@@ -25,7 +34,11 @@ internal static class DriverSamples
         new NodeReadiness(_node, _cannotRun),
         new ReadinessReport([new NodeReadiness(_node, _cannotRun)], [_node]),
         new ResourceQuery(null) { DriverDigest = 5 },
-        new ResourceReply([], [], []) { Digest = 5 },
+        new ResourceReply([], [], [])
+        {
+            Digest = 5,
+            Hosts = ImmutableSortedDictionary<NodeName, HostState>.Empty.Add(_node, HostState.GuestsGone),
+        },
         new NodeReport(
             new Session(new Boot(_node, new BootId("boot")), 1), "id", 1, 64,
             ImmutableSortedDictionary<ResourceId, GuestReport>.Empty)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
@@ -17,7 +18,11 @@ internal static class PlacementAnswers
         {
             resources.RemoveAll(resource => resource.Definition.Driver is null);
             var digest = DefinitionDuties.Digest(resources);
-            return new ResourceReply(digest == known ? [] : [.. resources], [], []) { Digest = digest };
+            return new ResourceReply(digest == known ? [] : [.. resources], [], [])
+            {
+                Digest = digest,
+                Hosts = state.Nodes.Values.ToImmutableSortedDictionary(node => node.Name, HostStates.Of),
+            };
         }
 
         return query.Id is { } id && resources.Count == 0

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 
@@ -16,6 +17,10 @@ internal sealed class CommittedGuests(DriverContext node)
 
     public ImmutableList<ResourceRecord> All { get; private set; } = [];
 
+    /// <inheritdoc cref="ResourceReply.Hosts" />
+    public ImmutableSortedDictionary<NodeName, HostState> Hosts { get; private set; } =
+        ImmutableSortedDictionary<NodeName, HostState>.Empty;
+
     /// <summary>Asks the CRM. Returns false, and keeps the list, if none answers.</summary>
     public async Task<bool> RefreshAsync(CancellationToken stop)
     {
@@ -27,6 +32,7 @@ internal sealed class CommittedGuests(DriverContext node)
                 return false;
             if (reply.Digest == 0 || reply.Digest != _digest)
                 (All, _digest) = (reply.Resources.FindAll(guest => guest.Definition.Driver is not null), reply.Digest);
+            Hosts = reply.Hosts;
             return true;
         }
         catch (Exception e) when (e is not OutOfMemoryException && !stop.IsCancellationRequested)

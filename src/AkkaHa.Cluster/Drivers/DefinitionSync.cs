@@ -13,12 +13,14 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
 {
     private static readonly TimeSpan _poll = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan _releaseRetry = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan _copyPoll = TimeSpan.FromSeconds(2);
 
     private readonly CommittedGuests _committed = new(node);
     private readonly ConcurrentDictionary<Guid, GuestSync> _syncs = new();
     private ImmutableList<ResourceRecord> _guests = [];
     private ImmutableList<ResourceDefinition> _removed = [];
     private Task _releasing = Task.CompletedTask;
+    private long _releasedAt;
 
     // Guests may have been removed while the daemon was down.
     private bool _isReleaseDue = true;
@@ -43,6 +45,9 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
             // Each guest goes at its own pace: one whose storage hangs must not delay the others.
             foreach (var guest in _guests.Where(guest => !busy.Contains(guest.Definition.Uuid)))
                 _syncs.GetOrAdd(guest.Definition.Uuid, _ => new GuestSync(node, store)).Step(guest, isFresh, stop);
+
+            // Clones and restored backups inherit the start guard with the definition.
+            _isReleaseDue |= store is ISharedDefinitions && node.Time.GetElapsedTime(_releasedAt) >= _copyPoll;
             if (isFresh && _isReleaseDue && _releasing.IsCompleted)
                 _releasing = ReleaseAsync(stop);
         }
@@ -54,6 +59,8 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
         _guests = _committed.All.FindAll(guest =>
             guest.Definition.Driver is { IsFollowed: true } its && its.Name == driver);
         store.Know(_guests.ConvertAll(guest => guest.Definition));
+        (store as ISharedDefinitions)?.Know(
+            new FenceEvidence(_committed.Hosts, [.. _guests.Where(g => g.AwaySince is not null).Select(g => g.Id)]));
         foreach (var gone in before.ExceptBy(_guests.Select(UuidOf), UuidOf))
         {
             _syncs.TryRemove(UuidOf(gone), out _);
@@ -70,7 +77,7 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
     private async Task ReleaseAsync(CancellationToken stop)
     {
         var owned = _removed;
-        (_removed, _isReleaseDue) = ([], false);
+        (_removed, _isReleaseDue, _releasedAt) = ([], false, node.Time.GetTimestamp());
         try
         {
             foreach (var done in await store.ReleaseAsync(owned, stop).ConfigureAwait(false))

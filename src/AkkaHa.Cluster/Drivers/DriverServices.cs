@@ -28,13 +28,22 @@ internal sealed class DriverServices : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly List<DefinitionSync> _syncs;
+    private readonly List<PlatformMonitor> _platforms;
     private readonly ReadinessMonitor _readiness;
     private readonly Task _running;
 
     /// <summary>Starts the work.</summary>
     public DriverServices(DriverContext node, IHypervisor drivers, IVmHost host)
     {
-        _readiness = new ReadinessMonitor(node, host, DriverSet.Members(drivers).OfType<ILiveMoveCheck>().FirstOrDefault());
+        _platforms =
+        [
+            .. DriverSet.Members(drivers).Select(driver => driver.Definitions).OfType<ISharedDefinitions>()
+                .Select(platform => new PlatformMonitor(node, platform)),
+        ];
+        _readiness = new ReadinessMonitor(node, host, DriverSet.Members(drivers).OfType<ILiveMoveCheck>().FirstOrDefault())
+        {
+            IsPlatformDown = () => PlatformProblems.Any(problem => problem.Guest is null),
+        };
         _syncs =
         [
             .. from driver in DriverSet.Members(drivers)
@@ -43,7 +52,12 @@ internal sealed class DriverServices : IAsyncDisposable
         ];
         _running = drivers is NoHypervisor
             ? Task.CompletedTask
-            : Task.WhenAll(_syncs.Select(sync => sync.RunAsync(_stop.Token)).Append(_readiness.RunAsync(_stop.Token)));
+            : Task.WhenAll(
+            [
+                .. _syncs.Select(sync => sync.RunAsync(_stop.Token)),
+                .. _platforms.Select(platform => platform.RunAsync(_stop.Token)),
+                _readiness.RunAsync(_stop.Token),
+            ]);
     }
 
     /// <inheritdoc cref="NodeReport.CannotRun" />
@@ -52,8 +66,11 @@ internal sealed class DriverServices : IAsyncDisposable
     /// <inheritdoc cref="NodeReport.CannotReceive" />
     public ImmutableSortedDictionary<ResourceId, string> CannotReceive => _readiness.CannotReceive;
 
-    /// <summary>The changes that are not replicated, a message each.</summary>
-    public IEnumerable<string> Warnings => _syncs.SelectMany(sync => sync.Warnings);
+    /// <summary>The platforms' problems, and the changes that are not replicated, a message each.</summary>
+    public IEnumerable<string> Warnings =>
+        PlatformProblems.Select(problem => problem.Text).Concat(_syncs.SelectMany(sync => sync.Warnings));
+
+    private IEnumerable<PlatformProblem> PlatformProblems => _platforms.SelectMany(platform => platform.Problems);
 
     /// <inheritdoc />
     public async ValueTask DisposeAsync()

@@ -19,6 +19,11 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
     private static readonly TimeSpan _retry = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan _alertAfter = TimeSpan.FromSeconds(30);
 
+    private readonly RepeatPause _commands = new(TimeSpan.FromSeconds(10));
+
+    // A CRM of an earlier version accepts an update, and drops the fields that it does not know.
+    private readonly RepeatPause _updates = new(TimeSpan.FromMinutes(10));
+
     private Task _step = Task.CompletedTask;
     private double _updatesLeft = UpdateBurst;
     private long _refilledAt = node.Time.GetTimestamp();
@@ -28,6 +33,8 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
     public bool IsBusy => !_step.IsCompleted;
 
     public string? Warning { get; private set; }
+
+    private TimeSpan Now => node.Time.GetElapsedTime(0);
 
     /// <summary>Begins a step. With a record that is not fresh, it only looks for changes to warn about.</summary>
     public void Step(ResourceRecord guest, bool isFresh, CancellationToken stop) =>
@@ -79,8 +86,7 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
 
     private async Task ObserveAsync(ISharedDefinitions shared, ResourceRecord guest, CancellationToken stop)
     {
-        var isStopped = guest.Requested == RequestedState.Stopped;
-        if (await shared.ObserveAsync(guest.Id, isStopped, stop).ConfigureAwait(false) is not { } status)
+        if (await shared.ObserveAsync(guest.Id, guest.Requested, stop).ConfigureAwait(false) is not { } status)
             return;
         if (PlatformChanges.Follow(guest, node.Self, status) is not { } command)
         {
@@ -89,11 +95,12 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
             return;
         }
 
-        if (!await shared.IsCurrentAsync(guest.Id, status, stop).ConfigureAwait(false))
+        if (_commands.Holds(command, Now) || !await shared.IsCurrentAsync(guest.Id, status, stop).ConfigureAwait(false))
             return;
         var submit = new Submit(command) { By = $"{guest.Definition.Driver!.Name}@{node.Self}" };
         if (await node.Ask(submit, _commitTimeout, stop).ConfigureAwait(false) is CommandRefused refused)
             throw new IOException(refused.Reason);
+        _commands.Note(command, Now);
     }
 
     private async Task DropAsync(ResourceRecord guest, CancellationToken stop)
@@ -108,6 +115,10 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
         if (await store.ReadAsync(guest.Definition, isStopped, stop).ConfigureAwait(false) is not { } read
             || DefinitionDuties.Update(guest, FoundGuests.OnSharedStorages(read, node.Storages)) is not { } update)
             return;
+        var sent = update.Definition.Driver!;
+        var committed = sent with { Revision = guest.Definition.Driver!.Revision };
+        if (_updates.Holds(committed, Now) && update.Definition.HasHardwareOf(guest.Definition))
+            return;
         if (!isFresh)
             throw new IOException("no CRM answers");
         var refill = node.Time.GetElapsedTime(_refilledAt) / _updateInterval;
@@ -117,6 +128,7 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
         var submit = new Submit(update) { By = $"{read.Driver!.Name}@{node.Self}" };
         if (await node.Ask(submit, _commitTimeout, stop).ConfigureAwait(false) is CommandRefused refused)
             throw new IOException(refused.Reason);
+        _updates.Note(sent, Now);
         _updatesLeft--;
     }
 }

@@ -21,6 +21,9 @@ internal sealed class ReadinessMonitor(DriverContext node, IVmHost host, ILiveMo
     public ImmutableSortedDictionary<ResourceId, string> CannotReceive { get; private set; } =
         ImmutableSortedDictionary<ResourceId, string>.Empty;
 
+    /// <summary>Whether the checks that have passed are void.</summary>
+    public Func<bool> IsPlatformDown { get; init; } = () => false;
+
     public async Task RunAsync(CancellationToken stop)
     {
         var clearedAt = node.Time.GetTimestamp();
@@ -28,7 +31,7 @@ internal sealed class ReadinessMonitor(DriverContext node, IVmHost host, ILiveMo
         {
             await Task.Delay(_poll, node.Time, stop).ConfigureAwait(false);
             await _guests.RefreshAsync(stop).ConfigureAwait(false);
-            if (node.Time.GetElapsedTime(clearedAt) >= _recheck)
+            if (node.Time.GetElapsedTime(clearedAt) >= _recheck || IsPlatformDown())
             {
                 _passed.Clear();
                 clearedAt = node.Time.GetTimestamp();

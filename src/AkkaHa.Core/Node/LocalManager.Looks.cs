@@ -215,7 +215,13 @@ internal sealed partial record LocalManager
         if (guest is { IsUnbegun: true } && guest.Id == id)
             return next.Do(new LocalEffect.LeftOver(id));
         var step = guest is null || guest.Id != id
-            ? next.With((search.Before ?? new GuestReport(id, search.Wanted.Uuid, GuestState.Stopped, Token.None)) with { SearchedAsOf = search.AsOf, SearchRound = search.Round, DiskWriter = guest?.Id?.ToString() ?? guest?.Name }).Do()
+            ? next.With((search.Before ?? new GuestReport(id, search.Wanted.Uuid, GuestState.Stopped, Token.None)) with
+            {
+                SearchedAsOf = search.AsOf,
+                SearchRound = search.Round,
+                DiskWriter = guest?.Id?.ToString() ?? guest?.Name,
+                IsWriterPlatform = guest is { Id: null, Standstill: Standstill.PlatformTask },
+            }).Do()
             : next.AdoptStranger(id, guest);
         // After a failure a node is asked for many guests at once: one report answers for all of them.
         return next.Searching.IsEmpty || guest is not null ? step.Then(m => m.Do(new LocalEffect.Report())) : step;

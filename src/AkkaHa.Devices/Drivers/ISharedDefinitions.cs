@@ -1,15 +1,32 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 
 namespace AkkaHa.Devices.Hypervisors;
+
+/// <summary>What keeps a platform from protecting its guests.</summary>
+/// <param name="Guest">The guest that it concerns; null if this node can start none.</param>
+/// <param name="Text">The problem and its remedy.</param>
+internal sealed record PlatformProblem(ResourceId? Guest, string Text);
+
+/// <summary>What the log proves about the hosts from which definitions may have to be taken.</summary>
+/// <param name="Hosts">The hosts. Empty if the CRM is too old to say.</param>
+/// <param name="Failed">The guests that went down while they were meant to run.</param>
+internal sealed record FenceEvidence(IReadOnlyDictionary<NodeName, HostState> Hosts, HashSet<ResourceId> Failed);
 
 /// <summary>The definitions of a platform that shares them between its nodes, and assigns each to one.</summary>
 internal interface ISharedDefinitions : IDefinitionStore
 {
+    /// <summary>Passes on what the CRM has just said.</summary>
+    void Know(FenceEvidence evidence);
+
+    /// <summary>The platform's problems on this node. Never fails.</summary>
+    Task<IReadOnlyList<PlatformProblem>> InspectAsync(CancellationToken cancellationToken);
+
     /// <summary>Polled on every node. Null while this node's information may be outdated.</summary>
     /// <param name="id">The guest.</param>
-    /// <param name="isStopped">Whether its requested state is stopped.</param>
+    /// <param name="requested">Its requested state.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    Task<PlatformStatus?> ObserveAsync(ResourceId id, bool isStopped, CancellationToken cancellationToken);
+    Task<PlatformStatus?> ObserveAsync(ResourceId id, RequestedState requested, CancellationToken cancellationToken);
 
     /// <summary>Whether a polled status still holds. It may be older than the committed state.</summary>
     Task<bool> IsCurrentAsync(ResourceId id, PlatformStatus status, CancellationToken cancellationToken);

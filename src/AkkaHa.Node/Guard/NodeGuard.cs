@@ -29,7 +29,10 @@ internal static class NodeGuard
         IsProxmox(settings) ? Hookscript(settings, time) : Applies(settings) ? Hook(settings, time) : null;
 
     public static ProxmoxHook Hookscript(NodeSettings settings, TimeProvider time) =>
-        new(new ProxmoxHost(), Files(settings), Path.Combine(AppContext.BaseDirectory, "akkaha"), new ToolRunner(time));
+        new(new ProxmoxHost(), Files(settings), Path.Combine(AppContext.BaseDirectory, "akkaha"), new ToolRunner(time))
+        {
+            IsInstalled = settings.Hypervisor.ProxmoxHookscript,
+        };
 
     public static LibvirtHook Hook(NodeSettings settings, TimeProvider time) =>
         new(Files(settings), settings.Hypervisor.LibvirtUri, new ToolRunner(time));

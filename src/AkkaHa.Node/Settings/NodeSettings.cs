@@ -98,6 +98,12 @@ public sealed record HypervisorSettings(string Type, string RunDirectory, string
     /// <summary>Whether QEMU runs under its seccomp filter.</summary>
     public bool QemuSandbox { get; init; }
 
+    /// <summary>Whether Proxmox guests get the start guard as their hookscript.</summary>
+    public bool ProxmoxHookscript { get; init; } = true;
+
+    /// <summary>How long the host's platform lets a guest shut down by default; zero if it has no such limit.</summary>
+    internal TimeSpan PlatformStopTimeout { get; init; }
+
     /// <summary>The bounds of live migrations.</summary>
     public MigrationLimits Migration { get; init; } = new();
 

@@ -26,6 +26,10 @@ public sealed record ResourceReply(ImmutableList<ResourceRecord> Resources, Immu
 
     /// <summary>Answers <see cref="ResourceQuery.DriverDigest"/>; 0 if that was not given or not understood.</summary>
     public long Digest { get; init; }
+
+    /// <summary>Answers <see cref="ResourceQuery.DriverDigest"/>, too. Empty from a CRM before 0.3.0.</summary>
+    internal ImmutableSortedDictionary<NodeName, HostState> Hosts { get; init; } =
+        ImmutableSortedDictionary<NodeName, HostState>.Empty;
 }
 
 /// <summary>Asks the CRM why a resource runs where it does.</summary>

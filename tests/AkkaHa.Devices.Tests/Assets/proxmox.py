@@ -1,14 +1,17 @@
 #!/usr/bin/python3
 """A stand-in for two Proxmox nodes, a and b. 'proxmox.py DIRECTORY' plays pmxcfs; its copies play qm, pct, ssh and zfs.
 
-Exit codes, files and the order of steps are those observed with qemu-server 8.4 (docs/proxmox.md).
-Containers, backups and ZFS follow Proxmox's sources. hangfs.c adds the blocked writes of an isolated node.
+Exit codes, files, locks and the order of steps are those observed with Proxmox 8 and 9 (docs/proxmox.md).
+VM backups and ZFS follow Proxmox's sources. hangfs.c adds the blocked writes of an isolated node.
+The files NODE/offline and NODE/no-corosync take a node out of corosync; the second since the start of its pmxcfs.
 """
-import contextlib, json, os, socket, subprocess, sys, time, zlib
+import contextlib, fcntl, json, os, socket, subprocess, sys, time, zlib
 from pathlib import Path
 
 STARTUP_SECONDS = 1.5
 STOP_POLL_SECONDS = 1
+LOCK_SECONDS = 1  # 10 in Proxmox
+BACKUP_CLEANUP_SECONDS = 3
 program = Path(sys.argv[0])
 
 
@@ -23,10 +26,13 @@ def write(path, text, mode=0o644):
 def publish():
     ids = {file.stem: dict(node=file.parts[-3], type=file.parts[-2].split('-')[0], version=zlib.crc32(file.read_bytes()))
            for file in cluster.glob('nodes/*/*/*.conf')}
+    online = {name: not any((cluster / name / flag).exists() for flag in ('offline', 'no-corosync')) for name in 'ab'}
     for name in 'ab':
-        write(cluster / name / 'etc/pve/.members', json.dumps(dict(
-            nodename=name, cluster=dict(quorate=int(not (cluster / 'no-quorum').exists())),
-            nodelist={each: dict(online=1, ip=each) for each in 'ab'})))
+        members = dict(cluster=dict(quorate=int(online[name] and not (cluster / 'no-quorum').exists())),
+                       nodelist={each: dict(online=int(online[each]), ip=each) for each in 'ab'})
+        if (cluster / name / 'no-corosync').exists():
+            members = {}
+        write(cluster / name / 'etc/pve/.members', json.dumps(dict(nodename=name, **members)))
         write(cluster / name / 'etc/pve/.vmlist', json.dumps(dict(ids=ids)))
 
 
@@ -38,6 +44,7 @@ def pmxcfs():
         for directory in f'nodes/{name}/qemu-server', f'nodes/{name}/lxc', f'{name}/run/qemu-server', f'{name}/etc/pve/ha':
             (cluster / directory).mkdir(parents=True)
         write(host / 'etc/pve/storage.cfg', 'nfs: nfs\n\nzfspool: zfs\n\tpool tank\n')
+        write(host / 'etc/pve/corosync.conf', '')
         write(host / 'etc/pve/replication.cfg', 'local: 200-0\n\ttarget b\n')
         write(host / 'var/lib/vz/snippets/own', f'#!/bin/sh\necho "$@" >>{cluster}/own.log\n', 0o755)
         write(host / 'var/log/pve/tasks/active', '')
@@ -95,6 +102,27 @@ def task(kind):
         write(active, active.read_text().replace(f'{upid} 0', f'{upid} 1 {int(time.time()):08X} {status}'))
 
 
+@contextlib.contextmanager
+def file_lock():
+    path = root / (f'var/lock/qemu-server/lock-{vmid}.conf' if is_vm else f'run/lock/lxc/pve-config-{vmid}.lock')
+    path.parent.mkdir(parents=True, exist_ok=True)
+    end = time.monotonic() + LOCK_SECONDS
+    with path.open('a') as handle:
+        while True:
+            with contextlib.suppress(BlockingIOError):
+                fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                break
+            if time.monotonic() > end:
+                die(f"can't lock file '{path}' - got timeout")
+            time.sleep(0.05)
+        yield
+
+
+def await_file(name):
+    while cluster.exists() and not (cluster / name).exists():
+        time.sleep(0.05)
+
+
 def qmp(command, host=None, **arguments):
     with socket.socket(socket.AF_UNIX) as connection:
         connection.connect(str(run_file('qmp', host)))
@@ -132,7 +160,9 @@ def stop(command='system_powerdown'):
 
 def migrate(target):
     global file
-    save(lock='migrate')
+    write(cluster / 'migrate-options', ' '.join(options))
+    with file_lock():
+        save(lock='migrate')
     if is_live := is_running():
         uri = f'unix:{run_file("migrate", target)}'
         start(target, '-incoming', uri, '-S')
@@ -169,16 +199,29 @@ if not file.exists():
 config = dict(line.split(': ', 1) for line in file.read_text().splitlines())
 if verb == 'unlock':
     save(lock=None)
+elif verb == 'unmount':
+    save(lock=None)
 elif 'lock' in config:
-    die(f'locked ({config["lock"]})')
+    die(f'VM is locked ({config["lock"]})')
+elif verb == 'mount':  # without a task
+    save(lock='mounted')
+elif verb == 'clone':  # without a lock in the configuration, until the file 'clone-done' exists
+    with task('qmclone'), file_lock():
+        write(cluster / 'cloning', '')
+        await_file('clone-done')
+        vmid, file = options[0], file.with_name(f'{options[0]}.conf')
+        save()
+        vmid = sys.argv[2]
+elif verb == 'template':
+    save(template=1)
 elif verb == 'set':
     save(**({options[1]: None} if options[0] == '--delete' else {options[0][2:]: options[1]}))
 elif verb == 'start':
-    with task('qmstart' if is_vm else 'vzstart'):
+    with task('qmstart' if is_vm else 'vzstart'), file_lock():
         die('already running') if is_running() else start(root)
 elif verb == 'shutdown':
-    with task('qmshutdown'):
-        stop()
+    with task('qmshutdown'), file_lock():
+        die('VM quit/powerdown failed - got timeout') if options == ['--timeout', '0'] else stop()
 elif verb == 'migrate':
     with task('qmigrate' if is_vm else 'vzmigrate'):
         migrate(cluster / options[0])
@@ -195,11 +238,18 @@ elif verb == 'long-backup':  # vzdump, until the file 'backup-done' exists
         save(lock='backup')
         if is_off := not is_running():
             start(root, '-S')
-        while cluster.exists() and not (cluster / 'backup-done').exists():
-            time.sleep(0.05)
+        await_file('backup-done')
         if is_off:
             stop('quit')
         save(lock=None)
+elif verb == 'backup' and not is_vm:  # vzdump --mode stop unlocks a container before it restarts it
+    with task('vzdump'):
+        save(lock='backup')
+        os.kill(int((root / f'sys/fs/cgroup/lxc/{vmid}/ns/cgroup.procs').read_text()), 9)
+        time.sleep(STARTUP_SECONDS)
+        save(lock=None)
+        time.sleep(BACKUP_CLEANUP_SECONDS)
+        start(root)
 elif verb == 'backup':  # vzdump --mode stop
     with task('vzdump'):
         save(lock='backup')

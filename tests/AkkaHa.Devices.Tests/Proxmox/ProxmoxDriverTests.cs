@@ -1,52 +1,21 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
+using AkkaHa.Core.State;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Proxmox;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Proxmox;
 
-/// <summary>Two nodes of a stand-in for Proxmox, over real QEMU without image locks.</summary>
 [Requires("qemu-system-x86_64", "python3")]
-public sealed class ProxmoxDriverTests : IAsyncLifetime, IDisposable
+public sealed class ProxmoxDriverTests : StandInCluster
 {
-    private static readonly ResourceId _vm = StandInNode.Vm.Id;
-
-    private readonly TempFolder _folder = new();
-    private ChildProcess _pmxcfs = null!;
-    private StandInNode _a = null!;
-    private StandInNode _b = null!;
-
-    private CanaryState? Written => CanaryDisk.Read(_folder["disk"]).State;
-
-    public async Task InitializeAsync()
-    {
-        CanaryDisk.Create(_folder["disk"]);
-        string[] arguments = [Path.Combine(AppContext.BaseDirectory, "Assets", "proxmox.py"), _folder.Path];
-        _pmxcfs = ChildProcess.Start(new("python3", arguments));
-        await Until(() => File.Exists(_folder["b/etc/pve/.vmlist"]));
-        (_a, _b) = (new(_folder.Path, "a"), new(_folder.Path, "b"));
-    }
-
-    public async Task DisposeAsync()
-    {
-        await _a.DisposeAsync();
-        await _b.DisposeAsync();
-        await _pmxcfs.Process.KillAndWaitAsync(StandInNode.Timeout, TimeProvider.System);
-    }
-
-    public void Dispose()
-    {
-        _pmxcfs.Dispose();
-        _folder.Dispose();
-    }
-
     [Fact]
     public async Task A_failover_waits_for_quorum_then_moves_the_configuration_and_drops_a_leftover_lock()
     {
         await Boot();
         await _a.Qm("set 100 --lock backup");
         Assert.Equal(StopVerdict.Killed, (await _a.Driver.KillAsync(_vm)).Verdict);
+        await Fail("a", HostState.Off);
         _folder.Write("no-quorum", "");
         await Until(() => !ProxmoxView.Read(_b.Host).IsQuorate);
 
@@ -158,6 +127,7 @@ public sealed class ProxmoxDriverTests : IAsyncLifetime, IDisposable
     public async Task A_half_restored_guest_and_one_of_ha_manager_are_not_started()
     {
         await _a.Qm("set 100 --lock rollback");
+        await Fail("a", HostState.Off);
         Assert.Contains("disks may be incomplete", (await _b.Start()).Detail, StringComparison.Ordinal);
         _folder.Write("a/etc/pve/ha/resources.cfg", "ct: 200\n");
         Assert.Equal(StartVerdict.Waiting, (await _a.Start(StandInNode.Container)).Verdict);
@@ -196,6 +166,7 @@ public sealed class ProxmoxDriverTests : IAsyncLifetime, IDisposable
     private async Task Isolate(int seconds)
     {
         var nodes = _folder["a/etc/pve/nodes"];
+        await Fail("b", HostState.Off);
         File.Move(_b.Host.ConfigOf(_vm, "a"), _b.Host.ConfigOf(_vm, "b"));
         File.Delete(nodes);
         await using var fuse = await FuseProgram.StartAsync(
@@ -212,22 +183,5 @@ public sealed class ProxmoxDriverTests : IAsyncLifetime, IDisposable
         Assert.Equal(StartVerdict.Waiting, (await _a.Start()).Verdict);
         Assert.Equal("b", ProxmoxView.Read(_a.Host).Guests[_vm].Node);
         Assert.Null(await _a.ListedVm());
-    }
-
-    private async Task Boot(StandInNode? node = null, string name = "a")
-    {
-        var boots = Written?.Boots ?? 0;
-        var started = await (node ?? _a).Start();
-        Assert.True(started.Runs, started.Detail);
-        await Until(() => Written is { } state && state.Boots > boots && state.Writer == name);
-    }
-
-    private static Task Until(Func<bool> condition) => Until(() => Task.FromResult(condition()));
-
-    private static async Task Until(Func<Task<bool>> condition)
-    {
-        using var timeout = new CancellationTokenSource(StandInNode.Timeout);
-        while (!await condition())
-            await Task.Delay(50, timeout.Token);
     }
 }

@@ -17,12 +17,15 @@ internal sealed class StandInNode : IAsyncDisposable
 
     private readonly Channel<GuestExit> _exits = Channel.CreateUnbounded<GuestExit>();
 
-    public StandInNode(string cluster, string name)
+    public StandInNode(string cluster, string name, bool hasHookscript = true, string? network = null)
     {
         Host = new($"{cluster}/{name}");
         Files = new(Host.Root, Host.Root + "/run");
-        var hook = new ProxmoxHook(Host, Files, "/bin/false", Real.Tools);
-        Driver = new(new(name), Files.RunDirectory, Host, hook, Real.Tools, TimeProvider.System);
+        var hook = new ProxmoxHook(Host, Files, "/bin/false", Real.Tools) { IsInstalled = hasHookscript };
+        Driver = new(new(name), Files.RunDirectory, Host, hook, Real.Tools, TimeProvider.System)
+        {
+            MigrationNetwork = network,
+        };
         Driver.Watch(exit => _exits.Writer.TryWrite(exit));
         Driver.Know([GuestTraits.Of(Vm), GuestTraits.Of(Container)]);
     }
@@ -33,6 +36,8 @@ internal sealed class StandInNode : IAsyncDisposable
 
     public ProxmoxHypervisor Driver { get; }
 
+    public ISharedDefinitions Platform => (ISharedDefinitions)Driver.Definitions;
+
     public int Exits => _exits.Reader.Count;
 
     public async Task<RunningGuest?> ListedVm() => (await Driver.ListAsync()).FirstOrDefault(each => each.Id == Vm.Id);
@@ -41,17 +46,23 @@ internal sealed class StandInNode : IAsyncDisposable
 
     public Task<StartOutcome> Start(VmDefinition? guest = null) => Driver.SpawnPausedAsync(guest ?? Vm, Token.None);
 
-    public async Task Qm(string line, int code = 0)
-    {
-        var result = await Real.Tools.RunAsync(new ToolCommand(Host.Tool("qm"), line.Split(' '), Timeout));
-        Assert.True(result.Exit.Code == code, $"{result.Exit}: {result.Error}");
-    }
+    public Task<RunningGuest?> Search(VmDefinition guest) => Driver.SearchAsync(guest, isPlaced: false);
+
+    public Task Qm(string line, int code = 0) => Run("qm", line, code);
+
+    public Task Pct(string line) => Run("pct", line, 0);
 
     public ValueTask DisposeAsync()
     {
         new ProxmoxProcesses(Host).Kill(Vm.Id, sparesMonitor: false);
         new ProxmoxProcesses(Host).Kill(Container.Id, sparesMonitor: false);
         return Driver.DisposeAsync();
+    }
+
+    private async Task Run(string tool, string line, int code)
+    {
+        var result = await Real.Tools.RunAsync(new ToolCommand(Host.Tool(tool), line.Split(' '), Timeout));
+        Assert.True(result.Exit.Code == code, $"{result.Exit}: {result.Error}");
     }
 
     private static VmDefinition Guest(string id) => new(ResourceId.Parse(id), ProxmoxHost.UuidOf(ResourceId.Parse(id)), []);

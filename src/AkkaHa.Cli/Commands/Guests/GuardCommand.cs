@@ -37,6 +37,8 @@ internal static class GuardCommand
     /// <summary>The guard's state on this host.</summary>
     public static async Task<Finding> Check(NodeSettings settings)
     {
+        if (NodeGuard.IsProxmox(settings) && !settings.Hypervisor.ProxmoxHookscript)
+            return new(false, "The start guard is off (akkaha.hypervisor.proxmox.hookscript).") { IsOpen = true };
         if (NodeGuard.Served(settings, SystemClock.Instance) is not { IsInstalled: true })
             return new(true, "No start guard is installed: virsh can start a guest twice. Run: akkaha guard install");
         var socket = NodeGuard.Files(settings).Socket;

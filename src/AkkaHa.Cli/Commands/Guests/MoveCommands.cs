@@ -84,7 +84,8 @@ internal static class MoveCommands
 
     private static TimeSpan LongestMove(ResourceDefinition? guest) => guest is null
         ? TimeSpan.Zero
-        : GuestTimeouts.Migration(guest.MemoryMib) + (guest.StartTimeout ?? default) + (guest.StopTimeout ?? default);
+        : GuestTimeouts.Migration(guest.MemoryMib) + (guest.StartTimeout ?? default)
+            + (PlatformStartup.StopTimeoutOf(guest) ?? default);
 
     private static bool IsOver(ResourceStatus resource) => resource.Actual is "started" or "stopped" or "error" or "frozen";
 }

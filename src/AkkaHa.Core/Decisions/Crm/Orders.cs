@@ -80,7 +80,9 @@ internal static class Orders
         var isFencedIfHung = hasLostStorage && guest.OnStopFailure == StopFailurePolicy.Fence;
         return new Order.Stop(session, resource.Id, resource.Token)
         {
-            Within = hasLostStorage ? TimeSpan.Zero : resource.StopWithin ?? resource.Definition.StopTimeout,
+            Within = hasLostStorage
+                ? TimeSpan.Zero
+                : resource.StopWithin ?? PlatformStartup.StopTimeoutOf(resource.Definition),
             MemoryMib = guest.MemoryMib,
             KillTimeout = isFencedIfHung ? GuestTimeouts.KillOnLostStorage(guest.MemoryMib) : GuestTimeouts.Kill(guest),
         };

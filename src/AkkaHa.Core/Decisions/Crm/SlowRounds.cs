@@ -61,7 +61,8 @@ internal sealed record SlowRounds(Func<int, TimeSpan> StopTimeout)
             if (resource.Owner is not { } owner || resource.Actual is not (ActualState.Starting or ActualState.Stopping or ActualState.Relocating))
                 continue;
             var wait = Ordered.TryGetValue((resource.Id, resource.Token), out var known) ? known : new Wait(seen.Now, false);
-            var shutdown = resource.StopWithin ?? resource.Definition.StopTimeout ?? StopTimeout(resource.Running.MemoryMib);
+            var shutdown = resource.StopWithin ?? PlatformStartup.StopTimeoutOf(resource.Definition)
+                ?? StopTimeout(resource.Running.MemoryMib);
             var limit = resource.Actual == ActualState.Starting ? OrderLimit : OrderLimit + shutdown;
             if (!wait.IsTold && seen.Now - wait.Since >= limit)
             {

@@ -98,7 +98,9 @@ internal static class StartPermits
         foreach (var host in state.Nodes.Values.Where(host => host.Name != node && host.Name != guest.Owner?.Node))
         {
             var report = seen.ReportOf(host);
-            if (guest.Occupies(host.Name) || report?.Of(id) is { IsReleased: false } or { DiskWriter: not null })
+            // The platform checks its own locks before it asks, and the report of one may be outdated.
+            if (guest.Occupies(host.Name)
+                || report?.Of(id) is { IsReleased: false } or { DiskWriter: not null, IsWriterPlatform: false })
                 return Wait($"{host.Name} may be running {id} or writing its disks. See: akkaha explain {id}");
             if (!GuardedHosts.IsGuarded(state, host.Name, guest) && !HasNoCopy(host, report, guest))
                 return Wait($"{host.Name} has not confirmed that {id} is not running there. See: akkaha status");

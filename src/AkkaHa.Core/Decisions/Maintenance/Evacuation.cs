@@ -52,7 +52,7 @@ internal static class Evacuation
         if (resource.Requested != RequestedState.Started || resource.Removed)
             return null;
         if (node.Leaving is { Policy: ShutdownPolicy.Freeze or ShutdownPolicy.Failover })
-            return new OrderStop(resource.Id);
+            return ShutdownOrder.MustWait(state, resource) ? null : new OrderStop(resource.Id);
         if (node.IsEvacuated || state.OpenDrill?.KeepsOff(resource, node.Name) == true)
             return Away(state, resource, node, seen, round, moving);
         return resource.ReturnTo is { } home ? Back(state, resource, node, home, seen, round, moving) : null;

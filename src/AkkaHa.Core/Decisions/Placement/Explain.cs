@@ -71,7 +71,7 @@ internal static class Explain
             yield return $"affinity {rule.Name}: {rule.Describe()}";
         if (!definition.After.IsEmpty)
             yield return $"started after {string.Join(", ", definition.After)}";
-        if (definition.BootOrder is { } order)
+        if (PlatformStartup.OrderOf(definition) is { } order)
             yield return FormattableString.Invariant($"boot order {order}");
         if (!resource.FailedNodes.IsEmpty)
             yield return $"its start failed on {string.Join(", ", resource.FailedNodes)}";

@@ -31,7 +31,7 @@ internal readonly record struct PlacementPriority(int BootOrder, int Nodes, int 
     }
 
     public static PlacementPriority Of(ClusterState state, ResourceRecord resource) => new(
-        resource.Definition.BootOrder ?? int.MaxValue,
+        PlatformStartup.OrderOf(resource.Definition) ?? int.MaxValue,
         state.GroupOf(resource.Definition) is { Restricted: true } group ? group.Nodes.Count : int.MaxValue,
         resource.Definition.MemoryMib,
         resource.Id);

@@ -94,9 +94,9 @@ public sealed class Plan
 
         var queued = _gate.WaitsFor(guest)
             ?? (slot.Starting >= _startsPerNode ? new(BlockerKind.StartLimit, guest.Id, slot.Name) : null);
-        _gate.Hold(guest);
         if (queued is not null)
         {
+            _gate.Hold(guest);
             // It keeps its place: a later guest must not take it meanwhile.
             _round.Reserve(guest, slot.Name, starts: false);
             return _isFull
@@ -105,6 +105,9 @@ public sealed class Plan
         }
 
         ImmutableArray<StartBlocker> blockers = [.. _check.BeforeStart(guest)];
+        // A clone or a mount can last for hours, and must not keep guests with a later boot order down.
+        if (blockers.All(blocker => blocker.Kind != BlockerKind.PlatformOperation))
+            _gate.Hold(guest);
         // Guests that wait for an operator must not use up the node's concurrent starts.
         _round.Reserve(guest, slot.Name, starts: blockers.All(blocker => blocker.Remedy is null));
         return new(guest, blockers)

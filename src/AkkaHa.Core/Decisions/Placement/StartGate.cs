@@ -11,6 +11,7 @@ internal sealed class StartGate
 {
     private readonly ClusterState _state;
     private readonly Observations _seen;
+    private readonly List<(ResourceRecord Guest, DateTimeOffset Until)> _startupDelays = [];
     private ResourceRecord? _lowest;
 
     public StartGate(ClusterState state, Observations seen)
@@ -19,15 +20,18 @@ internal sealed class StartGate
         _seen = seen;
         foreach (var (_, resource) in state.Resources)
         {
-            if (resource.Actual == ActualState.Starting && resource.Definition.BootOrder is not null)
+            if (resource.Actual == ActualState.Starting)
                 Hold(resource);
+            if (resource is { Actual: ActualState.Started, StartedAt: { } at, Definition.Driver.Startup.Up: var up }
+                && IsAhead(at + up, up))
+                _startupDelays.Add((resource, at + up));
         }
     }
 
     /// <summary>A resource is about to start: those of a higher boot order wait for it.</summary>
     public void Hold(ResourceRecord resource)
     {
-        if (resource.Definition.BootOrder is { } order && (_lowest is null || order < _lowest.Definition.BootOrder))
+        if (OrderOf(resource) is { } order && (_lowest is null || order < OrderOf(_lowest)))
             _lowest = resource;
     }
 
@@ -35,8 +39,14 @@ internal sealed class StartGate
     public StartBlocker? WaitsFor(ResourceRecord resource)
     {
         var definition = resource.Definition;
-        if (_lowest is not null && definition.BootOrder > _lowest.Definition.BootOrder)
-            return Wait($"it waits for {_lowest.Id}, which has the lower boot order {_lowest.Definition.BootOrder}");
+        if (_lowest is not null && OrderOf(resource) > OrderOf(_lowest))
+            return Wait($"it waits for {_lowest.Id}, which has the lower boot order {OrderOf(_lowest)}");
+        foreach (var (earlier, until) in _startupDelays)
+        {
+            if (OrderOf(resource) > OrderOf(earlier))
+                return Wait($"the startup delay of {earlier.Id} lasts until {until:yyyy-MM-dd HH:mm:ss} UTC", until);
+        }
+
         if (definition.After.IsEmpty && definition.StartDelay <= TimeSpan.Zero)
             return null;
         if (resource.WaitsSince is not { } since)
@@ -69,6 +79,8 @@ internal sealed class StartGate
                 TimeLeft = until - _seen.Clock,
             };
     }
+
+    private static int? OrderOf(ResourceRecord resource) => PlatformStartup.OrderOf(resource.Definition);
 
     private bool IsReady(ResourceRecord resource)
     {

@@ -101,9 +101,11 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
     private IEnumerable<StartBlocker> OfMember(NodeRecord host, ResourceRecord guest)
     {
         var report = seen.ReportOf(host);
-        if (report?.Of(guest.Id)?.DiskWriter is { } writer)
+        if (report?.Of(guest.Id) is { DiskWriter: { } writer } found)
         {
-            var kind = writer == GuestReport.KernelAsWriter ? BlockerKind.PendingWrites : BlockerKind.DiskWriter;
+            var kind = found.IsWriterPlatform ? BlockerKind.PlatformOperation
+                : writer == GuestReport.KernelAsWriter ? BlockerKind.PendingWrites
+                : BlockerKind.DiskWriter;
             yield return new(kind, guest.Id, host.Name) { Detail = writer };
         }
 

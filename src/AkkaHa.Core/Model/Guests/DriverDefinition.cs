@@ -28,6 +28,9 @@ public sealed record DriverDefinition(string Name)
     /// <summary>Why only <see cref="Source"/> can run the guest, with the remedy; null if it can move.</summary>
     public string? BoundBecause { get; init; }
 
+    /// <summary>What the platform says about its start and shutdown; null if nothing.</summary>
+    public PlatformStartup? Startup { get; init; }
+
     /// <summary>Whether the guest is edited with the platform's tools, and the cluster follows.</summary>
     public bool IsFollowed => Source is not null;
 

@@ -117,6 +117,9 @@ public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Tok
     /// <summary>The other guest, of HA or not, that wrote a disk of it there when the node was last asked: somebody has attached it by hand. Null where none did.</summary>
     public string? DiskWriter { get; init; }
 
+    /// <summary>Whether <see cref="DiskWriter"/> is one of the platform's own operations or locks.</summary>
+    public bool IsWriterPlatform { get; init; }
+
     /// <summary>The <see cref="DiskWriter"/> where no process writes, and writes of one that has ended are still on their way.</summary>
     public const string KernelAsWriter = "the kernel";
 

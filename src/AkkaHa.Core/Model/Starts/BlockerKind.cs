@@ -68,6 +68,9 @@ public enum BlockerKind
 
     /// <summary>The start is ordered, and the node reports that it waits for something.</summary>
     NodePreparing,
+
+    /// <summary>The platform works on the guest, or has locked it: a clone, backup, disk move or mount.</summary>
+    PlatformOperation,
 }
 
 /// <summary>What the CRM can do by itself to clear a blocker.</summary>

@@ -25,7 +25,7 @@ public sealed record StartBlocker(BlockerKind Kind, ResourceId Guest, NodeName? 
     public BlockerProbe Probe => Kind switch
     {
         BlockerKind.AnswerPending or BlockerKind.AnswerOverdue => BlockerProbe.Search,
-        BlockerKind.DiskWriter or BlockerKind.PendingWrites => BlockerProbe.Search,
+        BlockerKind.DiskWriter or BlockerKind.PendingWrites or BlockerKind.PlatformOperation => BlockerProbe.Search,
         BlockerKind.PowerUnknown or BlockerKind.HostMayBeOn or BlockerKind.HostShuttingDown => BlockerProbe.Power,
         BlockerKind.HostUnprobed or BlockerKind.HostWithoutDaemon or BlockerKind.HostNeverJoined =>
             BlockerProbe.Address,
@@ -51,6 +51,7 @@ public sealed record StartBlocker(BlockerKind Kind, ResourceId Guest, NodeName? 
         BlockerKind.IncomingCopy => $"waits for a paused copy on {Host} that AkkaHa did not create",
         BlockerKind.DiskWriter => $"{Detail} on {Host} writes one of its disks, or an overlay on one",
         BlockerKind.PendingWrites => $"the kernel of {Host} still holds writes to one of its disks",
+        BlockerKind.PlatformOperation => $"waits on {Host} for {Detail}",
         BlockerKind.StartLimit => $"waits for other starts on {Host} to finish",
         BlockerKind.Error or BlockerKind.Frozen or BlockerKind.NodePreparing => Detail,
         BlockerKind.NoNode or BlockerKind.StartOrder => Detail,
@@ -75,6 +76,7 @@ public sealed record StartBlocker(BlockerKind Kind, ResourceId Guest, NodeName? 
         BlockerKind.IncomingCopy => "if nobody is migrating it, kill that copy: its memory may be older than its disks",
         BlockerKind.DiskWriter => "detach the disk there, or stop that writer",
         BlockerKind.PendingWrites => $"restore its access to the storage, or power it off: akkaha fence off {Host}",
+        BlockerKind.PlatformOperation => "it starts when that has ended",
         BlockerKind.NoNode => $"see akkaha explain {Guest}",
         _ => null,
     };

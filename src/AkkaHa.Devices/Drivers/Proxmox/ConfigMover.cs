@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Proxmox;
@@ -7,42 +8,98 @@ namespace AkkaHa.Devices.Hypervisors.Proxmox;
 /// <summary>Brings the configuration of a guest that runs nowhere to this node.</summary>
 internal sealed class ConfigMover(ProxmoxCluster cluster)
 {
+    // The exit code of ssh's own failures. The script keeps qm from using it, too.
+    private const int SshFailed = 255;
+
     private static readonly TimeSpan TransferTimeout = TimeSpan.FromHours(12);
 
-    private readonly ConcurrentDictionary<ResourceId, bool> _migrating = new();
+    // Each attempt leaves a failed task in Proxmox.
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
 
-    /// <summary>For a start order, which the cluster gives only after its proof for the previous node.</summary>
+    private readonly ConcurrentDictionary<ResourceId, bool> _migrating = new();
+    private readonly ConcurrentDictionary<ResourceId, (long At, StartOutcome Outcome)> _refused = new();
+
+    /// <summary>Null until a CRM has answered.</summary>
+    public FenceEvidence? Evidence { get; set; }
+
+    /// <summary>
+    /// For a start order. Returns null once the configuration is here, without a lock of another node.
+    /// </summary>
     /// <exception cref="IOException">It has to be tried again.</exception>
-    public Task TakeAsync(ProxmoxConfig config, ProxmoxView view, CancellationToken cancellationToken)
+    public async Task<StartOutcome?> TakeAsync(ProxmoxConfig config, ProxmoxView view, CancellationToken stop)
     {
-        if (config.Node == view.Self)
-            return Task.CompletedTask;
-        // A node that is alive has newer data than the replica here.
-        var hasNewerData = view.Online.ContainsKey(config.Node) && new GuestSummary(config, view).Datasets.Count > 0;
-        return hasNewerData
-            ? MigrateAsync(config, view, unlocks: config.Lock is not (null or "suspended"), cancellationToken)
-            : cluster.MoveAsync(config, view.Self).WaitAsync(cancellationToken);
+        var (node, held) = (config.Node, config.IsLocked ? $" with the lock '{config.Lock}'" : "");
+        switch (ConfigRoutes.Choose(config, view, Evidence))
+        {
+            case ConfigRoute.AwaitProof:
+                return ProxmoxOutcomes.Wait($"its configuration is on {node}{held}, and {node} is neither in corosync "
+                    + $"nor proven off. If it has no power: akkaha fence confirm {node} --i-know-it-is-off");
+            case ConfigRoute.Migrate when config.IsLocked:
+                return ProxmoxOutcomes.Wait($"its configuration is on {node}{held}");
+            case ConfigRoute.Migrate:
+                return await MigrateAsync(config, view, stop).ConfigureAwait(false);
+            case ConfigRoute.Take when config.MayBeIncomplete:
+                return ProxmoxOutcomes.Incomplete(config);
+        }
+
+        // In this order, since a lock that arrived here would count as this boot's.
+        if (config.IsLocked)
+            await cluster.UnlockAsync(config).WaitAsync(stop).ConfigureAwait(false);
+        await cluster.MoveAsync(config, view.Self).WaitAsync(stop).ConfigureAwait(false);
+        return null;
     }
 
-    /// <summary>Has the guest's node migrate it offline, over the SSH trust that Proxmox maintains.</summary>
-    public async Task MigrateAsync(
-        ProxmoxConfig config, ProxmoxView view, bool unlocks, CancellationToken cancellationToken)
+    /// <summary>Has the guest's node migrate it offline, over Proxmox's SSH trust. Returns null on success.</summary>
+    public async Task<StartOutcome?> MigrateAsync(ProxmoxConfig config, ProxmoxView view, CancellationToken stop)
     {
+        if (_refused.TryGetValue(config.Id, out var last) && cluster.Time.GetElapsedTime(last.At) < RetryPause)
+            return last.Outcome;
         if (!_migrating.TryAdd(config.Id, true))
-            throw new IOException($"Proxmox is moving it from {config.Node}");
+            return ProxmoxOutcomes.Wait($"it is being migrated from {config.Node}");
         try
         {
-            var (tool, vmid) = (ProxmoxHost.ToolName(config.Id), ProxmoxHost.Vmid(config.Id));
-            var script = $"{(unlocks ? $"{tool} unlock {vmid} && " : "")}{tool} migrate {vmid} {view.Self}";
-            var command = ProxmoxSsh.Command(cluster.Host, view, config.Node, script, TransferTimeout);
-            if (await cluster.RunAsync(command, cancellationToken).ConfigureAwait(false) is { } error)
-                throw new IOException($"'{script}' failed on {config.Node}: {error}");
-            await cluster.ReadAsync().ConfigureAwait(false);
+            var migrate = $"{ProxmoxHost.ToolName(config.Id)} migrate {ProxmoxHost.Vmid(config.Id)} {view.Self}";
+            var command = ProxmoxSsh.Command(cluster.Host, view, config.Node, migrate + " || exit 1", TransferTimeout);
+            if (await RunWhileOnlineAsync(command, config.Node, stop).ConfigureAwait(false) is not { } result)
+                return ProxmoxOutcomes.Wait($"{config.Node} has left corosync");
+            if ((await cluster.ReadAsync().ConfigureAwait(false)).Local(config.Id) is not null)
+                return null;
+            var error = ProxmoxCluster.Errors($"{result.Output}\n{result.Error}".Split('\n'));
+            var text = $"'{migrate}' failed on {config.Node}: {error}";
+            // corosync takes seconds to drop a node that has failed.
+            if (result.Exit.Code == SshFailed)
+            {
+                return ConfigRoutes.StateOf(config.Node, Evidence) == HostState.Member
+                    ? new(StartVerdict.Unreachable, text)
+                    : ProxmoxOutcomes.Wait(text);
+            }
+
+            var outcome =
+                ProxmoxOutcomes.IsBusy(error) ? ProxmoxOutcomes.Wait(text) : new(StartVerdict.HostLacks, text);
+            _refused[config.Id] = (cluster.Time.GetTimestamp(), outcome);
+            return outcome;
         }
         finally
         {
             _migrating.TryRemove(config.Id, out _);
         }
+    }
+
+    private async Task<ToolResult?> RunWhileOnlineAsync(ToolCommand command, string node, CancellationToken stop)
+    {
+        using var abort = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var running = cluster.Tools.RunAsync(command, abort.Token);
+        while (!await running.IsCompletedWithinAsync(GuestWatcher.PollInterval, cluster.Time, stop)
+            .ConfigureAwait(false))
+        {
+            if ((await cluster.TryReadAsync().ConfigureAwait(false))?.Online.ContainsKey(node) != false)
+                continue;
+            await abort.CancelAsync().ConfigureAwait(false);
+            await ((Task)running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return null;
+        }
+
+        return await running.ConfigureAwait(false);
     }
 }
 

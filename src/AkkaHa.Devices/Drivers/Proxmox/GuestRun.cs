@@ -12,6 +12,11 @@ internal sealed class GuestRun(int firstPid)
 
     private static readonly TimeSpan Spawning = TimeSpan.FromSeconds(10);
 
+    // A power-off looks like a crash. Later than this, a guest has more likely ignored the request and failed.
+    private static readonly TimeSpan LateShutdown = TimeSpan.FromMinutes(15);
+
+    private ProcessStat? _last;
+
     public int FirstPid => firstPid;
 
     public ProcessStat? Process { get; private set; }
@@ -27,10 +32,10 @@ internal sealed class GuestRun(int firstPid)
     /// <summary>Set when this node stops, kills or migrates it.</summary>
     public GuestExitReason? OrderedEnd { get; set; }
 
-    /// <summary>Whether a backup has worked on it since its process ended.</summary>
-    public bool IsInBackup { get; set; }
+    /// <summary>The backup that has worked on it since its process ended.</summary>
+    public ProxmoxTask? Backup { get; set; }
 
-    private long StartTicks { get; set; }
+    private long StartTicks => _last?.StartTicks ?? 0;
 
     public void Attach(ProcessStat? process)
     {
@@ -41,7 +46,7 @@ internal sealed class GuestRun(int firstPid)
         var hasRun = StartTicks > 0 && !IsWaiting;
         IsIncoming = arguments.Contains("-incoming");
         IsWaiting = !hasRun && arguments.Contains("-S") && process.Uptime() < Spawning;
-        (StartTicks, IsInBackup) = (process.StartTicks, false);
+        (_last, Backup) = (process, null);
     }
 
     public void Note(string? status, bool isConfigElsewhere)
@@ -67,6 +72,22 @@ internal sealed class GuestRun(int firstPid)
         _ => QemuStatus.Of(Status),
     };
 
+    /// <summary>Whether a user's shutdown of this process has timed out lately. The guest may still obey it.</summary>
+    public bool HasOpenShutdown(ResourceId id, List<ProxmoxTask> history, DateTimeOffset now)
+    {
+        // The history spans boots, whose ticks cannot be compared.
+        var age = _last?.Uptime() ?? TimeSpan.Zero;
+        return history.Exists(task => task is { IsShutdown: true, IsOk: false, EndedAt: { } endedAt }
+            && task.Vmid == ProxmoxHost.Vmid(id) && task.StartTicks >= StartTicks
+            && now.ToUnixTimeSeconds() - endedAt <= Math.Min(LateShutdown.TotalSeconds, age.TotalSeconds + 1)
+            && !history.Exists(backup => Contains(backup, task)));
+
+        // A stop-mode backup shuts the guest down with a task of its own, and wants it running afterwards.
+        bool Contains(ProxmoxTask backup, ProxmoxTask task) =>
+            backup.MayBackUp(id) && backup.StartTicks <= task.StartTicks
+            && (backup.IsRunning || backup.EndedAt >= task.EndedAt);
+    }
+
     /// <summary>Why it has ended, by the tasks that began during its last process and ran until just now.</summary>
     public (GuestExitReason Reason, string Text) Ending(List<ProxmoxTask> tasks, bool isElsewhere, DateTimeOffset now)
     {
@@ -83,7 +104,7 @@ internal sealed class GuestRun(int firstPid)
                 : (GuestExitReason.GuestShutdown, "was migrated to another cluster");
         }
 
-        return !IsInBackup && recent.Find(task => task.IsStop || task.IsRollback) is { } stop
+        return Backup is null && recent.Find(task => task.IsStop || task.IsRollback) is { } stop
             ? (GuestExitReason.GuestShutdown, $"was stopped in Proxmox (task {stop.Type})")
             : (GuestExitReason.Crashed, "crashed or powered itself off");
     }

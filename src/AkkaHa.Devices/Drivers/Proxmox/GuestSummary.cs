@@ -46,17 +46,24 @@ internal sealed class GuestSummary
     /// <summary>The local files that a node must have.</summary>
     public List<(string What, string Path)> Needs { get; } = [];
 
+    /// <summary>Whether it has disks, and all are Ceph images.</summary>
+    public bool IsOnCeph => _disks.Count > 0 && _disks.TrueForAll(disk => _view.Storages[disk.Storage].Type == "rbd");
+
+    public static int MemoryMib(ProxmoxConfig config)
+    {
+        var memory = ProxmoxValue.Parse(config.Keys.GetValueOrDefault("memory", ""));
+        return Number(memory.Option("current") ?? memory.Main) ?? DefaultMemoryMib;
+    }
+
     public ResourceDefinition Describe(NodeName node, bool acceptsDataLoss)
     {
         var id = _config.Id;
         var name = _config.Keys.GetValueOrDefault(id.Kind == ResourceKind.Vm ? "name" : "hostname", "");
-        var memory = ProxmoxValue.Parse(_config.Keys.GetValueOrDefault("memory", ""));
-        var memoryMib = Number(memory.Option("current") ?? memory.Main) ?? DefaultMemoryMib;
         var cpus = Count("vcpus") ?? ((Count("sockets") ?? 1) * (Count("cores") ?? 1));
         var unaccepted = Datasets.Count > 0 && !acceptsDataLoss
             ? $"It has a replicated disk now. Remove it from HA, then run: akkaha add {id} --replicated"
             : null;
-        return new(id, ProxmoxHost.UuidOf(id), name, memoryMib, cpus, [.. _disks])
+        return new(id, ProxmoxHost.UuidOf(id), name, MemoryMib(_config), cpus, [.. _disks])
         {
             OnShutdown = GuestShutdownPolicy.Stop,
             Driver = new(DriverDefinition.Proxmox)
@@ -64,6 +71,7 @@ internal sealed class GuestSummary
                 Source = node,
                 Content = acceptsDataLoss ? DriverDefinition.Replicated : "",
                 BoundBecause = _bonds.FirstOrDefault() ?? unaccepted,
+                Startup = Startup(),
             },
         };
     }
@@ -101,11 +109,23 @@ internal sealed class GuestSummary
         }
     }
 
+    private PlatformStartup? Startup()
+    {
+        if (!_config.Keys.TryGetValue("startup", out var text))
+            return null;
+        var value = ProxmoxValue.Parse(text);
+        var (order, up) = (Whole(value.Option("order") ?? value.Main), Whole(value.Option("up")) ?? 0);
+        var down = Whole(value.Option("down"));
+        return new(order, TimeSpan.FromSeconds(up), down is null ? null : TimeSpan.FromSeconds(down.Value));
+    }
+
     private bool HasReplicationJob() => _view.Replications.Exists(job =>
         job.Name.Split('-')[0] == ProxmoxHost.Vmid(_config.Id) && job.Property("remove_job") is null);
 
     private int? Count(string key) => Number(_config.Keys.GetValueOrDefault(key));
 
-    private static int? Number(string? text) =>
-        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 0 ? number : null;
+    private static int? Number(string? text) => Whole(text) is > 0 and var number ? number : null;
+
+    private static int? Whole(string? text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

@@ -147,15 +147,22 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
         var view = await cluster.TryReadAsync().ConfigureAwait(false);
         var tasks = ProxmoxTask.Of(cluster.Host, id, view);
         var holders = tasks.FindAll(task => task is { MayRestart: true, IsRunning: true });
-        run.IsInBackup |= holders.Exists(task => task.IsBackup);
+        run.Backup ??= holders.Find(task => task.IsBackup);
         var isRebooting = File.Exists(cluster.Host.RebootMarker(id)) && IsWithin(_aliveAt, RebootTimeout);
-        if (holders.Count > 0 || isRebooting)
+        if (holders.Count > 0 || isRebooting || MayRestart(run.Backup, view))
             _heldAt = cluster.Time.GetTimestamp();
         var ending = run.Ending(tasks, view?.IsElsewhere(id) != false, now);
+        if (ending.Reason == GuestExitReason.Crashed && run.HasOpenShutdown(id, ProxmoxTask.History(cluster.Host), now))
+            ending = (GuestExitReason.GuestShutdown, "powered off after its shutdown in Proxmox had timed out");
         var mayReturn = ending.Reason is GuestExitReason.Crashed or GuestExitReason.GuestShutdown;
         if (!mayReturn || !IsWithin(_heldAt, GapBetweenTasks))
             TryFinish(run, ending);
     }
+
+    // vzdump unlocks a container before it restarts it. A job is done with the guest once it locks the next one.
+    private bool MayRestart(ProxmoxTask? backup, ProxmoxView? view) => backup is { IsRunning: true }
+        && (backup.Vmid.Length > 0 || view is null
+            || !view.Guests.Values.Any(other => other.Id != id && other.Node == view.Self && other.Lock == "backup"));
 
     private GuestRun? Refresh()
     {

@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
 
@@ -16,6 +17,11 @@ internal sealed class ProxmoxCluster(ProxmoxHost host, IToolRunner tools, TimePr
     private Task<ProxmoxView>? _reading;
     private long _readAt;
     private volatile ProxmoxView? _last;
+
+    /// <summary>Removes the daemon's variables. A guest's QEMU and hookscript inherit the environment of qm.</summary>
+    public static IReadOnlyDictionary<string, string?> CleanEnvironment =>
+        Environment.GetEnvironmentVariables().Keys.Cast<string>().Where(name => name != "PATH")
+            .ToDictionary(name => name, _ => (string?)null);
 
     public ProxmoxHost Host => host;
 
@@ -45,12 +51,21 @@ internal sealed class ProxmoxCluster(ProxmoxHost host, IToolRunner tools, TimePr
         }
     }
 
-    public async Task<ProxmoxView?> TryReadAsync()
+    public Task<ProxmoxView?> TryReadAsync() => OrNullAsync(ReadAsync());
+
+    public Task<ProxmoxView?> TryRecentAsync() => OrNullAsync(RecentAsync());
+
+    /// <summary>Removes the lock from the configuration of a dead node, on which nobody can run qm unlock.</summary>
+    public Task UnlockAsync(ProxmoxConfig config) => CallAsync(() =>
     {
-        var reading = ReadAsync();
-        await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return reading.IsCompletedSuccessfully ? await reading.ConfigureAwait(false) : null;
-    }
+        var path = host.ConfigOf(config.Id, config.Node);
+        var lines = File.ReadAllText(path, Encoding.Latin1).Split('\n');
+        var current = lines.TakeWhile(line => !line.StartsWith('[')).Count();
+        var kept = lines.Where((line, at) => at >= current || !line.StartsWith("lock:", StringComparison.Ordinal));
+        File.WriteAllText(path + ".tmp.akkaha", string.Join('\n', kept), Encoding.Latin1);
+        File.Move(path + ".tmp.akkaha", path, overwrite: true);
+        return true;
+    });
 
     public async Task MoveAsync(ProxmoxConfig config, string node)
     {
@@ -73,7 +88,8 @@ internal sealed class ProxmoxCluster(ProxmoxHost host, IToolRunner tools, TimePr
     {
         try
         {
-            var result = await tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
+            var result = await tools.RunAsync(command with { Environment = CleanEnvironment }, cancellationToken)
+                .ConfigureAwait(false);
             return result.Succeeded ? null
                 : result.TimedOut ? $"{command.Program} timed out"
                 : Errors($"{result.Output}\n{result.Error}".Split('\n'));
@@ -89,6 +105,12 @@ internal sealed class ProxmoxCluster(ProxmoxHost host, IToolRunner tools, TimePr
     {
         var marked = lines.Where(line => line.Contains("ERROR: ", StringComparison.Ordinal)).Take(1);
         return string.Join("; ", marked.Union(lines.Where(line => line.Trim().Length > 0).TakeLast(3)));
+    }
+
+    private static async Task<ProxmoxView?> OrNullAsync(Task<ProxmoxView> reading)
+    {
+        await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return reading.IsCompletedSuccessfully ? await reading.ConfigureAwait(false) : null;
     }
 
     private ProxmoxView Read()

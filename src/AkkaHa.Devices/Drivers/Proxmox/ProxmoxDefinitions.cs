@@ -9,8 +9,10 @@ internal sealed class ProxmoxDefinitions(
     : ISharedDefinitions, IGuestFinder
 {
     private static readonly TimeSpan AddTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ReleaseRetry = TimeSpan.FromMinutes(10);
 
     private readonly ConcurrentDictionary<ResourceId, long> _adding = new();
+    private readonly ConcurrentDictionary<ResourceId, long> _unreleased = new();
     private volatile HashSet<ResourceId> _committed = [];
 
     public void Know(IReadOnlyList<ResourceDefinition> committed)
@@ -20,12 +22,27 @@ internal sealed class ProxmoxDefinitions(
             _adding.TryRemove(guest.Id, out _);
     }
 
-    public async Task<PlatformStatus?> ObserveAsync(ResourceId id, bool isStopped, CancellationToken cancellationToken)
+    public void Know(FenceEvidence evidence) => mover.Evidence = evidence;
+
+    public async Task<IReadOnlyList<PlatformProblem>> InspectAsync(CancellationToken cancellationToken) =>
+        ProxmoxProblems.Of(node, cluster.Host, await cluster.TryRecentAsync().ConfigureAwait(false), _committed);
+
+    public async Task<PlatformStatus?> ObserveAsync(
+        ResourceId id, RequestedState requested, CancellationToken cancellationToken)
     {
-        if (!isStopped)
+        if (requested != RequestedState.Stopped)
             watcher(id)?.AcknowledgeStart();
         var view = await cluster.RecentAsync().ConfigureAwait(false);
         hook.Provide(view.Guests.GetValueOrDefault(id)?.Hookscript, view);
+        // Only this node can tell that the lock is from its earlier boot, and Proxmox migrates no locked guest.
+        if (requested == RequestedState.Started && view.IsQuorate && view.Local(id) is { MayBeIncomplete: false }
+            && ProxmoxOperation.HasDeadLock(cluster, id, view))
+        {
+            if (await cluster.RunAsync(id, "unlock", [], cancellationToken).ConfigureAwait(false) is { } error)
+                throw new IOException($"the lock from before the reboot could not be removed: {error}");
+            view = await cluster.ReadAsync().ConfigureAwait(false);
+        }
+
         return StatusOf(id, view);
     }
 
@@ -35,8 +52,10 @@ internal sealed class ProxmoxDefinitions(
     public async Task FetchAsync(ResourceId id, CancellationToken cancellationToken)
     {
         var view = await cluster.RecentAsync().ConfigureAwait(false);
-        if (view.IsElsewhere(id) && view.Guests[id] is { Lock: null } config && view.Online.ContainsKey(config.Node))
-            await mover.MigrateAsync(config, view, unlocks: false, cancellationToken).ConfigureAwait(false);
+        if (view.IsElsewhere(id) && view.Guests[id] is { Lock: null } config && view.Online.ContainsKey(config.Node)
+            && await mover.MigrateAsync(config, view, cancellationToken).ConfigureAwait(false)
+                is { Verdict: not StartVerdict.Waiting } failed)
+            throw new IOException(failed.Detail);
     }
 
     public async Task DefineAsync(ResourceDefinition committed, CancellationToken cancellationToken)
@@ -47,7 +66,11 @@ internal sealed class ProxmoxDefinitions(
             return;
         // A rollback, a restore or the user may have replaced the hookscript.
         if (config.Node == view.Self)
-            await SetHookAsync(config, hook.Provide(config.Hookscript, view), cancellationToken).ConfigureAwait(false);
+        {
+            var volume = hook.Provide(config.Hookscript, view);
+            if (volume != config.Hookscript && IsIdle(config, view))
+                await SetHookAsync(config, volume, cancellationToken).ConfigureAwait(false);
+        }
         // Someone has moved the file of a running guest, which Proxmox can then neither show nor stop.
         else if (watcher(id) is { IsSeenRunning: true })
             await cluster.MoveAsync(config, view.Self).ConfigureAwait(false);
@@ -70,14 +93,27 @@ internal sealed class ProxmoxDefinitions(
         IReadOnlyList<ResourceDefinition> owned, CancellationToken cancellationToken)
     {
         var view = await cluster.ReadAsync().ConfigureAwait(false);
-        var released = view.Guests.Values
+        var unmanaged = view.Guests.Values
             .Where(config => config.Node == view.Self && ProxmoxHook.Unwrap(config.Hookscript) != config.Hookscript)
-            .Where(config => !IsManaged(config.Id)).ToList();
-        foreach (var config in released.Where(config => config.Lock is null && view.IsQuorate))
-            await SetHookAsync(config, ProxmoxHook.Unwrap(config.Hookscript), cancellationToken).ConfigureAwait(false);
-        return released.Find(config => config.Lock is not null || !view.IsQuorate) is { } left
-            ? throw new IOException($"The hookscript of {left.Id} is restored once its configuration is writable.")
-            : released.ConvertAll(config => $"The start guard was removed from {config.Id}.");
+            .Where(config => !IsManaged(config.Id) && !IsWithin(_unreleased, config.Id, ReleaseRetry));
+        List<string> done = [];
+        // This is polled, so a busy guest gets its turn later.
+        foreach (var config in unmanaged.Where(config => IsIdle(config, view)))
+        {
+            try
+            {
+                await SetHookAsync(config, ProxmoxHook.Unwrap(config.Hookscript), cancellationToken)
+                    .ConfigureAwait(false);
+                done.Add($"The start guard was removed from {config.Id}, which AkkaHa does not manage.");
+            }
+            catch (IOException e)
+            {
+                _unreleased[config.Id] = cluster.Time.GetTimestamp();
+                done.Add($"{config.Id} keeps the start guard for now: {e.Message}");
+            }
+        }
+
+        return done;
     }
 
     public async Task<IReadOnlyList<FoundGuest>> FindAsync(
@@ -88,7 +124,7 @@ internal sealed class ProxmoxDefinitions(
         [
             .. from config in view.Guests.Values
                where config.Node == view.Self && !known.Contains(ProxmoxHost.UuidOf(config.Id))
-               where !ProxmoxFile.IsOn(config.Keys.GetValueOrDefault("template"))
+               where !config.IsTemplate
                orderby config.Id
                select Offer(config, view),
         ];
@@ -117,18 +153,33 @@ internal sealed class ProxmoxDefinitions(
     }
 
     private PlatformStatus? StatusOf(ResourceId id, ProxmoxView view) => !view.IsQuorate ? null : new(
-        view.Guests.ContainsKey(id), view.Local(id) is not null, watcher(id)?.IsNewlyStarted == true, view.IsHaManaged(id));
+        view.Guests.GetValueOrDefault(id) is { IsTemplate: false },
+        view.Local(id) is not null,
+        watcher(id)?.IsNewlyStarted == true,
+        view.IsHaManaged(id));
 
-    private bool IsManaged(ResourceId id) => _committed.Contains(id)
-        || (_adding.TryGetValue(id, out var since) && cluster.Time.GetElapsedTime(since) < AddTimeout);
+    private bool IsIdle(ProxmoxConfig config, ProxmoxView view) =>
+        view.IsQuorate && config.Lock is null && ProxmoxOperation.Find(cluster, config.Id, view) is null;
+
+    private bool IsManaged(ResourceId id) => _committed.Contains(id) || IsWithin(_adding, id, AddTimeout);
+
+    private bool IsWithin(ConcurrentDictionary<ResourceId, long> times, ResourceId id, TimeSpan span) =>
+        times.TryGetValue(id, out var since) && cluster.Time.GetElapsedTime(since) < span;
 
     private FoundGuest Offer(ProxmoxConfig config, ProxmoxView view)
     {
         var (id, summary) = (config.Id, new GuestSummary(config, view));
         var definition = summary.Describe(node, acceptsDataLoss: summary.Datasets.Count > 0);
         var own = ProxmoxHook.Unwrap(config.Hookscript) is { } script ? $", which also calls {script}" : "";
-        List<string> changes = [$"Its hookscript becomes AkkaHa's start guard{own}."];
-        if (ProxmoxFile.IsOn(config.Keys.GetValueOrDefault("onboot")))
+        List<string> changes = hook.IsInstalled ? [$"Its hookscript becomes AkkaHa's start guard{own}."] : [];
+        if (definition.Driver!.Startup is { } startup)
+        {
+            changes.Add($"AkkaHa follows its startup setting: {config.Keys["startup"]}.");
+            if (startup is { Order: null, Up.Ticks: > 0 })
+                changes.Add("Its startup delay has no effect without an order.");
+        }
+
+        if (hook.IsInstalled && ProxmoxFile.IsOn(config.Keys.GetValueOrDefault("onboot")))
             changes.Add("'Start at boot' has no effect while AkkaHa manages it.");
         if (summary.Datasets.Count > 0)
             changes.Add("A failover loses what was written since its last replication.");
@@ -140,7 +191,7 @@ internal sealed class ProxmoxDefinitions(
             Obstacle = view.IsHaManaged(id)
                 ? $"ha-manager manages it. Run 'akkaha proxmox switch-over', or first 'ha-manager remove {id}'."
                 : config.Lock is { } held ? $"Proxmox has locked it ({held}). Try again when that has ended."
-                : definition.Driver!.BoundBecause,
+                : definition.Driver.BoundBecause,
         };
     }
 

@@ -21,8 +21,8 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(30);
     private static readonly Lock _writing = new();
 
-    /// <summary>Always: the driver writes the scripts, and Proxmox refuses a start whose script is missing.</summary>
-    public bool IsInstalled => true;
+    /// <summary>False if the settings leave it out. Otherwise the driver writes the scripts and sets them.</summary>
+    public bool IsInstalled { get; init; } = true;
 
     /// <inheritdoc />
     public bool StartsPaused => false;
@@ -67,13 +67,19 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
         _ => hookscript,
     };
 
-    /// <summary>Writes the script that guards a guest with this setting, and returns the script's volume.</summary>
-    internal string Provide(string? hookscript, ProxmoxView view)
+    /// <summary>
+    /// Writes the script that guards a guest with this setting, and returns the setting that it needs.
+    /// </summary>
+    internal string? Provide(string? hookscript, ProxmoxView view)
     {
         var own = Unwrap(hookscript);
-        var script = Script(own is null ? "exit 0" : $"exec {Quoted(PathOf(own, view))} \"$@\"");
+        if (!IsInstalled && own == hookscript)
+            return own;
+        // Proxmox refuses a start whose script is missing, so one that guards nothing stays until the setting is gone.
+        var last = own is null ? "exit 0" : $"exec {Quoted(PathOf(host, own, view))} \"$@\"";
+        var script = IsInstalled ? Script(last) : $"#!/bin/sh\n{last}\n";
         var volume = own is null ? Plain : $"{Plain}+{own.Replace(Snippets, "+", StringComparison.Ordinal)}";
-        var path = PathOf(volume, view);
+        var path = PathOf(host, volume, view);
         lock (_writing)
         {
             if (!File.Exists(path) || File.ReadAllText(path) != script)
@@ -86,10 +92,10 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
                 File.SetUnixFileMode(path, Executable);
         }
 
-        return volume;
+        return IsInstalled ? volume : own;
     }
 
-    private string PathOf(string volume, ProxmoxView view) =>
+    internal static string PathOf(ProxmoxHost host, string volume, ProxmoxView view) =>
         volume.Split(Snippets) is [var name, var file] && !file.Contains('/', StringComparison.Ordinal)
         && view.Storages.TryGetValue(name, out var storage)
             ? $"{host.Root}{storage.DirectoryOf("snippets", "snippets")}/{file}"

@@ -29,6 +29,20 @@ internal sealed record ProxmoxHost(string Root = "")
 
     internal string RunFile(ResourceId id, string extension) => $"{Root}/run/qemu-server/{Vmid(id)}.{extension}";
 
+    /// <summary>The file that qm and pct lock while they work on a guest. It is local to the node.</summary>
+    internal string LockFile(ResourceId id) => id.Kind == ResourceKind.Vm
+        ? $"{Root}/var/lock/qemu-server/lock-{Vmid(id)}.conf"
+        : $"{Root}/run/lock/lxc/pve-config-{Vmid(id)}.lock";
+
+    internal string Rootfs(ResourceId id) => $"{Root}/var/lib/lxc/{Vmid(id)}/rootfs";
+
+    /// <summary>Exists on a node whose migrations can carry the firewall's connection state.</summary>
+    internal string ConntrackHelper => Root + "/usr/libexec/qemu-server/dbus-vmstate";
+
+    /// <summary>Whether ha-manager's daemon cannot run here, as after <c>akkaha proxmox watchdog</c>.</summary>
+    internal bool IsHaManagerMasked =>
+        new FileInfo(Root + "/etc/systemd/system/pve-ha-lrm.service").LinkTarget == "/dev/null";
+
     internal string RebootMarker(ResourceId id) =>
         id.Kind == ResourceKind.Vm ? RunFile(id, "reboot") : $"{Root}/var/lib/lxc/{Vmid(id)}/reboot";
 

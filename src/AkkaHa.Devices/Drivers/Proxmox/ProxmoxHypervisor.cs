@@ -14,7 +14,7 @@ internal sealed class ProxmoxHypervisor
     /// <summary>A file in the run directory with the node's name, from which a canary learns where it runs.</summary>
     public const string NodeNameFile = "node-name";
 
-    private static readonly TimeSpan FirstPollTimeout = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly ConcurrentDictionary<ResourceId, GuestWatcher> _guests = new();
     private readonly CancellationTokenSource _stop = new();
@@ -47,6 +47,9 @@ internal sealed class ProxmoxHypervisor
 
     /// <inheritdoc />
     public bool HidesStrangers => false;
+
+    /// <summary>The address or network for live migrations; null for the one in Proxmox's datacenter.cfg.</summary>
+    public string? MigrationNetwork { get => _migration.Network; init => _migration.Network = value; }
 
     /// <inheritdoc cref="NodeReport.Replicas" />
     public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Replicas => _readiness.Replicas;
@@ -82,7 +85,7 @@ internal sealed class ProxmoxHypervisor
         foreach (var guest in guests)
         {
             var problem = view is null
-                ? "/etc/pve does not answer (see: systemctl status pve-cluster)"
+                ? ProxmoxReadiness.NoAnswer
                 : await _readiness.ProblemAsync(guest.Id, view, cancellationToken).ConfigureAwait(false);
             if (problem is not null)
                 problems[guest.Id] = problem;
@@ -98,8 +101,9 @@ internal sealed class ProxmoxHypervisor
             ? Task.FromResult(new StartOutcome(
                 StartVerdict.Failed,
                 $"{definition.Id} is no Proxmox guest. Remove it, create it in Proxmox, and add it without --disk."))
-            : _guests.TryGetValue(definition.Id, out var guest) ? _lifecycle.StartAsync(guest, cancellationToken)
-            : Task.FromResult(NotManagedStart(definition.Id));
+            : _guests.TryGetValue(definition.Id, out var guest)
+                ? _lifecycle.StartAsync(guest, definition.StartTimeout, cancellationToken)
+                : Task.FromResult(NotManagedStart(definition.Id));
 
     /// <inheritdoc />
     public Task<StartOutcome> ContinueAsync(ResourceId id, CancellationToken cancellationToken = default) =>
@@ -119,17 +123,23 @@ internal sealed class ProxmoxHypervisor
     public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default)
     {
         await Task.WhenAll(_guests.Values.Select(guest => guest.Polled))
-            .IsCompletedWithinAsync(FirstPollTimeout, _cluster.Time, cancellationToken).ConfigureAwait(false);
+            .IsCompletedWithinAsync(PollTimeout, _cluster.Time, cancellationToken).ConfigureAwait(false);
         return [.. _guests.Values.Select(guest => guest.Describe()).OfType<RunningGuest>()];
     }
 
-    /// <summary>Reports a task that works on a stopped guest, such as a restore, as a writer of its disks.</summary>
-    public Task<RunningGuest?> SearchAsync(
-        VmDefinition definition, bool isPlaced, CancellationToken cancellationToken = default) => Task.FromResult(
-        _guests.GetValueOrDefault(definition.Id) is { } guest && guest.Describe() is null
-        && ProxmoxTask.Locking(_cluster.Host, guest.Id, _cluster.Last) is { } task
-            ? new RunningGuest($"the Proxmox task {task.Type}", Guid.Empty, task.Pid, RunState.Running)
-            : null);
+    /// <summary>Reports what Proxmox does with a stopped guest, such as a clone, as a writer of its disks.</summary>
+    public async Task<RunningGuest?> SearchAsync(
+        VmDefinition definition, bool isPlaced, CancellationToken cancellationToken = default)
+    {
+        if (_guests.GetValueOrDefault(definition.Id) is not { } guest || guest.Describe() is not null)
+            return null;
+        // A failover must not wait for pmxcfs here. The start reads the lock again.
+        await _cluster.TryRecentAsync().IsCompletedWithinAsync(PollTimeout, _cluster.Time, cancellationToken)
+            .ConfigureAwait(false);
+        return ProxmoxOperation.Find(_cluster, guest.Id, _cluster.Last) is { } operation
+            ? new RunningGuest(operation.Text, Guid.Empty, 0, RunState.Running) { Standstill = Standstill.PlatformTask }
+            : null;
+    }
 
     /// <inheritdoc />
     public IDisposable Watch(Action<GuestExit> onExit) => _exits.Add(onExit);

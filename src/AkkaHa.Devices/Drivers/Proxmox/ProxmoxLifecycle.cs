@@ -16,7 +16,7 @@ internal sealed class ProxmoxLifecycle(
     private static readonly TimeSpan MonitorGrace = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ToolMargin = TimeSpan.FromSeconds(15);
 
-    public async Task<StartOutcome> StartAsync(GuestWatcher guest, CancellationToken cancellationToken)
+    public async Task<StartOutcome> StartAsync(GuestWatcher guest, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         var id = guest.Id;
         guest.IsExpected = false;
@@ -30,15 +30,17 @@ internal sealed class ProxmoxLifecycle(
 
         try
         {
-            if (await PrepareAsync(id, cancellationToken).ConfigureAwait(false) is { } refusal)
+            var view = await cluster.ReadAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+            if (await PrepareAsync(id, view, cancellationToken).ConfigureAwait(false) is { } refusal)
                 return refusal;
-            var error = await cluster.RunAsync(id, "start", [], cancellationToken).ConfigureAwait(false);
+            var start = ProxmoxStart.Command(cluster.Host, view.Guests[id], timeout);
+            var error = await cluster.RunAsync(start, cancellationToken).ConfigureAwait(false);
             if (guest.HasProcess)
                 return Confirm(guest);
             guest.TryFinish();
             if (!(await cluster.ReadAsync().ConfigureAwait(false)).IsQuorate)
                 return Wait(ProxmoxReadiness.NoQuorum);
-            return new(Judge(error ?? ""), $"Proxmox could not start {id}: {error ?? "it ended at once"}");
+            return ProxmoxOutcomes.Failed(id, error ?? "it ended at once");
         }
         catch (IOException e) when (!guest.HasProcess)
         {
@@ -102,45 +104,41 @@ internal sealed class ProxmoxLifecycle(
             await Task.Delay(KillInterval, cluster.Time).ConfigureAwait(false);
         }
 
-        return new(StopVerdict.Failed, $"{id} was sent SIGKILL and still has a process. Check its storage.");
+        return StopOutcome.Exiting(id.ToString());
     }
 
-    /// <summary>Lets a backup, snapshot or reboot finish first.</summary>
+    /// <summary>Lets a backup, clone, disk move, snapshot or reboot finish first.</summary>
     public async Task AwaitTasksAsync(GuestWatcher guest, Func<bool> hasTime, CancellationToken cancellationToken)
     {
         while (hasTime())
         {
             var view = await cluster.TryReadAsync().ConfigureAwait(false);
             var isRestarting = !guest.HasProcess && guest.Describe() is not null;
-            if (!isRestarting && ProxmoxTask.Locking(cluster.Host, guest.Id, view) is null)
+            if (!isRestarting && ProxmoxOperation.Find(cluster, guest.Id, view) is not { IsActive: true })
                 return;
             await Task.Delay(GuestWatcher.PollInterval, cluster.Time, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    private async Task<StartOutcome?> PrepareAsync(ResourceId id, CancellationToken cancellationToken)
+    private async Task<StartOutcome?> PrepareAsync(ResourceId id, ProxmoxView view, CancellationToken cancellationToken)
     {
-        var view = await cluster.ReadAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         if (view.IsHaManaged(id))
             return Wait($"ha-manager manages it too. Run: ha-manager remove {id}");
-        if (ProxmoxTask.Locking(cluster.Host, id, view) is { } task)
-            return Wait($"the task {task.Type} has locked it");
+        if (ProxmoxOperation.Find(cluster, id, view) is { } operation)
+            return new(StartVerdict.Waiting, $"waits on {view.Self} for {operation.Text}");
         if (await readiness.ProblemAsync(id, view, cancellationToken).ConfigureAwait(false) is { } problem)
             return view.IsQuorate ? new(StartVerdict.HostLacks, $"{view.Self} cannot run {id}: {problem}.") : Wait(problem);
         var config = view.Guests[id];
-        if (config.Lock is "rollback" or "create" or "destroyed")
-        {
-            return new(StartVerdict.Failed, $"{id} has the lock '{config.Lock}', so its disks may be incomplete. "
-                + $"Run '{ProxmoxHost.ToolName(id)} unlock {ProxmoxHost.Vmid(id)}' and repeat that operation.");
-        }
-
         hook.Provide(config.Hookscript, view);
-        await mover.TakeAsync(config, view, cancellationToken).ConfigureAwait(false);
-        // A hibernated guest resumes under its lock. Any other is left over: no member has reported a task.
-        return config.Lock is not (null or "suspended")
+        if (config.Node != view.Self)
+            return await mover.TakeAsync(config, view, cancellationToken).ConfigureAwait(false);
+        if (config.MayBeIncomplete)
+            return ProxmoxOutcomes.Incomplete(config);
+        // No operation holds the guest, so a lock is from an earlier boot.
+        return config.IsLocked
             && await cluster.RunAsync(id, "unlock", [], cancellationToken).ConfigureAwait(false) is { } error
-                ? Wait(error)
-                : null;
+            ? Wait(error)
+            : null;
     }
 
     private async Task ShutDownAsync(GuestWatcher guest, TimeSpan timeout, CancellationToken cancellationToken)
@@ -158,11 +156,5 @@ internal sealed class ProxmoxLifecycle(
             : cluster.RunAsync(signal, cancellationToken)).ConfigureAwait(false);
     }
 
-    private static StartVerdict Judge(string error) =>
-        error.Contains("storage '", StringComparison.Ordinal) || error.Contains("volume '", StringComparison.Ordinal)
-            ? StartVerdict.DiskMissing
-            : error.Contains("hookscript error", StringComparison.Ordinal) ? StartVerdict.HostLacks
-            : StartTrouble.Judge(error);
-
-    private static StartOutcome Wait(string reason) => new(StartVerdict.Waiting, $"waits for Proxmox: {reason}");
+    private static StartOutcome Wait(string reason) => ProxmoxOutcomes.Wait(reason);
 }

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Net;
+using System.Net.NetworkInformation;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
 
@@ -11,13 +13,18 @@ namespace AkkaHa.Devices.Hypervisors.Proxmox;
 /// </summary>
 internal sealed class ProxmoxMigration(ProxmoxCluster cluster, ProxmoxLifecycle lifecycle, string runDirectory)
 {
+    private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(15);
+
     private readonly ConcurrentDictionary<ResourceId, bool> _sent = new();
+
+    /// <inheritdoc cref="ProxmoxHypervisor.MigrationNetwork" />
+    public string? Network { get; set; }
 
     public async Task<MigrationOutcome> SendAsync(
         GuestWatcher guest, string node, MigrationLimits limits, CancellationToken cancellationToken)
     {
         var (id, time) = (guest.Id, cluster.Time);
-        var began = time.GetTimestamp();
+        var progressAt = time.GetTimestamp();
         _sent.TryRemove(id, out _);
         await lifecycle.AwaitTasksAsync(guest, HasTime, CancellationToken.None).ConfigureAwait(false);
         if (!HasTime())
@@ -29,15 +36,26 @@ internal sealed class ProxmoxMigration(ProxmoxCluster cluster, ProxmoxLifecycle 
         string[] bandwidth = limits.BandwidthBytes is { } bytes
             ? ["--bwlimit", Math.Max(1, bytes / 1024).ToString(CultureInfo.InvariantCulture)]
             : [];
-        string[] arguments = ["migrate", ProxmoxHost.Vmid(id), node, "--online", "--with-local-disks", .. bandwidth];
+        string[] network = Network is null ? [] : ["--migration_network", CidrOf(Network)];
+        string[] conntrack = await CarriesConntrackAsync(node).ConfigureAwait(false) ? ["--with-conntrack-state"] : [];
+        string[] arguments =
+        [
+            "migrate", ProxmoxHost.Vmid(id), node, "--online", "--with-local-disks",
+            .. bandwidth, .. network, .. conntrack,
+        ];
         using var qm = ChildProcess.Start(new(cluster.Host.Tool("qm"), arguments)
         {
+            Environment = ProxmoxCluster.CleanEnvironment,
             Output = ChildStream.AppendTo(log),
             Error = ChildStream.AppendTo(log),
         });
+        var logged = 0L;
         while (!await qm.Process.Exited.IsCompletedWithinAsync(GuestWatcher.PollInterval, time, CancellationToken.None)
             .ConfigureAwait(false))
         {
+            // Proxmox logs while it copies, and raises the downtime until the migration converges.
+            if (new FileInfo(log) is { Exists: true, Length: var length } && length > logged)
+                (logged, progressAt) = (length, time.GetTimestamp());
             if (!HasTime())
                 await CancelAsync(guest, CancellationToken.None).ConfigureAwait(false);
         }
@@ -52,7 +70,7 @@ internal sealed class ProxmoxMigration(ProxmoxCluster cluster, ProxmoxLifecycle 
         return new(MigrationStage.AtSwitchOver, $"Proxmox has moved {id} to {node}.");
 
         bool HasTime() => !cancellationToken.IsCancellationRequested && limits.Deadline?.HasExpired != true
-            && time.GetElapsedTime(began) < limits.Timeout;
+            && time.GetElapsedTime(progressAt) < limits.Timeout;
     }
 
     public async Task<MigrationOutcome> CancelAsync(GuestWatcher guest, CancellationToken cancellationToken)
@@ -75,4 +93,20 @@ internal sealed class ProxmoxMigration(ProxmoxCluster cluster, ProxmoxLifecycle 
             ? new(MigrationStage.Completed, $"{guest.Id} was migrated.")
         : guest.Describe() is null ? new(MigrationStage.Unknown, $"{guest.Id} does not run on this node.")
         : new(MigrationStage.None, $"{guest.Id} is not being migrated.");
+
+    // Proxmox takes a network, and looks for the target's address in it.
+    private static string CidrOf(string setting) => NetworkInterface.GetAllNetworkInterfaces()
+        .SelectMany(nic => nic.GetIPProperties().UnicastAddresses)
+        .Where(own => IPAddress.TryParse(setting, out var address) && own.Address.Equals(address))
+        .Select(own => FormattableString.Invariant($"{setting}/{own.PrefixLength}")).FirstOrDefault(setting);
+
+    // As in the GUI, only if both nodes support it: an older target rejects the option.
+    private async Task<bool> CarriesConntrackAsync(string node)
+    {
+        var host = cluster.Host;
+        if (!File.Exists(host.ConntrackHelper) || cluster.Last is not { } view || !view.Online.ContainsKey(node))
+            return false;
+        var query = ProxmoxSsh.Command(host, view, node, $"test -f {host.ConntrackHelper}", QueryTimeout);
+        return await cluster.RunAsync(query, CancellationToken.None).ConfigureAwait(false) is null;
+    }
 }

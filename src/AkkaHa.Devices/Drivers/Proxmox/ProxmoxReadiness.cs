@@ -10,8 +10,12 @@ namespace AkkaHa.Devices.Hypervisors.Proxmox;
 internal sealed partial class ProxmoxReadiness(ProxmoxCluster cluster)
 {
     public const string NoQuorum = "corosync has no quorum, so /etc/pve is read-only (see: pvecm status)";
+    public const string NoAnswer = "/etc/pve does not answer (see: systemctl status pve-cluster)";
 
     private static readonly TimeSpan ZfsTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan FileTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly DeviceThread _snippets = new("snippets");
 
     private ImmutableSortedDictionary<ResourceId, DateTimeOffset> _replicas =
         ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty;
@@ -33,7 +37,32 @@ internal sealed partial class ProxmoxReadiness(ProxmoxCluster cluster)
         if (guest.Storages.Find(storage => !storage.IsOn(view.Self)) is { } missing)
             return $"the storage {missing.Name} is not enabled there";
         return guest.Needs.Where(need => !Path.Exists(cluster.Host.Root + need.Path))
-            .Select(need => $"it lacks {need.What}").FirstOrDefault();
+            .Select(need => $"it lacks {need.What}").FirstOrDefault()
+            ?? await HookscriptProblemAsync(config, view).ConfigureAwait(false);
+    }
+
+    // Proxmox refuses a start whose hookscript is missing, and a snippet on a local storage is easily on one node only.
+    private async Task<string?> HookscriptProblemAsync(ProxmoxConfig config, ProxmoxView view)
+    {
+        if (ProxmoxHook.Unwrap(config.Hookscript) is not { } own)
+            return null;
+        try
+        {
+            var path = ProxmoxHook.PathOf(cluster.Host, own, view);
+            return await _snippets.RunAsync(() => ToolPath.Find(path), FileTimeout, cluster.Time)
+                .ConfigureAwait(false) is null
+                ? $"its hookscript {own} is missing there, or not executable"
+                : null;
+        }
+        catch (IOException e)
+        {
+            return e.Message;
+        }
+        catch (TimeoutException)
+        {
+            // A slow share is no reason to rule this node out.
+            return null;
+        }
     }
 
     // The snapshots are asked, and not the job's state: that is on the guest's node, and fails with it.

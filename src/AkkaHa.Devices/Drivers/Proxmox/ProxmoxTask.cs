@@ -20,6 +20,8 @@ internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string
 
     public bool IsStop => Type is "qmstop" or "qmshutdown" or "qmsuspend" or "vzstop" or "vzshutdown" or "vzsuspend";
 
+    public bool IsShutdown => Type is "qmshutdown" or "vzshutdown";
+
     public bool IsMigration => Type is "qmigrate" or "vzmigrate";
 
     public bool IsRollback => Type is "qmrollback" or "vzrollback";
@@ -34,6 +36,13 @@ internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string
     public static IEnumerable<ProxmoxTask> All(ProxmoxHost host) =>
         ProxmoxHost.Lines(host.Root + "/var/log/pve/tasks/active").Select(Parse).OfType<ProxmoxTask>();
 
+    /// <summary>The recent tasks, and the finished ones that a busy node has already dropped from that list.</summary>
+    public static List<ProxmoxTask> History(ProxmoxHost host) =>
+    [
+        .. All(host).Concat(Archive(host, "index")).Concat(Archive(host, "index.1"))
+            .DistinctBy(task => (task.Pid, task.StartTicks)),
+    ];
+
     /// <summary>The tasks of a guest, except consoles. A backup job works on the guest that it has locked.</summary>
     public static List<ProxmoxTask> Of(ProxmoxHost host, ResourceId id, ProxmoxView? view) =>
     [
@@ -44,7 +53,7 @@ internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string
            select task,
     ];
 
-    /// <summary>The running task that holds the guest's lock. Without one, a lock is left over.</summary>
+    /// <summary>The running task that holds the guest's lock.</summary>
     public static ProxmoxTask? Locking(ProxmoxHost host, ResourceId id, ProxmoxView? view) =>
         view?.Local(id)?.Lock is null ? null : Of(host, id, view).Find(task => task.IsRunning);
 
@@ -57,6 +66,11 @@ internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string
         var isOk = fields.ElementAtOrDefault(3) is "OK" or "WARNINGS:";
         return new((int)worker, start, type, vmid, Hex(fields.ElementAtOrDefault(2)), isOk);
     }
+
+    // Its lines lack the field that says whether a task is archived.
+    private static IEnumerable<ProxmoxTask> Archive(ProxmoxHost host, string file) =>
+        ProxmoxHost.Lines($"{host.Root}/var/log/pve/tasks/{file}")
+            .Select(line => Parse(string.Join(" 1 ", line.Split(' ', 2)))).OfType<ProxmoxTask>();
 
     private static long? Hex(string? text) =>
         long.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value) ? value : null;

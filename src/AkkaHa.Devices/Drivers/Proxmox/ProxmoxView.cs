@@ -15,6 +15,17 @@ internal sealed record ProxmoxConfig(
     /// <summary>The operation that has locked the guest, such as <c>backup</c>.</summary>
     public string? Lock => Keys.GetValueOrDefault("lock");
 
+    /// <summary>When a configuration with a lock was last written.</summary>
+    internal DateTimeOffset? WrittenAt { get; init; }
+
+    /// <summary>A hibernated guest has a lock, too, but nothing works on it, and it starts with that lock.</summary>
+    internal bool IsLocked => Lock is not (null or "suspended");
+
+    /// <summary>Whether the operation that set its lock leaves the disks unusable if it is interrupted.</summary>
+    internal bool MayBeIncomplete => Lock is "rollback" or "create" or "clone" or "destroyed";
+
+    internal bool IsTemplate => ProxmoxFile.IsOn(Keys.GetValueOrDefault("template"));
+
     internal string? Hookscript => Keys.GetValueOrDefault("hookscript");
 }
 
@@ -45,7 +56,10 @@ internal sealed record ProxmoxView(
             var root = members.RootElement;
             return new(
                 root.GetProperty("nodename").ToString(),
-                !root.TryGetProperty("cluster", out var cluster) || cluster.GetProperty("quorate").GetInt32() == 1,
+                // The key is also missing on a cluster node whose pmxcfs has not reached corosync since its start.
+                root.TryGetProperty("cluster", out var cluster)
+                    ? cluster.GetProperty("quorate").GetInt32() == 1
+                    : !File.Exists(host.Etc + "/corosync.conf"),
                 Entries(root, "nodelist").Where(node => node.Value.GetProperty("online").GetInt32() == 1).ToDictionary(
                     node => node.Name, node => node.Value.TryGetProperty("ip", out var ip) ? ip.ToString() : node.Name),
                 ReadGuests(host, earlier).ToDictionary(guest => guest.Id),
@@ -86,7 +100,10 @@ internal sealed record ProxmoxView(
             }
 
             var current = File.ReadLines(host.ConfigOf(id, node)).TakeWhile(line => !line.StartsWith('['));
-            yield return new(id, node, version, ProxmoxFile.Guest(current));
+            var config = new ProxmoxConfig(id, node, version, ProxmoxFile.Guest(current));
+            yield return config.IsLocked
+                ? config with { WrittenAt = File.GetLastWriteTimeUtc(host.ConfigOf(id, node)) }
+                : config;
         }
     }
 

@@ -148,6 +148,9 @@ internal static unsafe partial class LibC
     [LibraryImport(Library, EntryPoint = "fcntl", SetLastError = true)]
     public static partial int Fcntl(int descriptor, int command, void* argument);
 
+    [LibraryImport(Library, EntryPoint = "flock", SetLastError = true)]
+    public static partial int Flock(int descriptor, int operation);
+
     /// <summary>A path with all links resolved, those of its folders too; null if there is no such file.</summary>
     [LibraryImport(Library, EntryPoint = "canonicalize_file_name", StringMarshalling = StringMarshalling.Utf8)]
     public static partial string? RealPath(string path);

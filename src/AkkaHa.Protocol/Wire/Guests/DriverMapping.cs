@@ -22,6 +22,7 @@ internal static class DriverMapping
             Content = driver.Content,
             Revision = driver.Revision,
             Source = driver.Source?.Value ?? "",
+            Startup = driver.Startup is { } startup ? ToWire(startup) : null,
         };
         if (driver.BoundBecause is { } reason)
             carried.BoundBecause = reason;
@@ -37,6 +38,21 @@ internal static class DriverMapping
         return definition with { Hardware = hardware, Driver = driver };
     }
 
+    private static PlatformStartupPb ToWire(PlatformStartup startup)
+    {
+        var wire = new PlatformStartupPb { UpTicks = startup.Up.Ticks };
+        if (startup.Order is { } order)
+            wire.Order = order;
+        if (startup.Down is { } down)
+            wire.DownTicks = down.Ticks;
+        return wire;
+    }
+
+    private static PlatformStartup FromWire(PlatformStartupPb wire) => new(
+        wire.HasOrder ? wire.Order : null,
+        TimeSpan.FromTicks(wire.UpTicks),
+        wire.HasDownTicks ? TimeSpan.FromTicks(wire.DownTicks) : null);
+
     private static DriverDefinition? Parse(string argument)
     {
         if (!argument.StartsWith(Prefix, StringComparison.Ordinal))
@@ -51,6 +67,7 @@ internal static class DriverMapping
                 Revision = carried.Revision,
                 Source = ModelMapping.NodeOrNull(carried.Source),
                 BoundBecause = carried.HasBoundBecause ? carried.BoundBecause : null,
+                Startup = carried.Startup is { } startup ? FromWire(startup) : null,
             };
         }
         catch (Exception e) when (e is FormatException or InvalidProtocolBufferException)

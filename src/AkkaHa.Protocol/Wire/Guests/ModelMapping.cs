@@ -175,6 +175,7 @@ internal static class ModelMapping
                 MovedDisk = guest.HasMovedDisk,
                 HandedOver = guest.IsHandedOver,
                 ShutDown = guest.IsShutDown,
+                WriterPlatform = guest.IsWriterPlatform,
                 Standstill = (int)guest.Standstill,
             };
             if (guest.Reason is not null)
@@ -269,5 +270,6 @@ internal static class ModelMapping
         SearchedAsOf = wire.HasSearchedAsOf ? wire.SearchedAsOf : -1,
         SearchRound = wire.HasSearchRound ? wire.SearchRound : -1,
         DiskWriter = wire.HasDiskWriter ? wire.DiskWriter : null,
+        IsWriterPlatform = wire.WriterPlatform,
     };
 }

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Protocol.Wire;
@@ -25,11 +27,19 @@ internal static class PlacementQueryMapping
         wire.Resources.AddRange(reply.Resources.Select(r => r.ToWire()));
         wire.Groups.AddRange(reply.Groups.Select(g => g.ToWire()));
         wire.Rules.AddRange(reply.Rules.Select(r => r.ToWire()));
+        wire.Hosts.Add(reply.Hosts.ToDictionary(host => host.Key.Value, host => (int)host.Value));
         return wire;
     }
 
     public static ResourceReply FromWire(this ResourceReplyPb wire) =>
-        new([.. wire.Resources.Select(r => r.FromWire())], [.. wire.Groups.Select(g => g.FromWire())], [.. wire.Rules.Select(r => r.FromWire())]) { IsStale = wire.Stale, Digest = wire.Digest };
+        new([.. wire.Resources.Select(r => r.FromWire())],
+            [.. wire.Groups.Select(g => g.FromWire())],
+            [.. wire.Rules.Select(r => r.FromWire())])
+        {
+            IsStale = wire.Stale,
+            Digest = wire.Digest,
+            Hosts = wire.Hosts.ToImmutableSortedDictionary(h => new NodeName(h.Key), h => (HostState)h.Value),
+        };
 
     public static ExplainReplyPb ToWire(this ExplainReply reply)
     {

@@ -341,6 +341,8 @@ internal sealed class Cluster
             Cpus = Cpus,
             MigratesLive = MigratesLive,
             FindsCopies = !OldNodes.Contains(name),
+            Drivers =
+                [.. State.Resources.Values.Select(guest => guest.Definition.Driver?.Name).OfType<string>().Distinct()],
             TakesMovedGuests = _hasManualTools,
             Storages = _storages.GetValueOrDefault(name, NoStorages),
             Foreign = Foreign.GetValueOrDefault(name, ForeignLoad.None),

@@ -1,0 +1,52 @@
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
+
+/// <summary>How a configuration gets from another node to the one that has the start order.</summary>
+internal enum ConfigRoute
+{
+    /// <summary>The other node migrates it, under Proxmox's own locks.</summary>
+    Migrate,
+
+    /// <summary>Its lock is removed, and the file is renamed.</summary>
+    Take,
+
+    /// <summary>Not before the other node is back or proven off.</summary>
+    AwaitProof,
+}
+
+/// <summary>Chooses the <see cref="ConfigRoute"/>.</summary>
+internal static class ConfigRoutes
+{
+    public static ConfigRoute Choose(ProxmoxConfig config, ProxmoxView view, FenceEvidence? evidence)
+    {
+        var host = StateOf(config.Node, evidence);
+        // The mounts of these operations outlive the guest, so a proof that covers only guests says nothing of them.
+        var mayBeMounted = config.Lock is "mounted" or "fstrim" or "disk";
+        // A guest fails over from an unproven host only once Ceph has blocklisted it. It may still have a process
+        // there, and then Proxmox would not migrate it.
+        var isBlocklisted = host == HostState.Unproven && evidence?.Failed.Contains(config.Id) == true
+            && new GuestSummary(config, view).IsOnCeph;
+        if (isBlocklisted && !mayBeMounted)
+            return ConfigRoute.Take;
+        if (view.Online.ContainsKey(config.Node))
+            return ConfigRoute.Migrate;
+        var mayTake = host switch
+        {
+            HostState.Off => true,
+            HostState.GuestsGone => !mayBeMounted,
+            // Without corosync it can neither migrate nor start the guest, and it has just reported no operation.
+            HostState.Member => !config.IsLocked,
+            _ => false,
+        };
+        return mayTake ? ConfigRoute.Take : ConfigRoute.AwaitProof;
+    }
+
+    /// <summary>An older CRM names no hosts. Its start order still proves that the guest runs nowhere.</summary>
+    public static HostState StateOf(string node, FenceEvidence? evidence) => evidence switch
+    {
+        null => HostState.Unproven,
+        { Hosts.Count: 0 } => HostState.GuestsGone,
+        _ => evidence.Hosts.FirstOrDefault(host => host.Key.Value == node).Value,
+    };
+}

@@ -1,0 +1,28 @@
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
+
+/// <summary>The outcomes of starts that Proxmox does not carry out.</summary>
+internal static class ProxmoxOutcomes
+{
+    /// <summary>Uses up no restart.</summary>
+    public static StartOutcome Wait(string reason) => new(StartVerdict.Waiting, $"waits for Proxmox: {reason}");
+
+    public static StartOutcome Incomplete(ProxmoxConfig config) => new(
+        StartVerdict.Failed,
+        $"{config.Id} has the lock '{config.Lock}', so its disks may be incomplete. Run "
+        + $"'{ProxmoxHost.ToolName(config.Id)} unlock {ProxmoxHost.Vmid(config.Id)}' and repeat that operation.");
+
+    /// <summary>Whether qm or pct gave way to another operation, which may have ended since.</summary>
+    public static bool IsBusy(string error) => Has(error, "can't lock file") || Has(error, " is locked (");
+
+    public static StartOutcome Failed(ResourceId id, string error) => IsBusy(error)
+        ? Wait(error)
+        : new(
+            Has(error, "storage '") || Has(error, "volume '") ? StartVerdict.DiskMissing
+            : Has(error, "hookscript error") ? StartVerdict.HostLacks
+            : StartTrouble.Judge(error),
+            $"Proxmox could not start {id}: {error}");
+
+    private static bool Has(string error, string words) => error.Contains(words, StringComparison.Ordinal);
+}

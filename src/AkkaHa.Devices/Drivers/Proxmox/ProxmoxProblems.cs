@@ -1,0 +1,31 @@
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
+
+/// <summary>The states of Proxmox on one node in which guests are not protected.</summary>
+internal static class ProxmoxProblems
+{
+    public static List<PlatformProblem> Of(
+        NodeName node, ProxmoxHost host, ProxmoxView? view, IReadOnlySet<ResourceId> known)
+    {
+        if (view is not { IsQuorate: true })
+        {
+            var cause = view is null ? ProxmoxReadiness.NoAnswer : ProxmoxReadiness.NoQuorum;
+            return [new(null, $"{node} cannot start Proxmox guests: {cause}.")];
+        }
+
+        return
+        [
+            .. from config in view.Guests.Values
+               where config.Node == view.Self && view.IsHaManaged(config.Id) && host.IsHaManagerMasked
+               orderby config.Id
+               select Unmanaged(config.Id, known.Contains(config.Id)),
+        ];
+    }
+
+    // qm and pct hand the starts and stops of such a guest to the daemons, and report success.
+    private static PlatformProblem Unmanaged(ResourceId id, bool isKnown) => new(
+        id,
+        $"{id} has no HA manager, and Proxmox ignores its Start and Stop: it was added to Proxmox's HA, whose daemons "
+        + $"are masked. Run: ha-manager remove {id} && akkaha {(isKnown ? $"set {id} --state started" : $"add {id}")}");
+}

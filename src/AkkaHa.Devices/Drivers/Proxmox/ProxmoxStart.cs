@@ -1,0 +1,36 @@
+using System.Globalization;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Hypervisors.Proxmox;
+
+/// <summary>The command that starts a guest. Proxmox's own time limit always ends before ours.</summary>
+internal static class ProxmoxStart
+{
+    /// <param name="host">This host.</param>
+    /// <param name="config">The guest.</param>
+    /// <param name="timeout">Its start timeout, if it has one. It can only extend Proxmox's limit.</param>
+    public static ToolCommand Command(ProxmoxHost host, ProxmoxConfig config, TimeSpan? timeout)
+    {
+        var own = OwnLimit(config);
+        var limit = timeout > own ? timeout.Value : own;
+        string[] options = config.Id.Kind == ResourceKind.Vm && limit > own
+            ? ["--timeout", Math.Ceiling(limit.TotalSeconds).ToString(CultureInfo.InvariantCulture)]
+            : [];
+        // That limit covers QEMU alone. Storages, hugepages and hookscripts take their time before it.
+        return new(
+            host.Tool(ProxmoxHost.ToolName(config.Id)),
+            ["start", ProxmoxHost.Vmid(config.Id), .. options],
+            limit + ProxmoxCluster.ToolTimeout);
+    }
+
+    // The values of qemu-server 9.2.
+    private static TimeSpan OwnLimit(ProxmoxConfig config)
+    {
+        var seconds = Math.Max(30, GuestSummary.MemoryMib(config) / 1024) * (Count("hostpci") > 0 ? 4 : 1);
+        var floor = config.Keys.ContainsKey("vmstate") ? 300 : config.Keys.ContainsKey("hugepages") ? 150 : 0;
+        return TimeSpan.FromSeconds(Math.Max(seconds, floor) + (5 * Count("net")));
+
+        int Count(string device) => config.Keys.Keys.Count(key => key.TrimEnd("0123456789".ToCharArray()) == device);
+    }
+}

@@ -1,0 +1,179 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Proxmox;
+
+namespace AkkaHa.Devices.Tests.Proxmox;
+
+/// <summary>An administrator's ordinary work in Proxmox, and what the driver does meanwhile.</summary>
+[Requires("qemu-system-x86_64", "python3")]
+public sealed class ProxmoxPlatformTests : StandInCluster
+{
+    private const string Guard = "local:snippets/akkaha-guard";
+
+    [Fact]
+    public async Task A_mounted_container_keeps_its_lock_and_its_node_until_it_is_unmounted()
+    {
+        var container = StandInNode.Container;
+        _folder.Write("snapshots", "tank/subvol-200-disk-0@__replicate_200-0_1700000000__\n");
+        await _a.Pct("mount 200");
+
+        Assert.Contains("pct unmount 200", (await _a.Search(container))!.Name, StringComparison.Ordinal);
+        foreach (var outcome in new[] { await _a.Start(container), await _b.Start(container) })
+        {
+            Assert.Equal(StartVerdict.Waiting, outcome.Verdict);
+            Assert.Contains("'mounted'", outcome.Detail, StringComparison.Ordinal);
+        }
+
+        await _a.Platform.ObserveAsync(_ct, RequestedState.Started, default);
+        Assert.Equal(("a", "mounted"), (Config(_ct).Node, Config(_ct).Lock));
+        await _a.Pct("unmount 200");
+        Assert.True((await _a.Start(container)).Runs);
+    }
+
+    [Fact]
+    public async Task A_guest_that_is_being_cloned_starts_nowhere_and_the_clone_loses_the_guard()
+    {
+        var held = await _a.Driver.HandOverAsync(StandInNode.Vm.Uuid, HandOverStep.Hold);
+        _a.Platform.Know([held.Guest!]);
+        var clone = _a.Qm("clone 100 101");
+        await Until(() => File.Exists(_folder["cloning"]));
+
+        Assert.Equal(Standstill.PlatformTask, (await _a.Search(StandInNode.Vm))!.Standstill);
+        Assert.Equal(StartVerdict.Waiting, (await _a.Start()).Verdict);
+        Assert.Equal(StartVerdict.Waiting, (await _b.Start()).Verdict);
+        Assert.Equal(StartVerdict.Waiting, (await _b.Start()).Verdict);
+        Assert.Single(ProxmoxTask.All(_a.Host), task => task.IsMigration);
+        Assert.Equal("a", Config(_vm).Node);
+        Assert.Null(Written);
+
+        _folder.Write("clone-done", "");
+        await clone;
+        Assert.Equal(Guard, Config(ResourceId.Vm(101)).Hookscript);
+        await _a.Platform.ReleaseAsync([], default);
+        Assert.Equal((Guard, null), (Config(_vm).Hookscript, Config(ResourceId.Vm(101)).Hookscript));
+        await Boot();
+    }
+
+    [Fact]
+    public async Task A_configuration_leaves_a_living_node_through_a_migration()
+    {
+        await Boot(_b, "b");
+
+        Assert.Contains(ProxmoxTask.All(_a.Host), task => task is { Type: "qmigrate", IsOk: true });
+        var environment = await File.ReadAllTextAsync($"/proc/{new ProxmoxProcesses(_b.Host).Find(_vm)!.Id}/environ");
+        // Python sets LC_CTYPE.
+        Assert.Equal(
+            ["PATH"], environment.TrimEnd('\0').Split('\0').Select(each => each.Split('=')[0]).Except(["LC_CTYPE"]));
+    }
+
+    [Fact]
+    public async Task A_node_removes_only_the_locks_of_its_earlier_boot()
+    {
+        var file = _folder.Write("locked", "lock: backup\n");
+        File.SetLastWriteTimeUtc(file, DateTime.UnixEpoch);
+        File.Move(file, _a.Host.ConfigOf(_vm, "a"), overwrite: true);
+        await _a.Pct("set 200 --lock backup");
+
+        await _a.Platform.ObserveAsync(_vm, RequestedState.Started, default);
+        await _a.Platform.ObserveAsync(_ct, RequestedState.Started, default);
+
+        Assert.Equal((null, "backup"), (Config(_vm).Lock, Config(_ct).Lock));
+    }
+
+    [Fact]
+    public async Task A_node_whose_pmxcfs_never_reached_corosync_reports_that_and_another_node_runs_its_guest()
+    {
+        await Fail("a", HostState.Member, "no-corosync");
+
+        Assert.Equal(ProxmoxReadiness.NoQuorum, (await _a.Driver.CheckAsync([StandInNode.Vm]))[_vm]);
+        Assert.Null(Assert.Single(await _a.Platform.InspectAsync(default)).Guest);
+        Assert.Null(await _a.Platform.ObserveAsync(_ct, RequestedState.Stopped, default));
+        await Boot(_b, "b");
+    }
+
+    [Fact]
+    public async Task A_guest_that_obeys_a_shutdown_after_its_timeout_stays_off()
+    {
+        await Boot();
+        await _a.Qm("shutdown 100 --timeout 0", 255);
+        // A minute has passed, and other tasks have pushed this one out of the list of recent ones.
+        var line = (await File.ReadAllLinesAsync(_folder["a/var/log/pve/tasks/active"]))[0].Split(' ');
+        _folder.Write("a/var/log/pve/tasks/index", $"{line[0]} {line[2]} VM quit/powerdown failed - got timeout\n");
+        _folder.Write("a/var/log/pve/tasks/active", "");
+
+        new ProxmoxProcesses(_a.Host).Kill(_vm, sparesMonitor: false);
+
+        Assert.Equal(GuestExitReason.GuestShutdown, await _a.NextExit());
+        await Boot();
+        new ProxmoxProcesses(_a.Host).Kill(_vm, sparesMonitor: false);
+        Assert.Equal(GuestExitReason.Crashed, await _a.NextExit());
+    }
+
+    [Fact]
+    public async Task A_stop_mode_backup_of_a_container_is_no_exit()
+    {
+        Assert.True((await _a.Start(StandInNode.Container)).Runs);
+
+        await _a.Pct("backup 200");
+
+        Assert.Equal(RunState.Running, Assert.Single(await _a.Driver.ListAsync()).State);
+        Assert.Equal(0, _a.Exits);
+    }
+
+    [Fact]
+    public async Task A_guest_of_a_masked_ha_manager_is_a_problem_with_a_remedy()
+    {
+        _folder.Write("a/etc/pve/ha/resources.cfg", "vm: 100\n");
+        var unit = _folder["a/etc/systemd/system/pve-ha-lrm.service"];
+        Assert.Empty(await _a.Platform.InspectAsync(default));
+
+        Directory.CreateDirectory(Path.GetDirectoryName(unit)!);
+        File.CreateSymbolicLink(unit, "/dev/null");
+
+        var problem = Assert.Single(await _a.Platform.InspectAsync(default));
+        Assert.EndsWith("ha-manager remove vm:100 && akkaha add vm:100", problem.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_template_is_no_guest()
+    {
+        await _a.Qm("template 100");
+
+        Assert.False((await _a.Platform.ObserveAsync(_vm, RequestedState.Stopped, default))!.Exists);
+    }
+
+    [Fact]
+    public async Task With_the_hookscript_off_a_guest_gets_its_own_back_and_each_node_needs_that()
+    {
+        await _a.Qm("set 100 --hookscript local:snippets/own");
+        var held = await _a.Driver.HandOverAsync(StandInNode.Vm.Uuid, HandOverStep.Hold);
+        Assert.StartsWith(Guard, Config(_vm).Hookscript, StringComparison.Ordinal);
+
+        await using var restarted = new StandInNode(_folder.Path, "a", hasHookscript: false);
+        await restarted.Platform.DefineAsync(held.Guest!, default);
+
+        Assert.Equal("local:snippets/own", Config(_vm).Hookscript);
+        File.Delete(_folder["b/var/lib/vz/snippets/own"]);
+        Assert.Empty(await restarted.Driver.CheckAsync([StandInNode.Vm]));
+        Assert.Contains(
+            "snippets/own is missing", (await _b.Driver.CheckAsync([StandInNode.Vm]))[_vm], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("10.0.2.0/24", true, "--migration_network 10.0.2.0/24 --with-conntrack-state")]
+    [InlineData("127.0.0.1", false, "--migration_network 127.0.0.1/8")]
+    public async Task A_migration_has_the_configured_network_and_the_options_of_the_GUI(
+        string network, bool hasConntrack, string expected)
+    {
+        await using var source = new StandInNode(_folder.Path, "a", network: network);
+        Directory.CreateDirectory(Path.GetDirectoryName(source.Host.ConntrackHelper)!);
+        if (hasConntrack)
+            _folder.Write("a/usr/libexec/qemu-server/dbus-vmstate", "");
+
+        await source.Driver.CopyToSwitchOverAsync(_vm, "b", new MigrationLimits(), _ => { });
+
+        Assert.Equal(
+            $"b --online --with-local-disks {expected}", await File.ReadAllTextAsync(_folder["migrate-options"]));
+    }
+}
