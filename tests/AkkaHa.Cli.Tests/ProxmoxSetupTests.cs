@@ -33,6 +33,7 @@ public sealed class ProxmoxSetupTests : IDisposable
         var own = "akkaha { node = pve1, data-directory = /var/lib/akkaha, tls.authority = \"\", api.users = \"\" }";
         var settings = SettingsReader.ReadFile(Write("node.conf", text + own));
         Assert.Equal("ceph san vm", string.Join(' ', settings.Storages.Keys));
+        Assert.Equal("root", settings.Alerts?.Mail);
         Assert.False(settings.Storages["vm"].IsOn(new NodeName("pve3")));
         Assert.Equal("127.0.0.1 127.0.1.1", $"{settings.Self.Host} {settings.Self.SecondAddress}");
     }

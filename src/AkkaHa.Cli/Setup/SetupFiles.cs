@@ -41,6 +41,8 @@ internal sealed class SetupFiles(string folder)
         text.Append(CultureInfo.InvariantCulture, $"  }}\n  hypervisor.type = {answers.Hypervisor}\n");
         if (answers.Hypervisor == "libvirt")
             text.Append("  hypervisor.libvirt.migration-uri = ").Append(Quoted(LibvirtSetup.MigrationUri)).Append('\n');
+        if (answers.Hypervisor == DriverDefinition.Proxmox)
+            text.Append("  # Mail to root feeds Proxmox's notification system.\n  alerts.mail = root\n");
         text.Append(CultureInfo.InvariantCulture, $"  tls.authority = {Quoted(Authority)}\n  api.users = {Quoted(Users)}\n");
         foreach (var (name, address) in answers.SecondAddresses)
             text.Append(CultureInfo.InvariantCulture, $"  nodes.{name}.second-address = {Quoted(address)}\n");

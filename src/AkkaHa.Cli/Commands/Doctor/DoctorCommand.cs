@@ -35,6 +35,7 @@ internal static class DoctorCommand
         var (networks, fencing, spare) = (Networks(settings), await FenceCheck.Look(settings).ConfigureAwait(false), await SpareCheck.Look(settings).ConfigureAwait(false));
         IReadOnlyList<Finding> findings = [.. networks, .. Tools(settings), .. Node(settings), .. Records(settings), .. await Agent(settings).ConfigureAwait(false), .. fencing, .. await QemuCheck.Look(settings).ConfigureAwait(false), .. spare];
         findings = [.. findings, .. await LibvirtSetup.Check(settings).ConfigureAwait(false)];
+        findings = [.. findings, .. await ProxmoxCheck.Look(settings).ConfigureAwait(false)];
         findings = [.. findings, .. ToleranceCheck.Look(settings), .. StorageFailoverCheck.Look(settings)];
         foreach (var finding in findings)
             await Console.Out.WriteLineAsync($"{(finding.IsProblem ? "!!" : finding.IsOpen ? "??" : "ok")}  {finding.Text}").ConfigureAwait(false);
