@@ -3,6 +3,7 @@ using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Storage.Ceph;
 
 namespace AkkaHa.Node.Guard;
 
@@ -34,7 +35,7 @@ internal sealed class GuardService : IAsyncDisposable
         Boot boot, GuardFiles files, IGuardHook hook, VmHost vmHost, NodeGateway gateway, TimeProvider time)
     {
         (_boot, _files, _hook, _vmHost, _gateway, _time) = (boot, files, hook, vmHost, gateway, time);
-        _permits = new PermitBroker(vmHost, AskCrmAsync, time);
+        _permits = new PermitBroker(vmHost, AskCrmAsync, IsOnCeph, time);
         _running = RunAsync();
     }
 
@@ -133,6 +134,19 @@ internal sealed class GuardService : IAsyncDisposable
         catch (FormatException)
         {
             return null;
+        }
+    }
+
+    private bool IsOnCeph(ResourceId id)
+    {
+        try
+        {
+            return _files.ReadList().FirstOrDefault(entry => entry.Id == id) is not { } guest
+                || guest.Disks.Any(disk => disk.StartsWith(RbdPath.Prefix, StringComparison.Ordinal));
+        }
+        catch (Exception e) when (e is FormatException or IOException or UnauthorizedAccessException)
+        {
+            return true;
         }
     }
 

@@ -9,8 +9,10 @@ namespace AkkaHa.Node.Guard;
 /// <summary>Answers the hook's requests for permits. It never calls the hypervisor, which waits for the hook.</summary>
 /// <param name="vmHost">The node's guests.</param>
 /// <param name="askCrm">Asks the CRM; returns null without an answer.</param>
+/// <param name="isOnCeph">Whether a guest writes an RBD image, so that Ceph may have fenced it.</param>
 /// <param name="time">The clock.</param>
-internal sealed class PermitBroker(VmHost vmHost, Func<object, Task<object?>> askCrm, TimeProvider time)
+internal sealed class PermitBroker(
+    VmHost vmHost, Func<object, Task<object?>> askCrm, Predicate<ResourceId> isOnCeph, TimeProvider time)
 {
     public const string NoQuorum = "This node has no quorum or cannot reach the cluster manager. See: akkaha status";
 
@@ -50,8 +52,9 @@ internal sealed class PermitBroker(VmHost vmHost, Func<object, Task<object?>> as
         return null;
     }
 
-    // Reverting to a snapshot stops the guest first. Refusing the second half would turn it into an outage.
+    // Reverting to a snapshot stops the guest first. Refusing the second half would turn it into an outage. But a
+    // guest that Ceph has fenced runs elsewhere while this node lives, and a new process would not be blocklisted.
     private bool IsRestartWithoutQuorum(PermitRequest request) =>
-        !request.IsMigration && vmHost.HasLapsedLease
+        !request.IsMigration && vmHost.HasLapsedLease && !isOnCeph(request.Id)
         && _endedWithoutLease.TryGetValue(request.Id, out var ended) && time.GetElapsedTime(ended) < Timeout;
 }

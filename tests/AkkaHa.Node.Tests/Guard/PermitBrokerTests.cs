@@ -50,11 +50,23 @@ public sealed class PermitBrokerTests
         Assert.Equal(isPermitted, await IsPermitted(broker));
     }
 
+    [Fact]
+    public async Task Without_quorum_a_guest_that_Ceph_may_have_fenced_does_not_restart()
+    {
+        await using var host = Host();
+        var broker = Broker(host, isOnCeph: true);
+        _uptime = _leaseEnd;
+        broker.NoteExit(new GuestExit("vm-100", Guid.Empty, 1, GuestExitReason.Crashed, ""));
+        _answers.Enqueue(null);
+
+        Assert.False(await IsPermitted(broker));
+    }
+
     private static async Task<bool> IsPermitted(PermitBroker broker) =>
         await broker.DecideAsync(new PermitRequest(_boot, ResourceId.Vm(100), false), CancellationToken.None) is null;
 
-    private PermitBroker Broker(VmHost host) =>
-        new(host, _ => Task.FromResult(_answers.TryDequeue(out var answer) ? answer : _final), _time);
+    private PermitBroker Broker(VmHost host, bool isOnCeph = false) =>
+        new(host, _ => Task.FromResult(_answers.TryDequeue(out var answer) ? answer : _final), _ => isOnCeph, _time);
 
     private VmHost Host()
     {

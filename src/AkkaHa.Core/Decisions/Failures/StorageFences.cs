@@ -14,12 +14,12 @@ internal static class StorageFences
             return null;
         // The fence covers known clients only, so the host must be unable to create another one.
         var host = state.Nodes[boot.Node];
-        var mayHaveOtherWriter = ManualStarts.ArePossible(state, host, guest)
+        var mayHaveOtherWriter = (host.TakesMovedGuests && !RefusesRestart(state, host, guest))
             || host.LeaseFreeSince is not null
             || guest.IsStartInDoubt
             || guest.AwaitedHosts.Contains(boot);
         return !mayHaveOtherWriter && FenceableDisks(guest, settings) is { } disks
-            ? new GuestInstance(guest.Id, boot, guest.Token, disks)
+            ? new GuestInstance(guest.Id, boot, guest.Token, disks) { NeedsGuard = host.TakesMovedGuests }
             : null;
     }
 
@@ -54,6 +54,10 @@ internal static class StorageFences
         ? state.Resources.Values.Where(guest => guest.Actual == actual)
             .Select(guest => InstanceOf(state, guest, settings)).OfType<GuestInstance>()
         : [];
+
+    // A platform that shares its definitions gives them up only when their node is proven dead.
+    private static bool RefusesRestart(ClusterState state, NodeRecord host, ResourceRecord guest) =>
+        guest.Definition.Driver is not { IsShared: true } && GuardedHosts.NeedsPermit(state, host.Name, guest);
 
     // Exemptions are committed once all nodes understand this release's log commands.
     private static bool IsEnabled(ClusterState state, ManagerSettings settings) =>

@@ -9,9 +9,13 @@ namespace AkkaHa.Core.Model;
 /// <param name="Disks">All disks that it writes, by storage and path alone.</param>
 public sealed record GuestInstance(ResourceId Id, Boot Boot, Token Token, ImmutableList<DiskDefinition> Disks)
 {
+    /// <summary>Whether only its host's start guard keeps a second instance from starting there.</summary>
+    internal bool NeedsGuard { get; init; }
+
     /// <inheritdoc />
     public bool Equals(GuestInstance? other) => other is not null
-        && (Id, Boot, Token) == (other.Id, other.Boot, other.Token) && Disks.SequenceEqual(other.Disks);
+        && (Id, Boot, Token, NeedsGuard) == (other.Id, other.Boot, other.Token, other.NeedsGuard)
+        && Disks.SequenceEqual(other.Disks);
 
     /// <inheritdoc />
     public override int GetHashCode() => Id.GetHashCode();

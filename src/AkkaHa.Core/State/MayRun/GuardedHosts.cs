@@ -25,12 +25,17 @@ internal static class GuardedHosts
     /// </summary>
     public static bool IsGuarded(ClusterState state, NodeName node, ResourceRecord resource)
     {
-        if (!IsListed(state, resource) || Acknowledged(state, node) is not { IsEmpty: false } entries)
+        if (!NeedsPermit(state, node, resource))
             return false;
         // Without quorum, a running daemon lets the guest's last owner restart it.
         var mayRestart = resource.LastNode == node && state.Nodes[node].Condition != NodeCondition.Offline;
-        return !mayRestart && !resource.Occupies(node) && entries.Contains(EntryOf(resource).Fingerprint);
+        return !mayRestart && !resource.Occupies(node);
     }
+
+    /// <summary>Whether the host's guard checks every start of the guest. The host may already have a copy.</summary>
+    internal static bool NeedsPermit(ClusterState state, NodeName node, ResourceRecord resource) =>
+        IsListed(state, resource) && Acknowledged(state, node) is { IsEmpty: false } entries
+        && entries.Contains(EntryOf(resource).Fingerprint);
 
     /// <summary>Whether the guest belongs on the guards' lists.</summary>
     internal static bool IsListed(ClusterState state, ResourceRecord resource) =>

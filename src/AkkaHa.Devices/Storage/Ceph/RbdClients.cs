@@ -17,7 +17,11 @@ internal sealed class RbdClients(RbdImage image, GuestInstance instance)
 
     private readonly CephPool _pool = CephPool.Of(image.Access);
     private readonly string _object = $"akkaha.{image.Name}.clients";
-    private readonly string _heading = $"{instance.Id} {instance.Boot.Node} {instance.Boot.Id} {instance.Token}";
+
+    // The guard of version 0.2.0 lets a node without quorum restart the guest. Such a node omits the last word, so its
+    // record does not count.
+    private readonly string _heading = $"{instance.Id} {instance.Boot.Node} {instance.Boot.Id} {instance.Token}"
+        + (instance.NeedsGuard ? " guarded" : "");
 
     /// <summary>Adds the clients on this host to the instance's record.</summary>
     public void Register()

@@ -27,9 +27,13 @@ internal static class StorageFenceMapping
         Boot = instance.Boot.ToWire(),
         Token = instance.Token.ToWire(),
         Disks = { instance.Disks.Select(disk => new FencedDiskPb { Storage = disk.Storage, Path = disk.Path }) },
+        NeedsGuard = instance.NeedsGuard,
     };
 
     private static GuestInstance FromWire(GuestInstancePb wire) => new(
         ResourceId.Parse(wire.Id), wire.Boot.FromWire(), wire.Token.FromWire(),
-        [.. wire.Disks.Select(disk => new DiskDefinition(disk.Storage, disk.Path))]);
+        [.. wire.Disks.Select(disk => new DiskDefinition(disk.Storage, disk.Path))])
+    {
+        NeedsGuard = wire.NeedsGuard,
+    };
 }

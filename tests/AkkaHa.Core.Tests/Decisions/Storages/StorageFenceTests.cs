@@ -48,6 +48,32 @@ public sealed class StorageFenceTests
     }
 
     [Fact]
+    public void A_guest_whose_host_guards_it_is_fenced_and_starts_elsewhere()
+    {
+        var cluster = Running(hasManualTools: true);
+        cluster.Give(new AcknowledgeGuard(Cluster.Node(1), [GuardedHosts.EntryOf(cluster[1]).Fingerprint], []));
+        var instance = Instance(cluster)!;
+        cluster.Lose(1);
+        cluster.Give(new StartFence(instance.Boot));
+        Assert.True(instance.NeedsGuard && StorageFences.IsOrdered(cluster.State, instance, _settings));
+
+        cluster.Give(new ConfirmStorageFence(instance.Id, instance.Boot, instance.Token));
+
+        Assert.Equal("pve2", cluster.Run().Where(1));
+    }
+
+    [Fact]
+    public void A_permit_to_restart_a_guest_ends_its_cover()
+    {
+        var cluster = Running(hasManualTools: true);
+        cluster.Give(new AcknowledgeGuard(Cluster.Node(1), [GuardedHosts.EntryOf(cluster[1]).Fingerprint], []));
+
+        cluster.Give(new NoteCopy(cluster[1].Id, cluster[1].Owner!.Value) { IsPermit = true });
+
+        Assert.Null(Instance(cluster));
+    }
+
+    [Fact]
     public void The_fence_releases_its_instance_and_nothing_else()
     {
         var cluster = Running().Add(2, on: 1).Run();
