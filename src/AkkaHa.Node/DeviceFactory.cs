@@ -186,9 +186,8 @@ public sealed class DeviceFactory(
     public IDiskSight DiskSight(NodeSettings settings) => new DiskSight(settings.StorageProbing.Deadline, time);
 
     /// <summary>The probes of the storages that this node has. They outlive actor systems: one that hangs is known to the next.</summary>
-    public ImmutableList<IStorageProbe> StorageProbes(NodeSettings settings) => settings.Self.IsArbiter
-        ? []
-        : [.. settings.Storages.Values.Where(s => s.IsOn(settings.Node)).Select(s => StorageProbe.For(s.Definition, settings.Node, tools, time))];
+    public ImmutableList<IStorageProbe> StorageProbes(NodeSettings settings) =>
+        [.. settings.OwnStorages.Select(s => StorageProbe.For(s, settings.OwnStorages, settings.Node, tools, time))];
 
     /// <summary>The logical volumes that this node shares with others.</summary>
     public SharedVolumes SharedVolumes(NodeSettings settings) => new(settings.Storages.Values.Where(s => s.IsOn(settings.Node)).Select(s => s.Definition), tools);

@@ -22,4 +22,17 @@ public sealed class StorageFailoverCheckTests
         Assert.Matches(pattern, finding.Text);
         Assert.Equal(isProblem, finding.IsProblem);
     }
+
+    [Theory]
+    [InlineData("fuse.glusterfs", true)]
+    [InlineData("fuse.ceph-fuse", true)]
+    [InlineData("ceph", true)]
+    [InlineData("cifs", true)]
+    [InlineData("ext4", false)]
+    public void The_delay_of_another_share_follows_from_its_mount_and_is_no_problem(string fileSystem, bool delays)
+    {
+        var finding = StorageFailoverCheck.OfShare(new("vms", StorageType.Dir, "/mnt/vm", true), fileSystem);
+
+        Assert.Equal((delays, false), (finding?.IsOpen == true, finding?.IsProblem == true));
+    }
 }

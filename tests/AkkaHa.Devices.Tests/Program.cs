@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Tests.Storage.Contract;
 using AkkaHa.Devices.Watchdog;
 using AkkaHa.Lab.Canary;
 using AkkaHa.Lab.Machines;
@@ -14,6 +15,8 @@ public static class Program
         ["power-client", .. var rest] => PowerControllerClient.RunAsync(rest, Real.Time),
         ["watchdog-feeder", .. var rest] => WatchdogFeeder.RunAsync(rest),
         [Storage.RootSquashTests.Command, var share] => Storage.RootSquashTests.UseShareAsync(share),
+        [StorageClientProgram.Command, var kind, var lab, var host] =>
+            StorageClientProgram.RunAsync(kind, lab, int.Parse(host)),
         ["look-without-files"] => Processes.FileShortageTests.LookAsync(),
         ["link-monitor", .. var rest] => Network.LinkMonitorProgram.RunAsync(rest),
         _ => Task.FromResult(64),

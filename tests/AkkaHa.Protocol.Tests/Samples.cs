@@ -129,7 +129,8 @@ internal static class Samples
         Machine = "pc-i440fx-7.2",
         Cpu = "x86-64-v2",
         Storages = ImmutableSortedDictionary.Create<string, StorageSight>(StringComparer.Ordinal)
-            .Add("nfs", new StorageSight(IsUp: true) { IsJustBack = true }).Add("local", new StorageSight(IsUp: false, IsShared: false, HasFailed: true)),
+            .Add("nfs", new StorageSight(IsUp: true) { IsJustBack = true }).Add("local", new StorageSight(IsUp: false, IsShared: false, HasFailed: true))
+            .Add("gluster", new StorageSight(IsUp: false) { RecordsFail = true }),
         Foreign = new ForeignLoad(2, 512, 3),
     };
 
@@ -428,7 +429,7 @@ internal static class Samples
             HasEnded = true,
         },
         new LeaseAnswer(_voter, _boot, 79, LeaseRefusal.Denied, null, _epoch) { KnowsFreeze = true, DeniedAsOf = new(2, 9) },
-        new RegisterStorageClients([new(_vm, _boot, _token, [new DiskDefinition("ceph", "rbd:vms/a")])]),
+        new RegisterStorageClients([new(_vm, _boot, _token, [new DiskDefinition("ceph", "rbd:vms/a")]) { NeedsGuard = true }]),
         new FreezePermit(_session, Guid.AllBitsSet, new(2, 8), _freeze, 2, [ResourceId.Vm(100)]) { IsInMaintenance = true },
         new Order.Start(_session, _definition, _token) { Epoch = _epoch, IsConfirmation = true, ClaimsDisks = true },
         new Order.Start(_session, _definition, _token),

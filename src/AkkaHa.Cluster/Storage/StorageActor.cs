@@ -141,7 +141,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
 
     private StorageStatus Status(StorageHealth health, StorageDefinition storage) => new(_node.Self, storage.Name, storage.Type.Word(), storage.IsShared)
     {
-        IsAvailable = health.IsAvailable,
+        IsAvailable = health.Sight.RecordsFail ? false : health.IsAvailable,
         Latency = health.LastGood?.Latency,
         UsedBytes = health.LastGood?.UsedBytes,
         TotalBytes = health.LastGood?.TotalBytes,

@@ -165,7 +165,7 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     {
         if (Waiting is not null)
             return Stay();
-        var reason = "waits for an image lock, retrying every second (NFSv4 keeps a dead node's lock for about 90 s): "
+        var reason = "waits for an image lock, retrying every second (a share keeps a dead node's lock for 10 to 105 s): "
             + outcome.Detail;
         var report = new GuestReport(Id, Uuid, GuestState.Starting, Token, reason) { Cause = FailureCause.Storage };
         return Do(new GuestEffect.Tell(report))

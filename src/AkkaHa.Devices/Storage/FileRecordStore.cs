@@ -3,18 +3,23 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Storage;
 
-/// <summary>Keeps each owner record in a file under <c>.akkaha</c>. It takes no lock that a dead node could leave.</summary>
+/// <summary>Keeps each owner record in a file under <c>.akkaha</c>.</summary>
 /// <remarks>
 /// An update creates a draft, deletes all other drafts of the record, reads the record, and renames its draft over it.
 /// Of two overlapping updates, one therefore either reads the other's result or loses its draft and starts again.
+/// That takes no lock, which an NFS server would keep for a dead node. Other network file systems get a
+/// <see cref="LockedRecordFile"/>.
 /// </remarks>
 internal sealed class FileRecordStore(StorageDefinition storage) : IRecordStore
 {
-    private const int NoSpace = 28;
+    private const int Exists = 17;
     private const int StaleHandle = 116;
-    private const int OverQuota = 122;
 
     private readonly string _drafts = Path.GetFullPath(Path.Combine(storage.Path, ".akkaha", "drafts"));
+
+    private volatile bool _isLocked;
+
+    public bool WaitsForDeadClients => _isLocked;
 
     public IDisposable? Enter() => ShareOwner.ForRecords(storage.Path);
 
@@ -24,6 +29,8 @@ internal sealed class FileRecordStore(StorageDefinition storage) : IRecordStore
     {
         try
         {
+            if (LockedFile(name) is { } locked)
+                return locked.Read();
             using var reader = new StreamReader(new FileStream(SharedFile.Open(PathOf(name)), FileAccess.Read));
             return reader.ReadToEnd();
         }
@@ -41,18 +48,30 @@ internal sealed class FileRecordStore(StorageDefinition storage) : IRecordStore
             throw new IOException($"{storage.Path} does not exist; is the storage mounted?");
         try
         {
+            if (LockedFile(name) is { } locked)
+                return locked.TryUpdate(update);
             Replace(name, update);
         }
-        catch (IOException e) when (e is FileNotFoundException or { HResult: StaleHandle })
+        catch (IOException e) when (e is FileNotFoundException or { HResult: StaleHandle or Exists })
         {
             return false;
         }
-        catch (IOException e) when (e.HResult is NoSpace or OverQuota && File.Exists(PathOf(name)))
+        catch (IOException e) when (e.HResult is LibC.ENoSpc or LibC.EDQuot && Read(name) is not null)
         {
             return TryOverwrite(name, update);
         }
 
         return true;
+    }
+
+    public void Delete(string name) => SharedFile.TryDelete(PathOf(name));
+
+    // The mount decides, and not the configured type: 'setup' defines every share as a directory.
+    private LockedRecordFile? LockedFile(string name)
+    {
+        var type = Mounts.TypeAt(storage.Path);
+        _isLocked = type is "fuse.glusterfs" or "ceph" or "fuse.ceph-fuse" or "cifs" or "smb3";
+        return _isLocked ? new LockedRecordFile(PathOf(name), isOnGluster: type == "fuse.glusterfs") : null;
     }
 
     private void Replace(string name, Func<string?, string?> update)

@@ -1,8 +1,17 @@
+using AkkaHa.Devices.Storage.Ceph;
+
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>Where a storage keeps its owner records. Reads and updates may hang with the storage.</summary>
 internal interface IRecordStore
 {
+    /// <summary>The store of a storage that keeps records.</summary>
+    static IRecordStore Of(StorageDefinition storage) =>
+        storage.Ceph is { } pool ? new CephRecordStore(pool) : new FileRecordStore(storage);
+
+    /// <summary>Whether its server holds a call back until the locks or leases of a dead client have expired.</summary>
+    bool WaitsForDeadClients => false;
+
     /// <summary>Gives the calling thread access to the storage, until the result is disposed.</summary>
     IDisposable? Enter();
 
@@ -17,4 +26,7 @@ internal interface IRecordStore
     /// <param name="update">Returns the new text for the current one, or null to keep that.</param>
     /// <returns>False if another node is updating it: try again.</returns>
     bool TryUpdate(string name, Func<string?, string?> update);
+
+    /// <summary>Deletes a record that no other process uses.</summary>
+    void Delete(string name);
 }

@@ -15,6 +15,13 @@ internal static partial class Mounts
     public static bool Contains(string directory, string path) =>
         (path + "/").StartsWith(directory.TrimEnd('/') + "/", StringComparison.Ordinal);
 
+    /// <summary>The fields of a path's line in <c>/proc/self/mounts</c>, or in a table like it. No link is followed.</summary>
+    public static string[]? EntryOf(string path, IEnumerable<string>? mounts = null) =>
+        (mounts ?? File.ReadLines("/proc/self/mounts")).Select(line => line.Split(' '))
+        .Where(fields => fields.Length > 3 && Contains(Unescape(fields[1]), path))
+        .OrderBy(fields => fields[1].Length)
+        .LastOrDefault();
+
     /// <summary>The mount points: the fifth field.</summary>
     internal static IReadOnlySet<string> Parse(IEnumerable<string> mountInfo) =>
         mountInfo.Select(line => line.Split(' ')).Where(fields => fields.Length > 4)
@@ -24,6 +31,12 @@ internal static partial class Mounts
     /// <summary>The type of each mounted file system, by the numbers of its device: the third field, and the one after the dash.</summary>
     internal static ILookup<string, string> Types() =>
         File.ReadLines("/proc/self/mountinfo").Select(line => line.Split(' ')).ToLookup(fields => fields[2], fields => fields[Array.IndexOf(fields, "-", 6) + 1]);
+
+    /// <summary>The type of the file system that holds a file, or would hold it. Follows links, and may hang.</summary>
+    internal static string? TypeAt(string path) =>
+        (FileNumbers.Of(path) ?? FileNumbers.Of(Path.GetDirectoryName(Path.GetFullPath(path)) ?? path)) is { } file
+            ? Types()[file.FileSystem.ToString()].FirstOrDefault()
+            : null;
 
     /// <summary>A path of a mount table, where blanks are written as <c>\040</c>.</summary>
     internal static string Unescape(string field) => Octal().Replace(field, match => ((char)Convert.ToInt32(match.Groups[1].Value, 8)).ToString());

@@ -10,11 +10,7 @@ internal sealed record NfsMount(string Version, bool HasServerLocks)
     /// <param name="mounts">The lines of a mount table; null for that of this process.</param>
     public static NfsMount? Of(string path, IEnumerable<string>? mounts = null)
     {
-        var mount = (mounts ?? File.ReadLines("/proc/self/mounts")).Select(line => line.Split(' '))
-            .Where(fields => fields.Length > 3 && Mounts.Contains(Mounts.Unescape(fields[1]), path))
-            .OrderBy(fields => fields[1].Length)
-            .LastOrDefault();
-        if (mount is not [_, _, "nfs" or "nfs4", var list, ..])
+        if (Mounts.EntryOf(path, mounts) is not [_, _, "nfs" or "nfs4", var list, ..])
             return null;
         var options = list.Split(',');
         return new NfsMount(

@@ -18,8 +18,7 @@ internal sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout,
     // The limit also counts calls that do not hang, and every concurrent start makes one.
     private readonly DeviceThread _thread = new($"storage {storage.Name}", abandonedLimit: 128);
 
-    private readonly IRecordStore _store =
-        storage.Ceph is { } pool ? new CephRecordStore(pool) : new FileRecordStore(storage);
+    private readonly IRecordStore _store = IRecordStore.Of(storage);
 
     private readonly TimeSpan _updateTimeout = storage.Ceph is null ? timeout : CephConnection.RequestTimeout;
 
@@ -125,7 +124,10 @@ internal sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout,
         {
             return new OwnershipOutcome(OwnershipVerdict.Unreachable,
                 $"The owner record of {id} on storage '{storage.Name}' ({storage.Ceph?.PoolSpec ?? storage.Path}) "
-                + $"cannot be acquired for {wanted.Owner.Node}: {e.Message}");
+                + $"cannot be acquired for {wanted.Owner.Node}: {e.Message}")
+            {
+                IsLocked = e is TimeoutException && _store.WaitsForDeadClients,
+            };
         }
     }
 

@@ -17,23 +17,50 @@ internal static unsafe class SharedFile
     /// <exception cref="IOException">It cannot be opened; the errno is the exception's HResult.</exception>
     public static SafeFileHandle Open(string path, int flags = LibC.OReadOnly)
     {
-        // Since NFS 4.1, Linux declines a delegation when it opens a file for direct I/O.
-        var descriptor = LibC.Open(path, flags | LibC.OCloseOnExec | LibC.ODirect, ReadWriteForAll);
-        if (descriptor < 0 && Marshal.GetLastPInvokeError() == LibC.EInval)
-            descriptor = LibC.Open(path, flags | LibC.OCloseOnExec, ReadWriteForAll);
-        if (descriptor >= 0 && LibC.Fcntl(descriptor, SetStatusFlags, null) == 0)
-            return new SafeFileHandle(descriptor, ownsHandle: true);
-        var errno = Marshal.GetLastPInvokeError();
-        if (descriptor >= 0)
-            LibC.Close(descriptor);
-        var message = $"{path} cannot be opened: {LibC.Describe(errno)}";
-        throw errno == LibC.ENoEnt ? new FileNotFoundException(message, path) : new IOException(message, errno);
+        // Since NFS 4.1, Linux declines a delegation when it opens a file for direct I/O. Other file systems must not
+        // get the flag: GlusterFS passes it to its servers, which go on refusing unaligned I/O after it is cleared.
+        if (Mounts.TypeAt(path) is not ("nfs" or "nfs4"))
+            return OpenAsAsked(path, flags);
+        var file = OpenDirect(path, flags);
+        if (LibC.Fcntl((int)file.DangerousGetHandle(), SetStatusFlags, null) == 0)
+            return file;
+        using (file)
+            throw Failure(path);
     }
+
+    /// <summary>Opens it for aligned I/O that bypasses the page cache.</summary>
+    /// <exception cref="IOException">It cannot be opened; the errno is the exception's HResult.</exception>
+    public static SafeFileHandle OpenDirect(string path, int flags) => OpenAsAsked(path, flags | LibC.ODirect);
 
     /// <summary>Durably writes the start of a file.</summary>
     public static void Write(string path, int flags, ReadOnlySpan<byte> bytes)
     {
         using var file = Open(path, flags | LibC.OWriteOnly | LibC.OSync);
         RandomAccess.Write(file, bytes, 0);
+    }
+
+    /// <summary>Deletes a file that does no harm if it stays. A full sharded GlusterFS volume deletes nothing.</summary>
+    public static void TryDelete(string path)
+    {
+        try
+        {
+            File.Delete(path);
+        }
+        catch (IOException)
+        {
+            // It must not hide the result of the operation that used the file.
+        }
+    }
+
+    private static SafeFileHandle OpenAsAsked(string path, int flags) =>
+        LibC.Open(path, flags | LibC.OCloseOnExec, ReadWriteForAll) is >= 0 and var descriptor
+            ? new SafeFileHandle(descriptor, ownsHandle: true)
+            : throw Failure(path);
+
+    private static IOException Failure(string path)
+    {
+        var errno = Marshal.GetLastPInvokeError();
+        var message = $"{path} cannot be opened: {LibC.Describe(errno)}";
+        return errno == LibC.ENoEnt ? new FileNotFoundException(message, path) : new IOException(message, errno);
     }
 }

@@ -33,6 +33,9 @@ public enum StorageType
 
     /// <summary>A disk of one host.</summary>
     Local,
+
+    /// <summary>Ceph's file system, mounted by the kernel or by <c>ceph-fuse</c>.</summary>
+    Cephfs,
 }
 
 /// <summary>A storage as the configuration defines it.</summary>
@@ -45,7 +48,7 @@ public sealed record StorageDefinition(string Name, StorageType Type, string Pat
     /// <summary>
     /// What must be a mount point for the storage to be there: without it an empty directory would pass for it. Null where nothing must.
     /// </summary>
-    public string? MountPoint { get; init; } = Type is StorageType.Nfs or StorageType.Glusterfs or StorageType.Cifs ? Path : null;
+    public string? MountPoint { get; init; } = IsShare(Type) ? Path : null;
 
     /// <summary>The share or Ceph pool that keeps the owner records of this one; null without.</summary>
     public string? RecordsIn { get; init; }
@@ -104,13 +107,21 @@ public sealed record StorageDefinition(string Name, StorageType Type, string Pat
     }
 
     /// <summary>Whether disks on it lie in files, so that an ownership record can lie beside them.</summary>
-    public bool HasFiles => Type is StorageType.Nfs or StorageType.Glusterfs or StorageType.Cifs or StorageType.Dir or StorageType.Local;
+    public bool HasFiles => IsShare(Type) || Type is StorageType.Dir or StorageType.Local;
+
+    /// <summary>The storage that keeps the owner records of its guests; null if they have none.</summary>
+    internal StorageDefinition? RecordKeeperAmong(IEnumerable<StorageDefinition> storages) => KeepsRecords ? this
+        : IsShared ? storages.FirstOrDefault(other => other.Name == RecordsIn && other.KeepsRecords)
+        : null;
+
+    private static bool IsShare(StorageType type) =>
+        type is StorageType.Nfs or StorageType.Glusterfs or StorageType.Cifs or StorageType.Cephfs;
 
     // Null: the type alone does not tell.
     private static bool? SharedByType(StorageType type) => type switch
     {
-        StorageType.Rbd or StorageType.Nfs or StorageType.Iscsi or StorageType.Glusterfs or StorageType.Cifs => true,
+        StorageType.Rbd or StorageType.Iscsi => true,
         StorageType.Zfspool or StorageType.Local => false,
-        _ => null,
+        _ => IsShare(type) ? true : null,
     };
 }

@@ -1,16 +1,29 @@
 using System.Globalization;
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Devices.Storage.Iscsi;
 
 namespace AkkaHa.Devices.Storage;
 
-/// <summary>Looks whether a storage is there, and writes nothing to it.</summary>
+/// <summary>Checks a storage once, outside the daemon's probes.</summary>
 internal static class StorageLook
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
 
-    /// <summary>Null if it is there, else a sentence that says what is wrong.</summary>
+    /// <summary>Null if a guest could start on it, else the reason. It writes and deletes a record.</summary>
+    public static async Task<string?> StartProblemAsync(
+        StorageDefinition storage, IEnumerable<StorageDefinition> all, NodeName node, IToolRunner tools, TimeProvider time)
+    {
+        var absent = await ProblemAsync(storage, tools).ConfigureAwait(false);
+        if (absent is not null || RecordCheck.For(storage, all, node, time) is not { } check)
+            return absent;
+        return await check.ProblemAsync(Deadline).ConfigureAwait(false) is { } problem
+            ? $"No guest can start on the storage {storage.Name}, because {problem}."
+            : null;
+    }
+
+    /// <summary>Null if it is there, else a sentence that says what is wrong. It writes nothing.</summary>
     public static async Task<string?> ProblemAsync(StorageDefinition storage, IToolRunner tools)
     {
         if (storage.Iscsi is { } target)

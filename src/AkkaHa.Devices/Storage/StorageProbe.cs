@@ -64,14 +64,18 @@ internal sealed class StorageProbe(StorageDefinition storage, NodeName node, ITo
     /// <inheritdoc />
     public StorageDefinition Storage => storage;
 
-    /// <summary>The probe that suits a storage.</summary>
-    public static IStorageProbe For(StorageDefinition storage, NodeName node, IToolRunner tools, TimeProvider time) =>
-        storage switch
+    /// <summary>The probe that suits one of a node's storages.</summary>
+    public static IStorageProbe For(
+        StorageDefinition storage, IEnumerable<StorageDefinition> all, NodeName node, IToolRunner tools, TimeProvider time)
+    {
+        IStorageProbe probe = storage switch
         {
             { Ceph: { } pool } => new CephProbe(storage, pool, time),
             { Iscsi: { } target } => new IscsiProbe(storage, target, tools),
             _ => new StorageProbe(storage, node, tools, time),
         };
+        return RecordCheck.For(storage, all, node, time) is { } check ? new RecordCheckingProbe(probe, check) : probe;
+    }
 
     /// <inheritdoc />
     public async Task<ProbeResult> ProbeAsync(TimeSpan deadline, CancellationToken cancellationToken = default)

@@ -61,7 +61,10 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
         var shared = settings.Storages.Values.Select(s => s.Definition).Where(s => s.IsShared).ToList();
         if (shared.Count == 0)
             return "none is configured, so other nodes cannot reach a guest's disks";
-        var problems = await Task.WhenAll(shared.Select(s => StorageLook.ProblemAsync(s, tools))).ConfigureAwait(false);
+        var checks = shared.Select(s => settings.OwnStorages.Contains(s)
+            ? StorageLook.StartProblemAsync(s, shared, settings.Node, tools, time)
+            : StorageLook.ProblemAsync(s, tools));
+        var problems = await Task.WhenAll(checks).ConfigureAwait(false);
         return problems.OfType<string>().FirstOrDefault()?.TrimEnd('.');
     }
 

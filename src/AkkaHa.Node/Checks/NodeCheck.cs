@@ -10,8 +10,8 @@ using AkkaHa.Node.State;
 namespace AkkaHa.Node.Checks;
 
 /// <summary>
-/// Finds on this host what a start of the node would be refused for, and what it would take otherwise than the file means it. It starts, switches and changes
-/// nothing, and a daemon of the node may run beside it.
+/// Finds on this host what a start of the node would be refused for, and what it would take otherwise than the file means it. It starts and switches
+/// nothing, writes only a temporary owner record on each storage, and a daemon of the node may run beside it.
 /// </summary>
 /// <param name="settings">The node.</param>
 /// <param name="devices">Makes its devices.</param>
@@ -41,7 +41,9 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
             problems.AddRange(Programs());
             problems.Add(Accelerator());
             problems.Add(await LibvirtAsync().ConfigureAwait(false));
-            problems.AddRange(await Task.WhenAll(settings.Storages.Values.Where(s => s.IsOn(settings.Node)).Select(s => StorageLook.ProblemAsync(s.Definition, tools))).ConfigureAwait(false));
+            var storages = settings.OwnStorages;
+            var checks = storages.Select(s => StorageLook.StartProblemAsync(s, storages, settings.Node, tools, time));
+            problems.AddRange(await Task.WhenAll(checks).ConfigureAwait(false));
         }
 
         return [.. problems.OfType<string>()];

@@ -48,8 +48,7 @@ internal sealed class LiveDevices : IAlert
         var hasNewFences =
             SettingsDiff.Section(Settings, "akkaha.fencing") != SettingsDiff.Section(next, "akkaha.fencing");
         var fences = hasNewFences ? IdentifiedDevice.InLevels(_devices.FenceLevels(next), Owners, _time) : Fences;
-        var probes =
-            _devices.StorageProbes(next).ConvertAll(probe => Probes.Find(p => p.Storage == probe.Storage) ?? probe);
+        var probes = _devices.StorageProbes(next).ConvertAll(probe => Probes.Find(p => IsAlike(p, probe)) ?? probe);
         _alert = _devices.Alert(next);
         (Settings, Fences, Probes) = (next, fences, probes);
         return hasNewFences;
@@ -63,4 +62,7 @@ internal sealed class LiveDevices : IAlert
         Faults = _devices.Faults(Settings),
         HostProbe = _devices.HostProbe(Settings),
     };
+
+    private static bool IsAlike(IStorageProbe one, IStorageProbe other) => one.Storage == other.Storage
+        && (one as RecordCheckingProbe)?.Keeper == (other as RecordCheckingProbe)?.Keeper;
 }

@@ -10,6 +10,7 @@ using AkkaHa.Devices.Fencing.Sbd;
 using AkkaHa.Devices.Fencing.Ssh;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Watchdog;
 using AkkaHa.Node.Embedding;
 
@@ -348,4 +349,8 @@ public sealed record NodeSettings
 
     /// <summary>This node's own entry.</summary>
     public PeerSettings Self => Nodes[Node];
+
+    /// <summary>The storages that this node uses. An arbiter has none.</summary>
+    internal ImmutableList<StorageDefinition> OwnStorages =>
+        [.. Storages.Values.Where(storage => !Self.IsArbiter && storage.IsOn(Node)).Select(storage => storage.Definition)];
 }

@@ -235,7 +235,7 @@ public sealed class CephTests(CephServer ceph) : IClassFixture<CephServer>, IDis
 
     private async Task<string?> ProbeAsync(CephAccess access)
     {
-        var probe = StorageProbe.For(ceph.Storage with { Ceph = access }, Real.Pve1, Real.Tools, Real.Time);
+        var probe = StorageProbe.For(ceph.Storage with { Ceph = access }, [], Real.Pve1, Real.Tools, Real.Time);
         return (await probe.ProbeAsync(Real.Patience)).Error;
     }
 

@@ -93,5 +93,5 @@ public sealed class IscsiTests : IAsyncLifetime, IDisposable
         new("san", StorageType.Iscsi, access.Url, true) { Iscsi = access };
 
     private static async Task<string?> ProbeAsync(IscsiAccess access, TimeSpan deadline) =>
-        (await StorageProbe.For(Storage(access), Real.Pve1, Real.Tools, Real.Time).ProbeAsync(deadline)).Error;
+        (await StorageProbe.For(Storage(access), [], Real.Pve1, Real.Tools, Real.Time).ProbeAsync(deadline)).Error;
 }

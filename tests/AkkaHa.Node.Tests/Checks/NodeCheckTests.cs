@@ -34,6 +34,10 @@ public sealed class NodeCheckTests : IDisposable
         "storage.vm { type = dir, path = /nowhere/vm }", "The storage vm is unavailable: /nowhere/vm does not exist")]
     [InlineData(
         "storage.vm { type = nfs, path = /nowhere/vm }", "The storage vm is unavailable: /nowhere/vm is not mounted")]
+    [InlineData("storage.vm { type = cephfs, path = /proc/1 }", "The storage vm is unavailable: /proc/1 is not mounted")]
+    [InlineData(
+        "storage.vm { type = dir, path = /proc, shared = on }",
+        "No guest can start on the storage vm, because owner records do not work on vm (/proc): ")]
     [InlineData(
         "watchdog.device = /dev/no-watchdog",
         "akkaha.watchdog.device is /dev/no-watchdog, which does not exist on this host")]

@@ -10,7 +10,8 @@ internal static class StorageFailoverCheck
     public static IEnumerable<Finding> Look(NodeSettings settings) => settings.Storages.Values
         .Where(storage => storage.IsOn(settings.Node) && storage.Definition.IsShared && !settings.Self.IsArbiter)
         .Select(storage => storage.Definition)
-        .Select(storage => Of(storage, NfsMount.Of(storage.Path), settings.Hypervisor.Has("libvirt")))
+        .Select(storage => Of(storage, NfsMount.Of(storage.Path), settings.Hypervisor.Has("libvirt"))
+            ?? OfShare(storage, Mounts.EntryOf(storage.Path)?[2]))
         .OfType<Finding>();
 
     public static Finding? Of(StorageDefinition storage, NfsMount? mount, bool usesLibvirt)
@@ -32,6 +33,18 @@ internal static class StorageFailoverCheck
             IsOpen = delay is not null && !isEndless,
         };
     }
+
+    /// <summary>How long a share other than NFS waits for a dead client, by the type of its mount.</summary>
+    public static Finding? OfShare(StorageDefinition storage, string? fileSystem) => fileSystem switch
+    {
+        "fuse.glusterfs" => Delay(storage, "GlusterFS", "about 45 s, or 20 s with the volume option group 'virt'"),
+        "ceph" or "fuse.ceph-fuse" => Delay(storage, "CephFS", "about 60 s, the file system's session_timeout"),
+        "cifs" or "smb3" => Delay(storage, "CIFS", "about 70 s on Samba"),
+        _ => null,
+    };
+
+    private static Finding Delay(StorageDefinition storage, string kind, string time) =>
+        new(false, $"Storage '{storage.Name}' ({kind}): a dead node's locks delay a failover by {time}.") { IsOpen = true };
 
     private static string? LockDelay(StorageDefinition storage, NfsMount mount, bool usesLibvirt)
     {

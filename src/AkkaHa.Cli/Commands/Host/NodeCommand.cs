@@ -25,7 +25,7 @@ internal static class NodeCommand
         run.SetAction((parsed, stop) => CommandRunner.Run(() => runNode(parsed.GetValue(config)!, stop)));
         var looked = ConfigOption.Create();
         const string CheckDescription =
-            "Validate a node's configuration against this host and its fence devices. Changes nothing.";
+            "Validate a node's configuration against this host, its storages and its fence devices.";
         var check = new Command("check", CheckDescription) { looked };
         check.SetAction((parsed, _) => CommandRunner.Run(() => Check(parsed.GetValue(looked)!)));
         const string Description = "Run, check, add, remove or replace a node. Also announces reboots and shutdowns.";

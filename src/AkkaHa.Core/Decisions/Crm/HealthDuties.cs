@@ -27,7 +27,7 @@ internal static class HealthDuties
 
     /// <summary>A node's checks without those of guests whose storage it does not reach. A reset cannot help them: <c>on-storage-failure</c> says what follows.</summary>
     public static ImmutableSortedDictionary<ResourceId, HealthCheck> WithStorage(ImmutableSortedDictionary<ResourceId, HealthCheck> checks, ClusterState state, NodeReport? report) =>
-        report?.Storages.Where(storage => !storage.Value.IsUp).Select(storage => storage.Key).ToList() is { Count: > 0 } down
+        report?.Storages.Where(storage => !storage.Value.IsReachable).Select(storage => storage.Key).ToList() is { Count: > 0 } down
             ? checks.RemoveRange(checks.Keys.Where(id => state.Resources[id].Running.Storages.Any(down.Contains)))
             : checks;
 

@@ -61,10 +61,11 @@ internal static class StorageFailures
         from node in state.Nodes.Values
         where node.IsOnline && seen.ReportOf(node) is not null
         from storage in seen.ReportOf(node)!.Storages
-        where storage.Value is { HasFailed: true, IsShared: true }
+        where storage.Value is { HasFailed: true, IsShared: true } or { RecordsFail: true }
         where state.Resources.Values.Any(resource => resource.IsWanted && resource.Running.Disks.Any(disk => disk.Storage == storage.Key))
         where !Stranded(state, seen, all: true).Any(stranded => stranded.Storage == storage.Key && stranded.Resource.Owner?.Node == node.Name)
-        select $"{node.Name} cannot access storage {storage.Key}, so it accepts no guest with a disk there. "
+        let failure = storage.Value.RecordsFail ? "cannot keep owner records for" : "cannot access"
+        select $"{node.Name} {failure} storage {storage.Key}, so it accepts no guest with a disk there. "
             + "Run 'akkaha storage status' for details";
 
     private static IEnumerable<string> LeftGuests(ClusterState state, Observations seen) =>

@@ -28,7 +28,13 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
     public string? LastError { get; private init; }
 
     /// <summary>What the node reports of it. Before the first probe it is down: no guest is to come for the sake of a storage that may not be there.</summary>
-    public StorageSight Sight => new(IsAvailable == true, IsShared, HasFailed) { IsJustBack = BackSince is not null };
+    public StorageSight Sight => new(IsAvailable == true && RecordProblem is null, IsShared, HasFailed)
+    {
+        IsJustBack = BackSince is not null,
+        RecordsFail = IsAvailable == true && RecordProblem is not null,
+    };
+
+    private string? RecordProblem { get; init; }
 
     // Whether it has been unavailable for so long that what runs on it is given up.
     private bool HasFailed { get; init; }
@@ -65,7 +71,8 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
             IsAvailable = isAvailable,
             HasFailed = now - downSince >= settings.FailAfter,
             LastGood = probe.Succeeded ? probe : LastGood,
-            LastError = probe.Error ?? LastError,
+            LastError = probe.Error ?? probe.RecordProblem ?? LastError,
+            RecordProblem = probe.Succeeded ? probe.RecordProblem : RecordProblem,
             Successes = successes,
             Failures = failures,
             DownSince = downSince,
@@ -88,6 +95,10 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
             yield return new StorageNews(
                 IsGood: false,
                 $"{Node} cannot access storage {Storage}; no guest that uses it is placed there: {LastError}");
+        else if (Sight.RecordsFail && !before.Sight.RecordsFail)
+            yield return new StorageNews(IsGood: false, $"{Node} starts no guest on storage {Storage}: {RecordProblem}");
+        else if (Sight.IsUp && before.Sight.RecordsFail)
+            yield return new StorageNews(IsGood: true, $"{Node} can start guests on storage {Storage} again");
         else if (IsAvailable == true && before.IsAvailable == false)
             yield return new StorageNews(IsGood: true, $"{Node} can access storage {Storage} again");
         if (HasFailed && !before.HasFailed)

@@ -92,4 +92,8 @@ public enum OwnershipVerdict
 /// <param name="Verdict">How it ended.</param>
 /// <param name="Detail">A sentence naming the VM, the storage and the cause.</param>
 /// <param name="Found">The record that stood there before.</param>
-public sealed record OwnershipOutcome(OwnershipVerdict Verdict, string Detail, OwnershipRecord? Found = null);
+public sealed record OwnershipOutcome(OwnershipVerdict Verdict, string Detail, OwnershipRecord? Found = null)
+{
+    /// <summary>Whether an unreachable record may only wait for a dead node's lock or lease to expire.</summary>
+    internal bool IsLocked { get; init; }
+}

@@ -153,7 +153,9 @@ internal sealed class GuestStarter(
 
     private async Task<StartOutcome?> NotOwnedAsync(VmDefinition definition, Token token, bool arrives, CancellationToken cancellationToken) =>
         ownership is not null && await ownership.TakeAsync(definition, token, arrives, cancellationToken).ConfigureAwait(false) is { } refusal
-            ? new StartOutcome(StartVerdict.NotOwned, $"{definition.Id} does not run here: {refusal.Detail}")
+            ? new StartOutcome(
+                refusal.IsLocked ? StartVerdict.DiskLocked : StartVerdict.NotOwned,
+                $"{definition.Id} does not run here: {refusal.Detail}")
             {
                 HeldBy = refusal.Verdict == OwnershipVerdict.Held ? refusal.Found : null,
             }

@@ -95,13 +95,4 @@ internal sealed class FileHeartbeatArea(StorageDefinition storage, TimeProvider 
         },
         Timeout.InfiniteTimeSpan,
         time);
-
-    private sealed unsafe class AlignedBuffer(int size) : IDisposable
-    {
-        private readonly void* _start = NativeMemory.AlignedAlloc((nuint)size, HeartbeatFormat.BlockSize);
-
-        public Span<byte> Bytes => new(_start, size);
-
-        public void Dispose() => NativeMemory.AlignedFree(_start);
-    }
 }

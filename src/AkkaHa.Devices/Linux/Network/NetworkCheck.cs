@@ -67,7 +67,7 @@ internal static class NetworkCheck
     {
         if (!File.Exists("/proc/self/mounts"))
             yield break;
-        foreach (var mount in NetworkMount.All())
+        foreach (var mount in NetworkMount.All().Where(mount => mount.Server.Length > 0))
             yield return ($"storage {mount.MountPoint}", DeviceToward(mount.Server), mount.Server);
     }
 

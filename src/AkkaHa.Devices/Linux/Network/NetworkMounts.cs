@@ -5,7 +5,7 @@ namespace AkkaHa.Devices.Network;
 
 /// <summary>A file system of this host that comes over the network.</summary>
 /// <param name="MountPoint">Where it is mounted.</param>
-/// <param name="Server">The host it comes from.</param>
+/// <param name="Server">The host it comes from; empty if the mount table does not name it.</param>
 internal sealed record NetworkMount(string MountPoint, string Server)
 {
     /// <summary>The address at which the kernel reaches an NFS server, whose name may lead elsewhere by now; else <see cref="Server"/>.</summary>
@@ -29,6 +29,7 @@ internal sealed record NetworkMount(string MountPoint, string Server)
         // server:/export, [2001:db8::1]:/export; several servers of Ceph are divided by commas, the first stands for all.
         "nfs" or "nfs4" or "ceph" or "glusterfs" or "fuse.glusterfs" when ServerOf(fields[0].Split(',')[0]) is { } server => new(Mounts.Unescape(fields[1]), server),
         "cifs" or "smb3" when fields[0].TrimStart('/').Split('/')[0] is { Length: > 0 } server => new(Mounts.Unescape(fields[1]), server),
+        "fuse.ceph-fuse" => new(Mounts.Unescape(fields[1]), ""),
         _ => null,
     };
 

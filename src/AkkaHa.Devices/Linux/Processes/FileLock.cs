@@ -26,10 +26,10 @@ internal static unsafe class FileLock
         public int Pid;
     }
 
-    /// <summary>Takes the lock without waiting; false if somebody else holds one.</summary>
-    public static bool TryTake(SafeFileHandle file)
+    /// <summary>Takes the lock from an offset on, without waiting; false if somebody else holds one.</summary>
+    public static bool TryTake(SafeFileHandle file, long start = 0)
     {
-        var wanted = new Flock { Type = WriteLock };
+        var wanted = new Flock { Type = WriteLock, Start = start };
         if (LibC.Fcntl((int)file.DangerousGetHandle(), OfdSetLock, &wanted) == 0)
             return true;
         var errno = Marshal.GetLastPInvokeError();
@@ -37,9 +37,9 @@ internal static unsafe class FileLock
     }
 
     /// <summary>Gives the lock up, for every descriptor of the open.</summary>
-    public static void Release(SafeFileHandle file)
+    public static void Release(SafeFileHandle file, long start = 0)
     {
-        var none = new Flock { Type = Unlocked };
+        var none = new Flock { Type = Unlocked, Start = start };
         // Where this fails, the lock ends with the last descriptor.
         _ = LibC.Fcntl((int)file.DangerousGetHandle(), OfdSetLock, &none);
     }

@@ -18,6 +18,8 @@ internal static unsafe partial class LibC
     public const int EInval = 22;
     public const int ENFile = 23;
     public const int EMFile = 24;
+    public const int ENoSpc = 28;
+    public const int EDQuot = 122;
 
     public const int OReadOnly = 0;
     public const int OWriteOnly = 1;

@@ -38,7 +38,7 @@ internal sealed class CephConnection : SafeHandleZeroOrMinusOneIsInvalid
     }
 
     /// <summary>Returns a result that is no error.</summary>
-    /// <exception cref="IOException">It is an error.</exception>
+    /// <exception cref="IOException">It is an error; the errno is the exception's HResult.</exception>
     public int Check(long result, string action)
     {
         if (result >= 0)
@@ -47,7 +47,8 @@ internal sealed class CephConnection : SafeHandleZeroOrMinusOneIsInvalid
             ? $". Check its key, and that it has the caps mon 'profile rbd' osd 'profile rbd pool={_access.Pool}'"
             : "";
         var error = Marshal.GetPInvokeErrorMessage((int)-result);
-        throw new IOException($"Ceph user client.{_access.User ?? "admin"} cannot {action}: {error}{advice}");
+        throw new IOException(
+            $"Ceph user client.{_access.User ?? "admin"} cannot {action}: {error}{advice}", (int)-result);
     }
 
     protected override bool ReleaseHandle()

@@ -6,6 +6,7 @@ namespace AkkaHa.Devices.Storage.Ceph;
 internal sealed class CephRecordStore(CephAccess access) : IRecordStore
 {
     private const int LimitBytes = 65536;
+    private const int SpareBytes = 256;
 
     private readonly CephPool _pool = CephPool.Of(access);
 
@@ -20,11 +21,17 @@ internal sealed class CephRecordStore(CephAccess access) : IRecordStore
         var found = _pool.Read(ObjectOf(name), LimitBytes);
         if (update(Decode(found)) is not { } text)
             return true;
-        var data = Encoding.UTF8.GetBytes(text);
+        // A full pool lets no object grow, so each has room for a longer record.
+        var length = Encoding.UTF8.GetByteCount(text);
+        var size = found?.Length >= length ? found.Length : length + SpareBytes;
+        var data = Encoding.UTF8.GetBytes(text + new string(' ', size - length));
         return found is null ? _pool.TryCreate(ObjectOf(name), data) : _pool.TryReplace(ObjectOf(name), found, data);
     }
 
+    public void Delete(string name) => _pool.Use(
+        ceph => ceph.Check(LibCeph.Remove(ceph.Pool, ObjectOf(name)), $"remove {Describe(name)}"));
+
     private static string ObjectOf(string name) => $"akkaha.{name}.owner";
 
-    private static string? Decode(byte[]? bytes) => bytes is null ? null : Encoding.UTF8.GetString(bytes);
+    private static string? Decode(byte[]? bytes) => bytes is null ? null : Encoding.UTF8.GetString(bytes).TrimEnd(' ');
 }

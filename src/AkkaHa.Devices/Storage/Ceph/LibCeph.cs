@@ -69,6 +69,9 @@ internal static unsafe partial class LibCeph
     [LibraryImport(Rados, EntryPoint = "rados_write", StringMarshalling = Utf8)]
     public static partial int Write(nint pool, string name, ReadOnlySpan<byte> data, nuint length, ulong offset);
 
+    [LibraryImport(Rados, EntryPoint = "rados_remove", StringMarshalling = Utf8)]
+    public static partial int Remove(nint pool, string name);
+
     [LibraryImport(Rados, EntryPoint = "rados_create_write_op")]
     public static partial nint BeginOperation();
 

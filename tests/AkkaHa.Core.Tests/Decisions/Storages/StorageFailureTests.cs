@@ -41,6 +41,20 @@ public sealed class StorageFailureTests
     }
 
     [Fact]
+    public void Failing_owner_records_are_a_problem_that_keeps_new_guests_away_and_moves_none()
+    {
+        var cluster = Nodes(2);
+        cluster.Add(1, on: 1).Run();
+        cluster.See(1, "nfs", Down with { RecordsFail = true });
+        cluster.Add(2, on: 1).Run();
+
+        Assert.Equal(("pve1", "pve2"), (cluster.Where(1), cluster.Where(2)));
+        Assert.StartsWith(
+            "pve1 cannot keep owner records for storage nfs",
+            Assert.Single(StorageFailures.Problems(cluster.State, cluster.Seen())));
+    }
+
+    [Fact]
     public void A_guest_that_hangs_with_its_storage_is_killed_and_not_asked_to_shut_down()
     {
         var cluster = Nodes(2);

@@ -46,6 +46,21 @@ public sealed class StorageHealthTests
     }
 
     [Fact]
+    public void Failing_owner_records_keep_new_guests_away_and_never_give_up_a_running_one()
+    {
+        Assert.Equal(
+        [
+            "0 s unfit: down. pve1 starts no guest on storage nfs: EINVAL",
+            "5 s unfit: down",
+            "10 s bad: down",
+            "15 s unfit: down",
+            "20 s unfit: down",
+        ], Probe("unfit unfit bad unfit unfit"));
+        Assert.Equal(("EINVAL", true), (_health.LastError, _health.Sight.IsReachable));
+        Assert.Equal(["0 s good: up. pve1 can start guests on storage nfs again"], Probe("good"));
+    }
+
+    [Fact]
     public void The_first_answer_counts_at_once()
     {
         Assert.False(_health.Sight.IsUp);
@@ -70,7 +85,9 @@ public sealed class StorageHealthTests
         var at = 0;
         foreach (var result in results.Split(' '))
         {
-            var probe = result == "good" ? new ProbeResult(true, TimeSpan.FromMilliseconds(3)) : new ProbeResult(false, TimeSpan.Zero, "EIO");
+            var probe = result == "bad"
+                ? new ProbeResult(false, TimeSpan.Zero, "EIO")
+                : new ProbeResult(true, TimeSpan.FromMilliseconds(3)) { RecordProblem = result == "unfit" ? "EINVAL" : null };
             (_health, var news) = _health.After(probe, _settings, TimeSpan.FromSeconds(at));
             lines.Add(string.Join(". ", [$"{at} s {result}: {(_health.Sight.HasFailed ? "failed" : _health.Sight.IsUp ? "up" : "down")}", .. news.Select(n => n.Text)]));
             at += 5;

@@ -1,0 +1,185 @@
+using System.Diagnostics;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Volumes;
+using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Storage.Ceph;
+using AkkaHa.Devices.Storage.Iscsi;
+
+namespace AkkaHa.Devices.Tests.Storage.Contract;
+
+/// <summary>The storage code of one node, on a host of the lab. It answers each line of its input with one line.</summary>
+internal sealed class StorageClientProgram
+{
+    public const string Command = "storage-client";
+    public const string AnswerMark = "answer: ";
+
+    private const string Share = "/mnt/vm";
+    private const int Block = HeartbeatFormat.BlockSize;
+
+    private static readonly Guid Cluster = new("5a1f0c9e-0000-4000-8000-000000000001");
+
+    private readonly int _number;
+    private readonly NodeName _node;
+    private readonly List<StorageDefinition> _storages;
+    private readonly DiskOwnership _ownership;
+    private readonly IHeartbeatArea _heartbeat;
+    private readonly List<Process> _writers = [];
+
+    private StorageClientProgram(string kind, string lab, int number)
+    {
+        (_number, _node, _storages) = (number, new NodeName($"pve{number}"), Storages(kind, lab));
+        _ownership = new DiskOwnership(new Boot(_node, new BootId("boot-1")), _storages, Real.Patience, Real.Time)
+        {
+            StaleLocks = new StaleRbdLocks(_storages, Real.Patience, Real.Time, Console.WriteLine),
+        };
+        _heartbeat = HeartbeatLocation.Open(HeartbeatLocation.Of(Records), Real.Time);
+    }
+
+    private StorageDefinition Disks => _storages[0];
+
+    private StorageDefinition Records => _storages[^1];
+
+    public static async Task<int> RunAsync(string kind, string lab, int number)
+    {
+        var client = new StorageClientProgram(kind, lab, number);
+        // Console.In would configure the terminal of a user-mode kernel.
+        using var input = new StreamReader(Console.OpenStandardInput());
+        Console.WriteLine($"\n{AnswerMark}ready");
+        while (await input.ReadLineAsync() is { } line)
+        {
+            string answer;
+            try
+            {
+                answer = await client.AnswerAsync(line.Split(' '));
+            }
+            catch (Exception e) when (e is not ArgumentOutOfRangeException)
+            {
+                answer = e.Message;
+            }
+
+            Console.WriteLine($"\n{AnswerMark}{answer.ReplaceLineEndings(" ")}");
+        }
+
+        return 0;
+    }
+
+    private static List<StorageDefinition> Storages(string kind, string lab) => kind switch
+    {
+        "dir" => [new("vms", StorageType.Dir, Share, true)],
+        "nfs3" or "nfs4" => [new("vms", StorageType.Nfs, Share, true)],
+        "gluster" or "gluster-virt" => [new("vms", StorageType.Glusterfs, Share, true)],
+        "cephfs" or "cephfs-kernel" => [new("vms", StorageType.Cephfs, Share, true)],
+        "cifs" => [new("vms", StorageType.Cifs, Share, true)],
+        "rbd" =>
+        [
+            new("vms", StorageType.Rbd, "/dev/rbd/vms", true)
+            {
+                Ceph = new CephAccess("vms") { User = "vm", ConfigFile = $"{lab}/ceph.conf" },
+            },
+        ],
+        "iscsi" =>
+        [
+            new("san", StorageType.Iscsi, "", true)
+            {
+                Iscsi = new IscsiAccess("10.91.0.100:3260", "iqn.2026-01.test:vms"),
+                RecordsIn = "vms",
+            },
+            .. Storages("dir", lab),
+        ],
+        "lvm" => [new("san", StorageType.Lvm, "/dev/vg", true) { RecordsIn = "vms" }, .. Storages("nfs4", lab)],
+        _ => throw new ArgumentOutOfRangeException(nameof(kind)),
+    };
+
+    private async Task<string> AnswerAsync(string[] words) => words switch
+    {
+        ["probe"] => await ProbeAsync(),
+        ["create", var vm] => await CreateAsync(DiskOf(vm)),
+        ["take", var vm, var index] =>
+            await _ownership.TakeAsync(Guest(vm), Real.Token(int.Parse(index)), arrives: false) is { } refusal
+                ? $"{refusal.Verdict}: {refusal.Detail}"
+                : "ok",
+        ["owner", var vm] =>
+            await new OwnershipFile(Records, Real.Patience, Real.Time).ReadAsync(Guest(vm).Id) is { } record
+                ? $"{record.Owner.Node} {record.Token.Index}"
+                : "nobody",
+        ["count", var name, var times] => await CountAsync(name, int.Parse(times)),
+        ["beat", var value] => await BeatAsync(byte.Parse(value)),
+        ["beats"] => string.Join(' ', (await _heartbeat.ReadAsync(Cluster))!.Chunk(Block).Select(slot => slot[^1])),
+        ["write", var vm] => await WriteAsync(Guest(vm)),
+        ["shell", .. var script] => await Real.Tools.RunAsync(new("sh", ["-c", string.Join(' ', script)], Real.Patience))
+            is { Succeeded: false } failed ? failed.LastWords : "ok",
+        _ => throw new ArgumentOutOfRangeException(nameof(words)),
+    };
+
+    private async Task<string> ProbeAsync()
+    {
+        // A new probe, as after a start of the daemon, also checks the records.
+        var result = await StorageProbe.For(Disks, _storages, _node, Real.Tools, Real.Time).ProbeAsync(Real.Patience);
+        return result.Error ?? result.RecordProblem ?? "ok";
+    }
+
+    private VmDisk DiskOf(string vm) => new(Disks.PathOf(Disks.Iscsi is null ? $"{vm}.raw" : $"{int.Parse(vm) - 99}"))
+    {
+        Storage = Disks.Name,
+    };
+
+    private VmDefinition Guest(string vm) => new(ResourceId.Vm(int.Parse(vm)), Guid.Empty, [DiskOf(vm)]);
+
+    private async Task<string> CreateAsync(VmDisk disk)
+    {
+        if (RbdPath.Resolve(disk.Path, disk.Storage, _storages) is { } image)
+            CanaryDisk.CreateNew(image);
+        else if (Disks.HasFiles)
+            await Real.RunAsync("sh", "-ec", $"qemu-img create -f qcow2 /run/new.qcow2 1M; cp /run/new.qcow2 {disk.Path}");
+        return "ok";
+    }
+
+    /// <summary>Increments a record, and lists the values that it has written.</summary>
+    private async Task<string> CountAsync(string name, int times)
+    {
+        var (store, written) = (IRecordStore.Of(Records), new List<int>());
+        while (written.Count < times)
+        {
+            var value = 0;
+            if (store.TryUpdate(name, text => $"{value = int.Parse(text ?? "0") + 1}\n"))
+                written.Add(value);
+            await Task.Delay(TimeSpan.FromMilliseconds(Random.Shared.Next(40)), Real.Time);
+        }
+
+        return string.Join(' ', written);
+    }
+
+    private async Task<string> BeatAsync(byte value)
+    {
+        if (await _heartbeat.ReadAsync(Cluster) is null)
+            await _heartbeat.CreateAsync(Cluster, new byte[Block]);
+        await _heartbeat.WriteAsync(Cluster, _number * Block, [.. Enumerable.Repeat(value, Block)]);
+        return "ok";
+    }
+
+    /// <summary>Writes to a guest's disk with QEMU's block layer and its locks, and keeps the disk open.</summary>
+    private async Task<string> WriteAsync(VmDefinition guest)
+    {
+        if (await new SharedVolumes(_storages, Real.Tools).ActivateAsync(guest) is { } problem)
+            return problem;
+        var disk = guest.Disks[0];
+        var locking = ImageLocks.AreUsed(disk.Path, _storages) ? "on" : "off";
+        // qemu-io would share a raw file with other writers, which a guest does not.
+        string[] image = Disks.HasFiles
+            ? ["--image-opts", $"driver=qcow2,file.filename={disk.Path},file.locking={locking}"]
+            : ["-f", "raw", RbdPath.WithLogin(disk.Path, disk.Storage, _storages)];
+        var writer = Process.Start(new ProcessStartInfo("qemu-io", ["--nocache", .. image])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        })!;
+        _writers.Add(writer);
+        await writer.StandardInput.WriteLineAsync("write 4k 4k");
+        var answer = await writer.StandardOutput.ReadLineAsync() ?? await writer.StandardError.ReadToEndAsync();
+        return answer.Contains("wrote 4096/4096", StringComparison.Ordinal) ? "ok" : answer;
+    }
+}
