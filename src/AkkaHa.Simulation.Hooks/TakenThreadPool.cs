@@ -14,6 +14,9 @@ public static class TakenThreadPool
     private static ConcurrentQueue<object>? _queue;
     private static ConcurrentQueue<object>? _urgent;
 
+    /// <summary>Whether real timers are left from work before the simulation. They are dropped when they fire.</summary>
+    public static bool HasLeftoverTimers { get; set; }
+
     /// <summary>Whether this process simulates.</summary>
     public static bool IsTaken => _queue is not null;
 
@@ -53,10 +56,10 @@ public static class TakenThreadPool
     {
         if (work is Task task)
             ExecuteFromThreadPool(task, Thread.CurrentThread);
-        else if (work.GetType().FullName == "System.Threading.TimerQueue")
-            throw new InvalidOperationException("A timer of the operating system has come into the simulation: its moment does not follow from the seed.");
-        else
+        else if (work.GetType().FullName != "System.Threading.TimerQueue")
             ((IThreadPoolWorkItem)work).Execute();
+        else if (!HasLeftoverTimers)
+            throw new InvalidOperationException("A timer of the operating system has come into the simulation: its moment does not follow from the seed.");
     }
 
     private static ConcurrentQueue<object> Queue(object? pool, string name) =>

@@ -31,6 +31,7 @@ internal static class SimulateDrill
         // A real actor system reads the journal, before this process simulates.
         SharedCounters.Reset();
         var content = StateStore.Verify(state?.FullName ?? StateStore.JournalIn(settings.DataDirectory), settings.Node).GetAwaiter().GetResult();
+        TakenThreadPool.HasLeftoverTimers = true;
         TakenThreadPool.Take();
         var answer = PlannedDrill.Run(config.FullName, content, fault, new NodeName(name), seed);
         Console.Out.WriteLine(isJson ? Json(answer) : Text(word, answer));
