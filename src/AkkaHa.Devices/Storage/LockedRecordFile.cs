@@ -11,7 +11,7 @@ namespace AkkaHa.Devices.Storage;
 /// rename takes seconds to become durable. The file never grows, which a full GlusterFS or CephFS would refuse.
 /// </remarks>
 /// <param name="path">The file.</param>
-/// <param name="isOnGluster">Whether it is on GlusterFS, whose client has caches that direct I/O does not bypass.</param>
+/// <param name="isOnGluster">Whether it is on GlusterFS, some of whose caches direct I/O does not bypass.</param>
 internal sealed partial class LockedRecordFile(string path, bool isOnGluster)
 {
     private const int BlockSize = 4096;
@@ -95,7 +95,7 @@ internal sealed partial class LockedRecordFile(string path, bool isOnGluster)
         using var buffer = new AlignedBuffer(BlockSize);
         buffer.Bytes.Fill((byte)' ');
         if (!Encoding.UTF8.TryGetBytes(text, buffer.Bytes, out _))
-            throw new IOException($"{path} has no room for a record of {text.Length} characters; shorten the disk's path");
+            throw new IOException($"{path} has no room for the record; shorten the disk's path");
         RandomAccess.Write(file, buffer.Bytes, 0);
     }
 

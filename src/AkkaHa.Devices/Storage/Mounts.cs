@@ -15,7 +15,7 @@ internal static partial class Mounts
     public static bool Contains(string directory, string path) =>
         (path + "/").StartsWith(directory.TrimEnd('/') + "/", StringComparison.Ordinal);
 
-    /// <summary>The fields of a path's line in <c>/proc/self/mounts</c>, or in a table like it. No link is followed.</summary>
+    /// <summary>The fields of a path's line in a mount table, by default this process's. Follows no link.</summary>
     public static string[]? EntryOf(string path, IEnumerable<string>? mounts = null) =>
         (mounts ?? File.ReadLines("/proc/self/mounts")).Select(line => line.Split(' '))
         .Where(fields => fields.Length > 3 && Contains(Unescape(fields[1]), path))

@@ -39,7 +39,7 @@ internal static unsafe class SharedFile
         RandomAccess.Write(file, bytes, 0);
     }
 
-    /// <summary>Deletes a file that does no harm if it stays. A full sharded GlusterFS volume deletes nothing.</summary>
+    /// <summary>Deletes a file that does no harm if it stays. A full sharded GlusterFS deletes nothing.</summary>
     public static void TryDelete(string path)
     {
         try

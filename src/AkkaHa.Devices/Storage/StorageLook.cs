@@ -13,7 +13,8 @@ internal static class StorageLook
 
     /// <summary>Null if a guest could start on it, else the reason. It writes and deletes a record.</summary>
     public static async Task<string?> StartProblemAsync(
-        StorageDefinition storage, IEnumerable<StorageDefinition> all, NodeName node, IToolRunner tools, TimeProvider time)
+        StorageDefinition storage, IEnumerable<StorageDefinition> all, NodeName node,
+        IToolRunner tools, TimeProvider time)
     {
         var absent = await ProblemAsync(storage, tools).ConfigureAwait(false);
         if (absent is not null || RecordCheck.For(storage, all, node, time) is not { } check)

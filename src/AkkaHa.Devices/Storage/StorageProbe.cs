@@ -66,7 +66,8 @@ internal sealed class StorageProbe(StorageDefinition storage, NodeName node, ITo
 
     /// <summary>The probe that suits one of a node's storages.</summary>
     public static IStorageProbe For(
-        StorageDefinition storage, IEnumerable<StorageDefinition> all, NodeName node, IToolRunner tools, TimeProvider time)
+        StorageDefinition storage, IEnumerable<StorageDefinition> all, NodeName node,
+        IToolRunner tools, TimeProvider time)
     {
         IStorageProbe probe = storage switch
         {

@@ -352,5 +352,5 @@ public sealed record NodeSettings
 
     /// <summary>The storages that this node uses. An arbiter has none.</summary>
     internal ImmutableList<StorageDefinition> OwnStorages =>
-        [.. Storages.Values.Where(storage => !Self.IsArbiter && storage.IsOn(Node)).Select(storage => storage.Definition)];
+        [.. Storages.Values.Where(each => !Self.IsArbiter && each.IsOn(Node)).Select(each => each.Definition)];
 }

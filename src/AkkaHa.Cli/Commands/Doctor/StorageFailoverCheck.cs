@@ -44,7 +44,10 @@ internal static class StorageFailoverCheck
     };
 
     private static Finding Delay(StorageDefinition storage, string kind, string time) =>
-        new(false, $"Storage '{storage.Name}' ({kind}): a dead node's locks delay a failover by {time}.") { IsOpen = true };
+        new(false, $"Storage '{storage.Name}' ({kind}): a dead node's locks delay a failover by {time}.")
+        {
+            IsOpen = true,
+        };
 
     private static string? LockDelay(StorageDefinition storage, NfsMount mount, bool usesLibvirt)
     {

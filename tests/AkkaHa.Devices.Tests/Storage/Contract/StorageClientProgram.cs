@@ -10,7 +10,7 @@ using AkkaHa.Devices.Storage.Iscsi;
 
 namespace AkkaHa.Devices.Tests.Storage.Contract;
 
-/// <summary>The storage code of one node, on a host of the lab. It answers each line of its input with one line.</summary>
+/// <summary>The storage code of one node, on a host of the lab. It answers each input line with one line.</summary>
 internal sealed class StorageClientProgram
 {
     public const string Command = "storage-client";
@@ -109,7 +109,8 @@ internal sealed class StorageClientProgram
         ["beat", var value] => await BeatAsync(byte.Parse(value)),
         ["beats"] => string.Join(' ', (await _heartbeat.ReadAsync(Cluster))!.Chunk(Block).Select(slot => slot[^1])),
         ["write", var vm] => await WriteAsync(Guest(vm)),
-        ["shell", .. var script] => await Real.Tools.RunAsync(new("sh", ["-c", string.Join(' ', script)], Real.Patience))
+        ["shell", .. var script] =>
+            await Real.Tools.RunAsync(new("sh", ["-c", string.Join(' ', script)], Real.Patience))
             is { Succeeded: false } failed ? failed.LastWords : "ok",
         _ => throw new ArgumentOutOfRangeException(nameof(words)),
     };
@@ -133,7 +134,7 @@ internal sealed class StorageClientProgram
         if (RbdPath.Resolve(disk.Path, disk.Storage, _storages) is { } image)
             CanaryDisk.CreateNew(image);
         else if (Disks.HasFiles)
-            await Real.RunAsync("sh", "-ec", $"qemu-img create -f qcow2 /run/new.qcow2 1M; cp /run/new.qcow2 {disk.Path}");
+            await Real.RunAsync("sh", "-ec", $"qemu-img create -f qcow2 /run/new 1M; cp /run/new {disk.Path}");
         return "ok";
     }
 

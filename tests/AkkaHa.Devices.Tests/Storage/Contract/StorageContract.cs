@@ -49,7 +49,7 @@ public abstract class StorageContract(string kind, StorageLab lab, ITestOutputHe
         var written = await OnBoth("count race 25");
 
         Assert.All(written, values => Assert.Matches("^[0-9 ]+$", values));
-        Assert.Equal(Enumerable.Range(1, 50), written.SelectMany(values => values.Split(' ')).Select(int.Parse).Order());
+        Assert.Equal(Enumerable.Range(1, 50), string.Join(' ', written).Split(' ').Select(int.Parse).Order());
     }
 
     [Fact]
@@ -113,7 +113,8 @@ public abstract class StorageContract(string kind, StorageLab lab, ITestOutputHe
                     await Task.Delay(TimeSpan.FromSeconds(1), Real.Time);
                 }
 
-                output.WriteLine($"{kind}: '{command}' succeeded after {Real.Time.GetElapsedTime(cut).TotalSeconds:0.0} s");
+                var seconds = Real.Time.GetElapsedTime(cut).TotalSeconds;
+                output.WriteLine($"{kind}: '{command}' succeeded after {seconds:0.0} s");
             }
         }
     }

@@ -4,7 +4,7 @@ using System.Threading.Channels;
 
 namespace AkkaHa.Devices.Tests.Storage.Contract;
 
-/// <summary>A real storage server and its hosts, from <c>tests/storage/lab</c>. They start at their first use.</summary>
+/// <summary>A real storage server and its hosts, from <c>tests/storage/lab</c>. They start at first use.</summary>
 public sealed class StorageLab : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);

@@ -26,7 +26,8 @@ public abstract class GlusterFsContract(string kind, StorageLab lab, ITestOutput
 
 [Collection(SlowFirstOrderer.Slow + nameof(GlusterContract))]
 [Requires("root", "ip", "qemu-io", "glusterd", "/dev/fuse", "/dev/loop-control")]
-public sealed class GlusterContract(StorageLab lab, ITestOutputHelper output) : GlusterFsContract("gluster", lab, output);
+public sealed class GlusterContract(StorageLab lab, ITestOutputHelper output)
+    : GlusterFsContract("gluster", lab, output);
 
 [Trait("Tier", "Long")]
 [Requires("root", "ip", "qemu-io", "glusterd", "/dev/fuse", "/dev/loop-control")]
@@ -101,7 +102,7 @@ public sealed class RbdContract(StorageLab lab, ITestOutputHelper output) : Stor
 [Requires("root", "ip", "qemu-io", "tgtd", "/dev/loop-control")]
 public sealed class IscsiContract(StorageLab lab, ITestOutputHelper output) : StorageContract("iscsi", lab, output);
 
-/// <summary>A volume group without lvmlockd, on the kernel's iSCSI initiator. Records and heartbeat are on NFS.</summary>
+/// <summary>A volume group without lvmlockd, on the kernel's iSCSI initiator. Its records are on NFS.</summary>
 [Trait("Tier", "Long")]
 [Requires("root", "ip", "qemu-io", "tgtd", "iscsistart", "lvchange", "rpc.nfsd", "linux.uml", "modprobe")]
 public sealed class LvmContract(StorageLab lab, ITestOutputHelper output) : StorageContract("lvm", lab, output);
