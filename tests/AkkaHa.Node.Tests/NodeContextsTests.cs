@@ -44,4 +44,27 @@ public sealed class NodeContextsTests : IDisposable
         Assert.Equal([settings.Node], manager.Fenceable!);
         Assert.False(manager.CanSwitch(settings.Node));
     }
+
+    [Theory]
+    [InlineData("proxmox", "auto", 1, 180)]
+    [InlineData("proxmox", "auto", 120, 300)]
+    [InlineData("proxmox", "30s", 1, 30)]
+    [InlineData("qemu", "auto", 1, 62)]
+    public void An_automatic_stop_timeout_is_never_shorter_than_that_of_Proxmox(
+        string type, string timeout, int memoryGib, int seconds)
+    {
+        File.WriteAllText(_file, $$"""
+            akkaha { node = pve1, data-directory = /var/lib/akkaha, nodes.pve1.address = "10.0.0.1:4400" }
+            akkaha { hypervisor.type = {{type}}, timing.stop-timeout = {{timeout}} }
+            """);
+        var settings = SettingsReader.ReadFile(_file);
+        var machine = new NodeMachine(
+            new Boot(settings.Node, new BootId("b1")), () => 0, "machine-1", null!, null!, "none",
+            ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>>.Empty,
+            () => Guid.Empty, () => 0);
+
+        var times = NodeContexts.Of(settings, machine).Times;
+
+        Assert.Equal(TimeSpan.FromSeconds(seconds), times.StopTimeoutOf(memoryGib * 1024));
+    }
 }
