@@ -48,6 +48,7 @@ internal sealed record WaitingGuests
             .ToDictionary(verdict => verdict.Guest.Id, verdict => verdict.Blockers[0]);
         // A dependency or a start delay is a wait that the operator has configured.
         due.RemoveAll(id => blockers.GetValueOrDefault(id) is not { } blocker
+            || blocker is { Kind: BlockerKind.StartOrder, TimeLeft: not null }
             || (committed.Resources[id] is { WaitsSince: not null, Unheard.IsEmpty: true } && blocker.Remedy is null));
         foreach (var id in due)
             waits[id] = waits[id] with { IsTold = true };

@@ -39,14 +39,14 @@ internal sealed class StartGate
     public StartBlocker? WaitsFor(ResourceRecord resource)
     {
         var definition = resource.Definition;
-        if (_lowest is not null && OrderOf(resource) > OrderOf(_lowest))
-            return Wait($"it waits for {_lowest.Id}, which has the lower boot order {OrderOf(_lowest)}");
         foreach (var (earlier, until) in _startupDelays)
         {
             if (OrderOf(resource) > OrderOf(earlier))
                 return Wait($"the startup delay of {earlier.Id} lasts until {until:yyyy-MM-dd HH:mm:ss} UTC", until);
         }
 
+        if (_lowest is not null && OrderOf(resource) > OrderOf(_lowest))
+            return Wait($"it waits for {_lowest.Id}, which has the lower boot order {OrderOf(_lowest)}");
         if (definition.After.IsEmpty && definition.StartDelay <= TimeSpan.Zero)
             return null;
         if (resource.WaitsSince is not { } since)
