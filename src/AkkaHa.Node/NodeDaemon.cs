@@ -361,8 +361,8 @@ public sealed class NodeDaemon
     {
         try
         {
-            var shutdown = new HostShutdown(
-                _settings.Node, (message, timeout) => Gateway.AskAsync(message, timeout, CancellationToken.None), context.VmHost, _time, _log.Warn);
+            Task<object> Ask(object message, TimeSpan timeout) => Gateway.AskAsync(message, timeout, CancellationToken.None);
+            var shutdown = new HostShutdown(_settings.Node, Ask, context.VmHost, _time, _log.Warn);
             var stopWithin = await shutdown.LongestStopAsync(context.Times.StopTimeoutOf).ConfigureAwait(false);
             var isArmed = context.LeaseGuard.LeaseFreeSince is null;
             await shutdown.AwaitAsync(kind, isArmed, stopWithin, context.MigrationDeadline).ConfigureAwait(false);

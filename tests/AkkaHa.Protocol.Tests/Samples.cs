@@ -102,7 +102,8 @@ internal static class Samples
         _session, "machine-1", 9, 2048,
         new[]
         {
-            new GuestReport(_vm, _uuid, GuestState.Incoming, _token) { Address = "tcp:10.0.0.2:49152", IsHandedOver = true, IsSeenRunning = true, KnowsNoCopy = true, EndedEarlier = true, HasMovedDisk = true, IsShutDown = true },
+            new GuestReport(_vm, _uuid, GuestState.Incoming, _token) { Address = "tcp:10.0.0.2:49152", IsSeenRunning = true, KnowsNoCopy = true, EndedEarlier = true, HasMovedDisk = true, IsShutDown = true },
+            new GuestReport(ResourceId.Vm(6), _uuid, GuestState.Running, _token) { IsHandedOver = true },
             new GuestReport(new ResourceId(ResourceKind.Vm, 8), _uuid, GuestState.Sending, _token) { SearchedAsOf = 12, SearchRound = 13, DiskWriter = "vm:9", IsWriterPlatform = true, SentPercent = 40, IsMovedByHand = true },
             new GuestReport(new ResourceId(ResourceKind.Ct, 7), _uuid, GuestState.Failed, Token.None, "no disk") { Cause = FailureCause.Storage, IsStartingUp = true, Standstill = Standstill.DiskError },
         }.ToImmutableSortedDictionary(g => g.Id, g => g))

@@ -10,11 +10,12 @@
  * The devices. A destination waits (INCOMING) until it is let go. A source copies, stands still at the switch-over (STILL), and once it was told to
  * hand over (OUT) it either has done so or runs on, by itself and whatever becomes of the daemon beside it; it may run on although everything has
  * arrived, when the connection breaks behind the last byte. It may also run on before that; where libvirt moves the guest, it may also be gone before
- * it was told to hand over, and then tells the destination directly, which resumes the guest without a commit. That message may arrive at any
- * later time, or never. Either node's daemon may restart once (where nodes are lost: one of them), and one node may be lost, heard again, or be off
- * and be proven so.
+ * it was told to hand over, and then tells the destination directly, which resumes the guest without a commit. That message may
+ * arrive at any later time, or never. Either node's daemon may restart once (where nodes are lost: one of them), and one node may be
+ * lost, heard again, or be off and be proven so.
  *
- * The rules are those of MoveTransitions, MigrationSteps, DirectHandOvers and MigrationOrders, and of MayRunTransitions for what comes after.
+ * The rules are those of MoveTransitions, MigrationSteps, DirectHandOvers and MigrationOrders, and of MayRunTransitions for what
+ * comes after.
  *
  * Not in it: a third node (a copy that may be alive there forbids the hand-over), the copying itself, requests to stop, `error`.
  *

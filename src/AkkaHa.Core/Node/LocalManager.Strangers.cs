@@ -52,9 +52,17 @@ internal sealed partial record LocalManager
     /// <summary>
     /// The daemon is being stopped. No orders are taken while it is found out whether the node leaves. It does not before it is known what lives here from before.
     /// </summary>
-    public LocalStep Leave() => HasBegun && !IsClosed && Waiting.IsEmpty && Guests.Values.All(g => g.IsReleased)
-        ? (this with { IsClosed = true }).Do(new LocalEffect.FindStrangers(Guests, IsLeaving: true))
-        : Do(new LocalEffect.EndLeave(IsCommitted: false));
+    public LocalStep Leave()
+    {
+        var next = this with { IsLeaveDeferred = false };
+        var living = Guests.Values.Where(guest => !guest.IsReleased).ToList();
+        if (!HasBegun || IsClosed || !Waiting.IsEmpty || !living.TrueForAll(g => g is { State: GuestState.Sending, IsHandedOver: true }))
+            return next.Do(new LocalEffect.EndLeave(IsCommitted: false));
+        // The log has finished with such a migration before its source has. A node that left now would be fenced.
+        return living.Count > 0
+            ? (this with { IsLeaveDeferred = true }).Do()
+            : (next with { IsClosed = true }).Do(new LocalEffect.FindStrangers(Guests, IsLeaving: true));
+    }
 
     /// <summary>Every guest of HA was asked for.</summary>
     /// <param name="search">The search.</param>

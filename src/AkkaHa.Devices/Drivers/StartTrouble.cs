@@ -31,6 +31,9 @@ internal static partial class StartTrouble
     private static partial Regex Unopened();
 
     // The processor's virtualization, memory, a bridge, and room where the guest's files are.
-    [GeneratedRegex(@"Could not access KVM kernel module|failed to initialize kvm|cannot set up guest memory|unable to map backing store|bridge helper failed|Cannot get interface MTU on|No space left on device", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(
+        "Could not access KVM kernel module|failed to initialize kvm|cannot set up guest memory|unable to map backing store"
+        + "|bridge helper failed|Cannot get interface MTU on|No space left on device",
+        RegexOptions.CultureInvariant)]
     private static partial Regex HostLacks();
 }

@@ -32,6 +32,18 @@ public sealed class LocalManagerTests
     }
 
     [Fact]
+    public void A_node_leaves_once_the_source_of_a_direct_hand_over_has_finished()
+    {
+        var source = new GuestReport(ResourceId.Vm(101), Guid.Empty, GuestState.Sending, Token.None) { IsHandedOver = true };
+
+        var (waiting, effects) = _manager.Change(source).Next.Leave();
+
+        Assert.Empty(effects);
+        var finished = waiting.Change(source with { State = GuestState.Departed });
+        Assert.Contains(finished.Effects, effect => effect is LocalEffect.FindStrangers { IsLeaving: true });
+    }
+
+    [Fact]
     public void A_node_on_which_a_guest_lives_after_all_or_may_live_goes_on_as_before()
     {
         var (asked, asks) = _manager.Leave();

@@ -10,7 +10,7 @@ public sealed class LibvirtOutputTests
 {
     [Theory]
     [InlineData("event 'lifecycle' for domain 'web': Stopped Migrated", "web", "Stopped", "Migrated")]
-    [InlineData("event 'lifecycle' for domain 'a': b': Shutdown Finished after guest request", "a': b", "Shutdown", "Finished after guest request")]
+    [InlineData("event 'lifecycle' for domain 'a': b': Resumed Post-copy Error", "a': b", "Resumed", "Post-copy Error")]
     public void An_event_is_read_whatever_its_domain_is_called(string line, string domain, string kind, string detail) =>
         Assert.Equal(new LifecycleEvent(domain, kind, detail), LifecycleEvent.Parse(line));
 

@@ -59,7 +59,8 @@ internal static class Evacuation
     }
 
     private static MoveResource? Away(
-        ClusterState state, ResourceRecord resource, NodeRecord node, Observations seen, PlacementRound round, Dictionary<NodeName, int> moving)
+        ClusterState state, ResourceRecord resource, NodeRecord node, Observations seen, PlacementRound round,
+        Dictionary<NodeName, int> moving)
     {
         if (seen.PausedMoves.Contains(resource.Id) || moving.GetValueOrDefault(node.Name) >= MovesPerNode)
             return null;

@@ -96,7 +96,7 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
         {
             record = new GuestRecord(definition, token);
             InheritedStop.End(record, [_commands.Call(GuestAction.Stop, record, _settings.KillTimeout), _commands.Call(GuestAction.Kill, record, _settings.KillTimeout)], _settings.RunDirectory);
-            record = record with { StartArguments = _commands.Call(GuestAction.Start, record, StartLimit(record)).Arguments, Command = _commands.Origin };
+            record = record with { StartArguments = StartOf(record).Arguments, Command = _commands.Origin };
             CallLogOf(record)?.Begin();
             (turn.IsOwn, turn.IsLeftToLibvirt, turn.AwaitsLibvirt, turn.CameUp, turn.UnansweredSince) = (true, false, false, null, null);
             await _records.WriteAsync(record, cancellationToken).ConfigureAwait(false);

@@ -108,7 +108,8 @@ internal sealed class GuestStarter(
                 StartVerdict.GateClosed, $"{id} was not resumed: this node's start gate is closed.");
         try
         {
-            if (token is { } ordered && await NotOwnedAsync(definition, ordered, arrives: true, admission.Abort).ConfigureAwait(false) is { } refused)
+            if (token is { } ordered
+                && await NotOwnedAsync(definition, ordered, arrives: true, admission.Abort).ConfigureAwait(false) is { } refused)
                 return await EndCopyAsync(definition, refused).ConfigureAwait(false);
             // A stop may have been ordered while the storage hung.
             cancellationToken.ThrowIfCancellationRequested();

@@ -7,8 +7,8 @@ using Microsoft.Win32.SafeHandles;
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
 /// <summary>
-/// Libvirt's log of a domain. It tells why a domain has ended if libvirt's event was missed. The reason is written before the process is ended
-/// (<c>qemuProcessStop</c>).
+/// Libvirt's log of a domain. It tells why a domain has ended if libvirt's event was missed. The reason is written
+/// before the process is ended (<c>qemuProcessStop</c>).
 /// </summary>
 internal sealed partial class DomainLog : IDisposable
 {

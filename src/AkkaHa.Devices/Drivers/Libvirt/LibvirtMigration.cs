@@ -29,7 +29,8 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
     /// </summary>
     public async Task<VirshAnswer> PrepareAsync(LibvirtGuest guest, MigrationLimits limits)
     {
-        var described = await AskAsync("dumpxml", guest.Domain, "--migratable").ConfigureAwait(false);
+        var described = await virsh.RunAsync(settings.Timeouts.Spawn, CancellationToken.None, "dumpxml", guest.Domain, "--migratable")
+            .ConfigureAwait(false);
         var downtime = Math.Max(1, (long)limits.Downtime.TotalMilliseconds).ToString(CultureInfo.InvariantCulture);
         return described with
         {
@@ -64,7 +65,8 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
         LibvirtGuest guest, ResourceId id, string described, LibvirtDestination target, MigrationLimits limits, Action<MigrationProgress> onProgress, CancellationToken cancellationToken)
     {
         using var source = new SourceWatch(files, guest.Domain, limits.OnLeft);
-        var migrating = virsh.RunAsync(ArrivingDomain.Of(described, target), limits.Timeout + LongestEnd, CancellationToken.None, Command(guest, target, limits));
+        var migrating = virsh.RunAsync(
+            ArrivingDomain.Of(described, target), limits.Timeout + LongestEnd, CancellationToken.None, Command(guest, target, limits));
         var sending = Task.WhenAny(migrating, source.Left);
         var started = time.GetTimestamp();
         var tuner = new MigrationTuner(id, limits);

@@ -84,7 +84,8 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
             {
                 // Taken before the look, so that what happens during it is not missed.
                 var next = Volatile.Read(ref moved).Task;
-                var (outcome, progress) = await ReadAsync(guest, id, cancellationToken).ConfigureAwait(false);
+                // QEMU's monitor waits while it collects the dirty pages of a large guest.
+                var (outcome, progress) = await ReadAsync(guest, id, settings.Timeouts.Spawn, cancellationToken).ConfigureAwait(false);
                 var (elapsed, downtime) = (time.GetElapsedTime(started), tuner.Downtime);
                 if (progress is not null)
                     onProgress(tuner.Observe(progress, elapsed));
@@ -170,7 +171,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
             return new MigrationOutcome(MigrationStage.None, $"{id} is not being migrated.");
         try
         {
-            return (await ReadAsync(guest, id, cancellationToken).ConfigureAwait(false)).Outcome;
+            return (await ReadAsync(guest, id, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false)).Outcome;
         }
         catch (QmpException e)
         {
@@ -207,9 +208,10 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         }
     }
 
-    private async Task<(MigrationOutcome Outcome, MigrationProgress? Progress)> ReadAsync(LiveGuest guest, ResourceId id, CancellationToken cancellationToken)
+    private async Task<(MigrationOutcome Outcome, MigrationProgress? Progress)> ReadAsync(
+        LiveGuest guest, ResourceId id, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var info = await guest.ExecuteAsync("query-migrate", null, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
+        var info = await guest.ExecuteAsync("query-migrate", null, timeout, cancellationToken).ConfigureAwait(false);
         var status = info?["status"]?.GetValue<string>();
         var outcome = status switch
         {
