@@ -102,10 +102,12 @@ public sealed class LibvirtSlowGuestTests : IAsyncLifetime, IDisposable
         var own = (await client.ReadAsync(uuid))!.Cpu!;
         // QEMU does not emulate AVX-512.
         var better = own.Replace("</cpu>", "<feature policy='require' name='avx512f'/></cpu>", StringComparison.Ordinal);
+        var lesser = own.Replace("</cpu>", "<feature policy='disable' name='aes'/></cpu>", StringComparison.Ordinal);
         const string InvariantTsc = "<cpu mode='maximum'><feature policy='require' name='invtsc'/></cpu>";
         const string Clock = "<clock><timer name='tsc' frequency='2000000000'/></clock>";
 
         Assert.Null(await LiveRefusalAsync("", own));
+        Assert.Null(await LiveRefusalAsync("", lesser));
         Assert.Contains("CPU features", await LiveRefusalAsync("", better), StringComparison.Ordinal);
         Assert.Contains("invtsc", await LiveRefusalAsync(InvariantTsc, own), StringComparison.Ordinal);
         Assert.Null(await LiveRefusalAsync(InvariantTsc + Clock, own));

@@ -52,7 +52,7 @@ internal sealed class HostCheck(
                 var domain = bundle.Effective();
                 if (RunningCpu.Obstacle(domain) is { } obstacle)
                     found[guest.Id] = obstacle;
-                else if (bundle.RunningCpu is { } cpu && await IsIncompatibleAsync(domain, cpu).ConfigureAwait(false))
+                else if (bundle.RunningCpu is { } cpu && await LacksFeaturesAsync(domain, cpu).ConfigureAwait(false))
                     found[guest.Id] = "the guest uses CPU features of its present host that this one lacks";
             }
             catch (IOException e)
@@ -63,6 +63,11 @@ internal sealed class HostCheck(
 
         return found;
     }
+
+    // Equal hosts, the usual case, need no comparison.
+    private async Task<bool> LacksFeaturesAsync(XElement domain, string cpu) =>
+        cpu != RunningCpu.OfHost(await AskAsync(RunningCpu.Capabilities(domain)).ConfigureAwait(false), domain)
+        && await IsIncompatibleAsync(domain, cpu).ConfigureAwait(false);
 
     private async Task<bool> IsIncompatibleAsync(XElement domain, string cpu) =>
         (await AskAsync(RunningCpu.Compare(domain), cpu).ConfigureAwait(false)).Problem is { } difference
@@ -116,7 +121,7 @@ internal sealed class HostCheck(
     private async Task<List<string>> EmulatorAsync(XElement domain)
     {
         var os = domain.Element("os");
-        var answer = await AskAsync(["domcapabilities", .. RunningCpu.Machine(domain, "--emulatorbin")]).ConfigureAwait(false);
+        var answer = await AskAsync(RunningCpu.Capabilities(domain)).ConfigureAwait(false);
         if (answer.Problem is { } refusal)
             return [$"<os> or <emulator> is not supported (install the same QEMU): {refusal}"];
         var host = DomainElements.Parse(answer.Output);

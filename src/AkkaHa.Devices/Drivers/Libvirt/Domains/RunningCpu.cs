@@ -10,14 +10,8 @@ internal static class RunningCpu
 {
     private const string InvariantTsc = "invtsc";
 
-    /// <summary>The arguments that name a domain's machine to <c>domcapabilities</c> and its relatives.</summary>
-    public static string[] Machine(XElement domain, string emulatorOption) =>
-    [
-        $"{emulatorOption}={domain.Devices("emulator").FirstOrDefault()?.Value}",
-        $"--virttype={domain.Get("type")}",
-        $"--arch={domain.Element("os").Get("type", "arch")}",
-        $"--machine={domain.Element("os").Get("type", "machine")}",
-    ];
+    /// <summary>The command that prints what this host offers a domain's machine.</summary>
+    public static string[] Capabilities(XElement domain) => ["domcapabilities", .. Machine(domain, "--emulatorbin")];
 
     /// <summary>The command that compares the CPU on its input with what this host offers the domain.</summary>
     public static string[] Compare(XElement domain) =>
@@ -32,10 +26,15 @@ internal static class RunningCpu
         var cpu = live.Element("cpu");
         if (cpu.Get("mode") is not ("host-passthrough" or "maximum"))
             return cpu?.Element("model") is not null && defined.Get("cpu", "mode") != "custom" ? Custom(cpu, []) : null;
-        var host = await client.TryAsync(["domcapabilities", .. Machine(live, "--emulatorbin")]).ConfigureAwait(false);
-        var model = host.Problem is not null ? null : DomainElements.Parse(host.Output).Elements("cpu").Elements("mode")
-            .FirstOrDefault(mode => mode.Get("name") == "host-model" && mode.Element("model") is not null);
-        var disabled = cpu!.Elements("feature").Where(feature => feature.Get("policy") is "disable" or "forbid");
+        return OfHost(await client.TryAsync(Capabilities(live)).ConfigureAwait(false), live);
+    }
+
+    /// <summary>The CPU that a host would pass through to a domain; null if its capabilities do not tell.</summary>
+    public static string? OfHost(VirshAnswer capabilities, XElement domain)
+    {
+        var modes = capabilities.Problem is null ? DomainElements.Parse(capabilities.Output).Elements("cpu").Elements("mode") : [];
+        var model = modes.FirstOrDefault(mode => mode.Get("name") == "host-model" && mode.Element("model") is not null);
+        var disabled = domain.Elements("cpu").Elements("feature").Where(feature => feature.Get("policy") is "disable" or "forbid");
         return model is null ? null : Custom(model, [.. disabled.Select(feature => feature.Get("name"))]);
     }
 
@@ -45,6 +44,14 @@ internal static class RunningCpu
             .Any(feature => feature.Get("name") == InvariantTsc && feature.Get("policy") is "require" or "force")
             ? "<cpu> has invtsc without a fixed frequency (add <timer name='tsc' frequency='HZ'/> to <clock>)"
             : null;
+
+    private static string[] Machine(XElement domain, string emulatorOption) =>
+    [
+        $"{emulatorOption}={domain.Devices("emulator").FirstOrDefault()?.Value}",
+        $"--virttype={domain.Get("type")}",
+        $"--arch={domain.Element("os").Get("type", "arch")}",
+        $"--machine={domain.Element("os").Get("type", "machine")}",
+    ];
 
     // A guest gets invtsc only if it asks for it, and then its frequency is what counts.
     private static string Custom(XElement cpu, HashSet<string?> disabled) => new XElement(
