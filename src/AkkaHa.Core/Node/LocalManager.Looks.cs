@@ -165,6 +165,9 @@ internal sealed partial record LocalManager
         // What a start has left paused, after all that was known of it was dead, is continued by nobody and keeps the disks locked for all.
         if (guest.IsUnbegun)
             return Waiting.ContainsKey(id) || known is { IsReleased: false } ? Do() : Do(new LocalEffect.LeftOver(id));
+        // The source of a migration, or a leftover, that takes long to exit is no guest that somebody has started.
+        if (guest.IsExiting)
+            return Do();
         if (guest.State == RunState.Stopped || EndedWhileLooking.Contains(guest.ProcessId) || (guest.IsWaiting && Arriving.Contains(id)))
             return Do();
         return guest.IsWaiting
@@ -214,6 +217,9 @@ internal sealed partial record LocalManager
         // Its start was broken off before it ran, and nobody would continue it. The CRM asks again, and then it is gone.
         if (guest is { IsUnbegun: true } && guest.Id == id)
             return next.Do(new LocalEffect.LeftOver(id));
+        // Its writes may not be over, so there is no answer yet.
+        if (guest is { IsExiting: true } && guest.Id == id)
+            return next.Do();
         var step = guest is null || guest.Id != id
             ? next.With((search.Before ?? new GuestReport(id, search.Wanted.Uuid, GuestState.Stopped, Token.None)) with
             {

@@ -32,6 +32,7 @@ internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess proc
     {
         Token = Token,
         Standstill = state is RunState.Paused or RunState.Stopped ? Standstill : Standstill.None,
+        IsExiting = KillSent,
         SinceReboot = SinceReboot,
         Uptime = ProcessStat.Read(process.Id)?.Uptime() ?? TimeSpan.Zero,
     };

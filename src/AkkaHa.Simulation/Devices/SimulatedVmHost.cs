@@ -295,6 +295,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     {
         Token = guest.Token,
         Standstill = guest.IsLeftPaused ? Standstill.Leaving : guest.HasLeft ? Standstill.MovedAway : guest.IsSuspended ? Standstill.Paused : Standstill.None,
+        IsExiting = guest.IsExiting,
         Uptime = World.Elapsed - guest.SpawnedAt,
     };
 

@@ -39,7 +39,8 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
             board.Violated("S6", $"{guest.Id} runs on {machine.Name}, which is an arbiter.");
         if (!board.Log.MayRunOn(guest.Id, machine.Name))
             board.Violated("S6", $"{guest.Id} runs on {machine.Name}, which is none of the nodes that it is restricted to.");
-        var memory = machine.Guests.Values.Where(g => !IsUnseen(g)).Sum(g => g.Definition.MemoryMib);
+        // The kernel is already releasing the memory of a guest that was killed.
+        var memory = machine.Guests.Values.Where(g => !IsUnseen(g) && !g.IsExiting).Sum(g => g.Definition.MemoryMib);
         var offered = world.Settings.MemoryOf.GetValueOrDefault(machine.Name, world.Settings.MemoryMib);
         if (memory > offered && !IsUnseen(guest))
         {

@@ -84,6 +84,17 @@ public sealed class LargeGuestTests
     }
 
     [SimulatedFact]
+    public void A_source_that_takes_long_to_exit_is_no_second_copy()
+    {
+        var cluster = Running(settings => settings with { SlowKillMax = TimeSpan.FromMinutes(4) });
+        cluster.Client.Submit(cluster.Other, new MoveResource(_vm, cluster.Other, MoveKind.Migrate, "a test"));
+
+        Await(cluster, () => cluster.Guest.IsExiting, seconds: 10);
+
+        AssertKeepsRunningOnTarget(cluster);
+    }
+
+    [SimulatedFact]
     public void The_target_of_a_migration_resumes_the_guest_before_any_commit()
     {
         var cluster = Migrating();

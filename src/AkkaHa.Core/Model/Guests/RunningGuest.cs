@@ -53,6 +53,9 @@ public sealed record RunningGuest(string Name, Guid Uuid, int ProcessId, RunStat
     /// <summary>Whether all that can be seen of it says that it has ended, though that is not sure yet. It binds its resource, but is no second copy.</summary>
     public bool SeemsGone { get; init; }
 
+    /// <summary>Whether this node has killed it. A large guest stays listed while the kernel releases its memory.</summary>
+    internal bool IsExiting { get; init; }
+
     /// <inheritdoc cref="GuestReport.HasMovedDisk" />
     public bool HasMovedDisk { get; init; }
 
