@@ -59,7 +59,8 @@ public static class TakenThreadPool
         else if (work.GetType().FullName != "System.Threading.TimerQueue")
             ((IThreadPoolWorkItem)work).Execute();
         else if (!HasLeftoverTimers)
-            throw new InvalidOperationException("A timer of the operating system has come into the simulation: its moment does not follow from the seed.");
+            throw new InvalidOperationException(
+                "A timer of the operating system has come into the simulation: its moment does not follow from the seed.");
     }
 
     private static ConcurrentQueue<object> Queue(object? pool, string name) =>

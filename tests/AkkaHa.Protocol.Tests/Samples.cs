@@ -104,7 +104,15 @@ internal static class Samples
         {
             new GuestReport(_vm, _uuid, GuestState.Incoming, _token) { Address = "tcp:10.0.0.2:49152", IsSeenRunning = true, KnowsNoCopy = true, EndedEarlier = true, HasMovedDisk = true, IsShutDown = true },
             new GuestReport(ResourceId.Vm(6), _uuid, GuestState.Running, _token) { IsHandedOver = true },
-            new GuestReport(new ResourceId(ResourceKind.Vm, 8), _uuid, GuestState.Sending, _token) { SearchedAsOf = 12, SearchRound = 13, DiskWriter = "vm:9", IsWriterPlatform = true, SentPercent = 40, IsMovedByHand = true },
+            new GuestReport(new ResourceId(ResourceKind.Vm, 8), _uuid, GuestState.Sending, _token)
+            {
+                SearchedAsOf = 12,
+                SearchRound = 13,
+                DiskWriter = "vm:9",
+                IsWriterPlatform = true,
+                SentPercent = 40,
+                IsMovedByHand = true,
+            },
             new GuestReport(new ResourceId(ResourceKind.Ct, 7), _uuid, GuestState.Failed, Token.None, "no disk") { Cause = FailureCause.Storage, IsStartingUp = true, Standstill = Standstill.DiskError },
         }.ToImmutableSortedDictionary(g => g.Id, g => g))
     {
@@ -130,7 +138,8 @@ internal static class Samples
         Machine = "pc-i440fx-7.2",
         Cpu = "x86-64-v2",
         Storages = ImmutableSortedDictionary.Create<string, StorageSight>(StringComparer.Ordinal)
-            .Add("nfs", new StorageSight(IsUp: true) { IsJustBack = true }).Add("local", new StorageSight(IsUp: false, IsShared: false, HasFailed: true))
+            .Add("nfs", new StorageSight(IsUp: true) { IsJustBack = true })
+            .Add("local", new StorageSight(IsUp: false, IsShared: false, HasFailed: true))
             .Add("gluster", new StorageSight(IsUp: false) { RecordsFail = true }),
         Foreign = new ForeignLoad(2, 512, 3),
     };

@@ -120,7 +120,11 @@ internal sealed partial record LocalManager(Session Session)
         var presumed = guest.State == GuestState.Running ? Presumed : Presumed.Remove(guest.Id);
         var gone = guest.IsReleased || guest.State == GuestState.Starting ? SeemingGone.Remove(guest.Id) : SeemingGone;
         return (this with { Arriving = guest.State == GuestState.Incoming ? Arriving : Arriving.Remove(guest.Id), Presumed = presumed, SeemingGone = gone })
-            .With(guest with { Standstill = isLeaving ? Standstill.Leaving : guest.Standstill, KnowsNoCopy = guest.KnowsNoCopy || gone.Contains(guest.Id) })
+            .With(guest with
+            {
+                Standstill = isLeaving ? Standstill.Leaving : guest.Standstill,
+                KnowsNoCopy = guest.KnowsNoCopy || gone.Contains(guest.Id),
+            })
             .Do(new LocalEffect.Report())
             .Then(m => m.IsLeaveDeferred ? m.Leave() : m.Do());
     }

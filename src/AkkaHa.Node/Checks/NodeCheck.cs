@@ -10,7 +10,8 @@ using AkkaHa.Node.State;
 namespace AkkaHa.Node.Checks;
 
 /// <summary>
-/// Finds on this host what a start of the node would be refused for, and what it would take otherwise than the file means it. It starts and switches
+/// Finds on this host what a start of the node would be refused for,
+/// and what it would take otherwise than the file means it. It starts and switches
 /// nothing, writes only a temporary owner record on each storage, and a daemon of the node may run beside it.
 /// </summary>
 /// <param name="settings">The node.</param>

@@ -16,7 +16,10 @@ internal static class StorageSettingsReader
         foreach (var (name, storage) in storages)
         {
             if (storage.Definition.RecordsIn is { } place && RecordsProblem(storage, storages.GetValueOrDefault(place), nodes) is { } problem)
-                throw sections[name].Wrong("records-in", $"is '{place}', {problem}; expected a shared storage with files (nfs, glusterfs, cifs, cephfs, dir) or a Ceph pool that all nodes with '{name}' have");
+                throw sections[name].Wrong(
+                    "records-in",
+                    $"is '{place}', {problem}; expected a shared storage with files (nfs, glusterfs, cifs, cephfs, dir) "
+                    + $"or a Ceph pool that all nodes with '{name}' have");
         }
 
         return storages;

@@ -106,7 +106,8 @@ internal sealed class MigrationSteps
     private string? StorageLostOnTarget() => _resource.Running.Storages.FirstOrDefault(storage => Reaches(_source, storage) == true && Reaches(_target, storage) == false);
 
     private bool? Reaches(Side side, string storage) =>
-        _state.Nodes.TryGetValue(side.Session.Node, out var node) && _seen.ReportOf(node) is { } report && report.Storages.TryGetValue(storage, out var sight) ? sight.IsReachable : null;
+        _state.Nodes.TryGetValue(side.Session.Node, out var node) && _seen.ReportOf(node) is { } report
+        && report.Storages.TryGetValue(storage, out var sight) ? sight.IsReachable : null;
 
     private RecordIncident? CopyOnTarget() => SplitBrain($"ran there already. That copy is stopped, and may have written its disks: stop {_resource.Id}, and check them.");
 

@@ -156,7 +156,15 @@ internal static class ModelMapping
             wire.Machine = machine;
         if (report.Cpu is { } cpu)
             wire.Cpu = cpu;
-        wire.Storages.AddRange(report.Storages.Select(s => new StorageReportPb { Name = s.Key, Up = s.Value.IsUp, Local = !s.Value.IsShared, Failed = s.Value.HasFailed, JustBack = s.Value.IsJustBack, RecordsFail = s.Value.RecordsFail }));
+        wire.Storages.AddRange(report.Storages.Select(s => new StorageReportPb
+        {
+            Name = s.Key,
+            Up = s.Value.IsUp,
+            Local = !s.Value.IsShared,
+            Failed = s.Value.HasFailed,
+            JustBack = s.Value.IsJustBack,
+            RecordsFail = s.Value.RecordsFail,
+        }));
         foreach (var guest in report.Guests.Values)
         {
             var entry = new GuestReportPb
@@ -208,7 +216,10 @@ internal static class ModelMapping
                 Freeze = wire.Freeze?.FromWire(),
                 VotersKnowFreeze = wire.VotersKnowFreeze,
                 IsLeaving = wire.Leaving,
-                Storages = wire.Storages.ToImmutableSortedDictionary(s => s.Name, s => new StorageSight(s.Up, !s.Local, s.Failed) { IsJustBack = s.JustBack, RecordsFail = s.RecordsFail }, StringComparer.Ordinal),
+                Storages = wire.Storages.ToImmutableSortedDictionary(
+                    s => s.Name,
+                    s => new StorageSight(s.Up, !s.Local, s.Failed) { IsJustBack = s.JustBack, RecordsFail = s.RecordsFail },
+                    StringComparer.Ordinal),
                 Foreign = wire.Foreign is { } foreign ? new ForeignLoad(foreign.Guests, foreign.MemoryMib, foreign.Cpus) : ForeignLoad.None,
                 MigratesLive = wire.MigratesLive,
                 Drivers = [.. wire.Drivers],
