@@ -41,6 +41,9 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
+        // A driver that has refused an arrival follows libvirt's events, and would kill the next test's copy.
+        await _source.DisposeAsync();
+        await _target.DisposeAsync();
         await _daemons.EmptyAsync("pve1", _guest.GuestName);
         await _daemons.EmptyAsync("pve2", _guest.GuestName);
         _server.Process.Kill();
