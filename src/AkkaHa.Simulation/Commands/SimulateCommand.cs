@@ -80,6 +80,11 @@ internal static class SimulateCommand
         DefaultValueFactory = _ => 1,
     };
 
+    private static readonly Option<bool> _decisions = new("--decisions")
+    {
+        Description = "With --seeds, print a hash of each seed's decisions, to compare two builds.",
+    };
+
     private static readonly Argument<FileInfo[]> _scenarios = new("scenarios")
     {
         Description = "Scenario files: a small cluster, a list of steps, and the expected final state.",
@@ -91,8 +96,8 @@ internal static class SimulateCommand
     {
         var command = new Command("simulate", "Run whole clusters in virtual time under seeded faults and check the safety rules after every event.")
         {
-            _scenarios, _falseAlarms, _seeds, _seed, _nodes, _vms, _hours, _minutes, _faults, _jobs, _trace, _log, _json, _replay, _save, _shrink, _stopAfter, _config, _state, _drill,
-            new HelpOption(),
+            _scenarios, _falseAlarms, _seeds, _seed, _nodes, _vms, _hours, _minutes, _faults, _jobs, _trace, _log, _json,
+            _replay, _save, _shrink, _stopAfter, _config, _state, _drill, _decisions, new HelpOption(),
         };
         // Ctrl-C still gives the summary. The simulation looks at the token by itself: nothing else could run in its process.
         using var interrupted = new CancellationTokenSource();
@@ -182,10 +187,12 @@ internal static class SimulateCommand
         var summary = new SwarmSummary();
         var failed = new List<RunResult>();
         var jobs = InRange(parsed.GetValue(_jobs) ?? Environment.ProcessorCount, "--jobs", 1, 256);
-        var isTold = !parsed.GetValue(_json) && !Console.IsErrorRedirected;
+        var isTold = !parsed.GetValue(_json) && !parsed.GetValue(_decisions) && !Console.IsErrorRedirected;
         WorkerPool.Run<RunPlan, RunResult>(Worker.Swarm, Range(seeds).Select(seed => Swarm.Draw(seed, options)), jobs, result =>
         {
             summary.Add(result);
+            if (parsed.GetValue(_decisions))
+                Console.Error.WriteLine($"seed {result.Plan.Seed} decisions {result.Decisions}");
             if (result.Violation is not null)
             {
                 failed.Add(result);

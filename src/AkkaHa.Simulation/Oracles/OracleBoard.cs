@@ -4,6 +4,7 @@ using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Simulation.Devices;
+using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Oracles;
@@ -54,6 +55,8 @@ internal sealed class OracleBoard
     public ClusterState State => _mayRun.State;
 
     public OutageRecord Outages { get; }
+
+    public DecisionHash Decisions { get; } = new();
 
     public AvailabilityOracle Availability { get; }
 
@@ -153,6 +156,7 @@ internal sealed class OracleBoard
             (_windowSince, _commits) = (_world.Elapsed, 0);
         if (++_commits > MostCommits + (MostCommitsForEach * _log.Requested.Count))
             Violated("L1", FormattableString.Invariant($"{_commits} entries were committed within {CommitWindow.TotalSeconds} s, the last one: {Short(entry.Command)}"));
+        Decisions.Add(entry, _world.Elapsed);
         OnCommitted?.Invoke(entry);
         if (entry.Command is LoseNode loss)
             Availability.Lost(loss);

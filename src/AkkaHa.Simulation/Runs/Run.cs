@@ -143,6 +143,7 @@ public sealed class Run
             SettledAfterSeconds = settled,
             Tail = [.. _world.Trace.Tail],
             Hash = _world.Trace.Hash,
+            Decisions = _world.Oracles.Decisions.ToString(),
         };
     }
 

@@ -54,4 +54,7 @@ public sealed record RunResult
 
     /// <summary>Of the whole trace: two runs of one plan have the same.</summary>
     public required string Hash { get; init; }
+
+    /// <summary>A hash of the committed entries and their times.</summary>
+    public string Decisions { get; init; } = "";
 }
