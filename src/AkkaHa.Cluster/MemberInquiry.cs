@@ -5,8 +5,10 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster;
 
-/// <summary>Asks the same actor on every member, and ends with what it has heard when all have answered or time is up.</summary>
-/// <typeparam name="TAnswer">What each answers, once.</typeparam>
+/// <summary>
+/// Sends a query to the same actor on every member, and passes on the replies once all have arrived or the timeout
+/// expires. Each member replies once.
+/// </summary>
 internal sealed class MemberInquiry<TAnswer> : ReceiveActor
 {
     private readonly NodeContext _node;
@@ -16,12 +18,9 @@ internal sealed class MemberInquiry<TAnswer> : ReceiveActor
     private readonly Action<ImmutableList<TAnswer>> _end;
     private ImmutableList<TAnswer> _answers = [];
 
-    /// <param name="node">This node.</param>
-    /// <param name="members">Who is asked.</param>
-    /// <param name="actor">The actor's name.</param>
-    /// <param name="question">What it is asked.</param>
-    /// <param name="end">Passes the answers on.</param>
-    public MemberInquiry(NodeContext node, IEnumerable<NodeName> members, string actor, object question, Action<ImmutableList<TAnswer>> end)
+    public MemberInquiry(
+        NodeContext node, IEnumerable<NodeName> members, string actor, object question,
+        Action<ImmutableList<TAnswer>> end)
     {
         _node = node;
         _members = [.. members.Where(node.Nodes.ContainsKey)];

@@ -23,7 +23,10 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster;
 
-/// <summary>What a node gives to its actors: who it is, who the others are, and the devices at hand. One for each actor-system incarnation.</summary>
+/// <summary>
+/// What a node provides to its actors: its identity, its peers, its devices and its settings. Each incarnation of the
+/// actor system has its own context.
+/// </summary>
 public sealed record NodeContext
 {
     /// <summary>Supplies the properties that can change while the node runs; null if none does.</summary>
@@ -51,43 +54,43 @@ public sealed record NodeContext
     /// <summary>Whether this node is an arbiter.</summary>
     public bool IsArbiter => Arbiters.Contains(Self);
 
-    /// <summary>Opens a session: each one is newer than those before it in this boot.</summary>
+    /// <summary>Opens a session that is newer than all earlier sessions of this boot.</summary>
     public required Func<Session> NewSession { get; init; }
 
-    /// <summary>What a clone of this node would not have as well.</summary>
+    /// <summary>The machine identity that distinguishes this node from a clone of it.</summary>
     public required string Identity { get; init; }
 
     /// <summary>Memory in MiB that this node offers to guests.</summary>
     public required int MemoryMib { get; init; }
 
-    /// <summary>Processors that this node offers to guests; 0 where it sets no limit.</summary>
+    /// <summary>CPUs that this node offers to guests; 0 for no limit.</summary>
     public int Cpus { get; init; }
 
     /// <summary>The owner of this node's guests; it outlives the actor system.</summary>
     public required IVmHost VmHost { get; init; }
 
-    /// <summary>Whether the hypervisor moves running guests to and from other nodes.</summary>
+    /// <summary>Whether the hypervisor supports live migration.</summary>
     public bool MigratesLive { get; init; }
 
     /// <inheritdoc cref="NodeReport.TakesMovedGuests" />
     public bool HasManualTools { get; init; } = true;
 
-    /// <summary>The versioned machine type and the processor model that its hypervisor gives to new guests; null where that is not known yet.</summary>
+    /// <summary>The versioned machine type and the CPU model for new guests; each is null while unknown.</summary>
     public Func<(string? Machine, string? Cpu)> GuestDefaults { get; init; } = () => default;
 
-    /// <summary>The address of this node that migrating guests arrive at; null for that of its remoting.</summary>
+    /// <summary>The address on which this node receives migrations; null to use its remoting address.</summary>
     public string? MigrationHost { get; init; }
 
-    /// <summary>The bounds of a live migration.</summary>
+    /// <summary>The limits of a live migration.</summary>
     public MigrationLimits Migration { get; init; } = new();
 
     /// <summary>Ends this node's migrations when its host cannot wait for them.</summary>
     public MigrationDeadline MigrationDeadline { get; init; } = new();
 
-    /// <summary>The probes of this node's storages; none where it looks at none.</summary>
+    /// <summary>The probes of this node's storages; empty if it monitors none.</summary>
     public ImmutableList<IStorageProbe> Storages { get => Reloaded?.Invoke().Storages ?? field; init; } = [];
 
-    /// <summary>Asks guests of this node whether they are well; null where nobody does.</summary>
+    /// <summary>Runs the health checks of this node's guests; null if they are not checked.</summary>
     public IGuestChecker? GuestChecker { get; init; }
 
     /// <summary>How storages are probed.</summary>
@@ -99,10 +102,10 @@ public sealed record NodeContext
     /// <summary>This node's storage heartbeat; null without one.</summary>
     internal StorageHeartbeat? Heartbeat => LeaseGuard.Freeze?.Heartbeat;
 
-    /// <summary>CLOCK_BOOTTIME of this host: what leases are counted by.</summary>
+    /// <summary>This host's CLOCK_BOOTTIME, on which leases are measured.</summary>
     public required Func<TimeSpan> BootTime { get; init; }
 
-    /// <summary>What the hypervisor is, for people.</summary>
+    /// <summary>A description of the hypervisor, for display.</summary>
     public required string Hypervisor { get; init; }
 
     /// <summary>For each node its fence levels, in order; all devices of a level are required.</summary>
@@ -112,40 +115,40 @@ public sealed record NodeContext
         init;
     }
 
-    /// <summary>What this machine's firmware calls it; null where that is not known.</summary>
+    /// <summary>The system UUID from this host's firmware; null if unknown.</summary>
     public SystemUuid? SystemUuid { get; init; }
 
-    /// <summary>Whose power the fence devices switch, as far as they have told.</summary>
+    /// <summary>Which hosts the fence devices actually control, as far as they have reported it.</summary>
     public PowerOwners PowerOwners { get; init; } = new();
 
-    /// <summary>Knows whether other nodes answer on the network beside their heartbeats; null where nobody does.</summary>
+    /// <summary>The link probe, which checks reachability independently of heartbeats; null without one.</summary>
     public ILinkWitness? Witness { get; init; }
 
-    /// <summary>Finds out whether the host of another node is on the network though its daemon is not; null where nobody does.</summary>
+    /// <summary>Checks whether another node's host is up while its daemon is down; null without a probe.</summary>
     public IHostProbe? HostProbe { get => Reloaded?.Invoke().HostProbe ?? field; init; }
 
-    /// <summary>Watches this node's mailboxes on shared disks; null where it has none.</summary>
+    /// <summary>Watches this node's SBD mailboxes; null if it has none.</summary>
     public ISentry? Sentry { get; init; }
 
-    /// <summary>Keeps the node's events over restarts; null for memory alone.</summary>
+    /// <summary>Persists the node's events; null to keep them only in memory.</summary>
     public IEventStore? Events { get; init; }
 
-    /// <summary>Looks after the disks of guests that ran twice; null where nobody does.</summary>
+    /// <summary>Checks the disks of a guest that ran twice; null if they are not checked.</summary>
     public IDiskCheck? DiskCheck { get; init; }
 
-    /// <summary>The records beside the disks of this node's guests; null where nobody keeps any.</summary>
+    /// <summary>The ownership records of the guests' disks; null if none are kept.</summary>
     public IDiskOwnership? DiskOwnership { get; init; }
 
     /// <summary>Fences single guests at their storages; null if no storage can.</summary>
     public IStorageFence? StorageFence { get; init; }
 
-    /// <summary>Sees what is behind the names of disks; null where names alone tell.</summary>
+    /// <summary>Resolves disk names to disk identities; null to compare disks by name only.</summary>
     public IDiskSight? DiskSight { get; init; }
 
-    /// <summary>Breaks something of this node for drills; null where nobody does.</summary>
+    /// <summary>Injects faults on this node for drills; null if unsupported.</summary>
     public INodeFaults? Faults { get => Reloaded?.Invoke().Faults ?? field; init; }
 
-    /// <summary>Reads what canaries have found on their disks; null where nobody does.</summary>
+    /// <summary>Reads the canaries' results from their disks; null if unsupported.</summary>
     public ICanaryReader? Canaries { get; init; }
 
     /// <summary>Runs the commands of rolling maintenance; null if nothing does.</summary>
@@ -157,10 +160,10 @@ public sealed record NodeContext
     /// <summary>Runs the checklists of <c>akkaha doctor</c>; null if nothing does.</summary>
     public Func<Task<ChecklistReply>>? Checklist { get; init; }
 
-    /// <summary>Tells people of events that need them; null where nobody is told.</summary>
+    /// <summary>Sends alerts for events that need attention; null if none are sent.</summary>
     public IAlert? Alert { get; init; }
 
-    /// <summary>What this node needs a person for; null where nobody looks.</summary>
+    /// <summary>This node's early warnings for operators; null if none are collected.</summary>
     public Concerns? Concerns { get; init; }
 
     /// <summary>The guests that this node has checked and could not start, each with the reason.</summary>
@@ -174,37 +177,39 @@ public sealed record NodeContext
     /// <inheritdoc cref="NodeReport.Replicas" />
     public Func<ImmutableSortedDictionary<ResourceId, DateTimeOffset>?> Replicas { get; init; } = () => null;
 
-    /// <summary>Makes UUIDs for replicas and clusters.</summary>
+    /// <summary>Creates UUIDs for replicas and clusters.</summary>
     public required Func<Guid> NewUuid { get; init; }
 
-    /// <summary>What tells apart the epochs of this process's CRMs: never the same number twice, also not after a restart of the process.</summary>
+    /// <summary>
+    /// Creates the UID of a CRM epoch. It never repeats a number, even after a restart of the process.
+    /// </summary>
     public required Func<long> NewEpochUid { get; init; }
 
-    /// <summary>The times of actors.</summary>
+    /// <summary>The actors' intervals and timeouts.</summary>
     public ClusterTimes Times { get; init; } = ClusterTimes.Default;
 
-    /// <summary>The times of forming a cluster.</summary>
+    /// <summary>The timing of cluster formation.</summary>
     public FormationSettings Formation { get; init; } = FormationSettings.Default;
 
-    /// <summary>The times of the split-brain resolver.</summary>
+    /// <summary>The timing of the split-brain resolver.</summary>
     public ResolverSettings Resolver { get; init; } = ResolverSettings.Default;
 
-    /// <summary>The bounds of the log protocol.</summary>
+    /// <summary>The limits of the log protocol.</summary>
     public LogSettings Log { get; init; } = LogSettings.Default;
 
-    /// <summary>What this node has set of that which all nodes must have alike.</summary>
+    /// <summary>This node's values of the settings that must match on all nodes.</summary>
     public Agreement Agreement { get => Reloaded?.Invoke().Agreement ?? field; init; } = Agreement.None;
 
-    /// <summary>Whether this node may join others that have it set differently.</summary>
+    /// <summary>Whether this node may join nodes whose <see cref="Agreement"/> differs.</summary>
     public bool SettingsMayDiffer { get; init; }
 
-    /// <summary>The times of leases.</summary>
+    /// <summary>The timing of leases.</summary>
     public LeaseSettings Lease { get; init; } = LeaseSettings.Default;
 
-    /// <summary>What decisions depend on.</summary>
+    /// <summary>The settings that the CRM's decisions depend on.</summary>
     public ManagerSettings Manager { get => Reloaded?.Invoke().Manager ?? field; init; } = ManagerSettings.Default;
 
-    /// <summary>The node behind a remoting address; null for a stranger.</summary>
+    /// <summary>The node at a remoting address; null if no configured node has that address.</summary>
     public NodeName? NodeAt(Address address)
     {
         foreach (var (name, known) in Nodes)
@@ -216,39 +221,48 @@ public sealed record NodeContext
         return null;
     }
 
-    /// <summary>The fence levels of a node whose "off" proves that it has no power: none of their devices is known to switch another one.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="committed">The log, which remembers the devices that have told what was not so.</param>
+    /// <summary>
+    /// The fence levels whose "off" proves that a node has no power. Levels with a device that is known to control
+    /// another host, or is distrusted in the log, are excluded.
+    /// </summary>
     internal ImmutableList<ImmutableList<IFenceDevice>> ProvingLevels(NodeName node, ClusterState committed)
     {
         var doubted = DeviceDoubts.Of(committed);
         return [.. FenceLevels.GetValueOrDefault(node, []).Where(level => AreProof(node, level, doubted))];
     }
 
-    /// <summary>Whether a node has no power where these devices read off.</summary>
-    internal bool AreProof(NodeName node, ImmutableList<IFenceDevice> level, ImmutableSortedSet<(NodeName Node, string Device)> doubted) =>
+    /// <summary>Whether an "off" reading from all of these devices proves that the node has no power.</summary>
+    internal bool AreProof(
+        NodeName node, ImmutableList<IFenceDevice> level, ImmutableSortedSet<(NodeName Node, string Device)> doubted) =>
         DeviceDoubts.AreProof(level.Select(d => (d.ProvesOff, Refusal(node, d, doubted))));
 
-    /// <summary>Why a device must not be used for a node: by what devices and nodes have told of themselves, or by the log. Null where nothing speaks against it.</summary>
+    /// <summary>
+    /// Why a device must not be used for a node, according to the reported identities or the log; null if it may be.
+    /// </summary>
     internal string? Refusal(NodeName node, IFenceDevice device, ImmutableSortedSet<(NodeName Node, string Device)> doubted) =>
         PowerOwners.Refusal(Self, node, device) ?? DeviceDoubts.Refusal(doubted, node, device.Name);
 
-    /// <summary>The path of a top-level actor on a node. One that the log knows and the settings name no more is a node that does not answer.</summary>
+    /// <summary>
+    /// The path of a top-level actor on a node. A node that is in the log but no longer in the settings gets a path
+    /// that never answers.
+    /// </summary>
     public ActorPath PathOn(NodeName node, string actor) =>
-        Nodes.TryGetValue(node, out var address) ? new RootActorPath(address) / "user" / actor : new RootActorPath(Nodes[Self]) / "user" / $"{actor}-of-nobody";
+        Nodes.TryGetValue(node, out var address)
+            ? new RootActorPath(address) / "user" / actor
+            : new RootActorPath(Nodes[Self]) / "user" / $"{actor}-of-nobody";
 }
 
-/// <summary>The times of the actors.</summary>
-/// <param name="CrmTick">How often the CRM looks again without being told of a change.</param>
+/// <summary>The actors' intervals and timeouts.</summary>
+/// <param name="CrmTick">How often the CRM reevaluates the state without a change.</param>
 /// <param name="ReportInterval">How often an LRM reports without a change.</param>
 /// <param name="OrderRetry">How long an order may stay unanswered before it is sent again.</param>
-/// <param name="AuthorityTtl">How long after its last majority round a CRM may have effects.</param>
+/// <param name="AuthorityTtl">How long a CRM may act after its last majority round.</param>
 /// <param name="StopTimeout">How long a guest may take to shut down before it is killed.</param>
 /// <param name="FenceRetryMin">The first pause after all fence levels of a node failed.</param>
 /// <param name="FenceRetryMax">The longest pause.</param>
-/// <param name="FenceTestInterval">How often the fence devices are tested without being asked for it.</param>
-/// <param name="StatusTimeout">How long a node waits for the CRM's answer to a status request before it answers from its own memory.</param>
-/// <param name="ResignAfter">How long a CRM may be without a majority round before it gives its place to another.</param>
+/// <param name="FenceTestInterval">How often the fence devices are tested automatically.</param>
+/// <param name="StatusTimeout">How long a node waits for the CRM's status before it answers from its replica.</param>
+/// <param name="ResignAfter">How long a CRM may go without a majority round before it resigns.</param>
 public sealed record ClusterTimes(
     TimeSpan CrmTick,
     TimeSpan ReportInterval,
@@ -261,10 +275,10 @@ public sealed record ClusterTimes(
     TimeSpan StatusTimeout,
     TimeSpan ResignAfter)
 {
-    /// <summary>How often an LRM looks for guests that were started by hand.</summary>
+    /// <summary>How often an LRM scans for manually started guests.</summary>
     public TimeSpan LookInterval { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>After how long a fence device that failed its test is tested again, before anybody is told.</summary>
+    /// <summary>The delay before a failed fence device is retested. Only the second failure is reported.</summary>
     public TimeSpan FenceTestRepeat { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Whether <see cref="StopTimeout"/> grows with the guest's memory.</summary>

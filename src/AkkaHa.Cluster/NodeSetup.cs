@@ -2,10 +2,8 @@ using Akka.Actor.Setup;
 
 namespace AkkaHa.Cluster;
 
-/// <summary>Gives an actor system its node, for what the system makes itself: the split-brain resolver.</summary>
-/// <param name="node">The node.</param>
+/// <summary>Passes the node's context to the split-brain resolver, which the actor system creates itself.</summary>
 internal sealed class NodeSetup(NodeContext node) : Setup
 {
-    /// <summary>The node.</summary>
     public NodeContext Node { get; } = node;
 }

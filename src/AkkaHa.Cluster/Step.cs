@@ -1,4 +1,4 @@
 namespace AkkaHa.Cluster;
 
-/// <summary>What an actor tells itself to do, from a timer or with the answer of a device: it must not run outside of the actor.</summary>
+/// <summary>An action that a timer or a finished task sends to an actor, so that it runs inside that actor.</summary>
 internal sealed record Step(Action Run);

@@ -16,32 +16,31 @@ using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace AkkaHa.Cluster.Bootstrap;
 
-/// <summary>Asks what a node waits for before it is part of a quorate cluster.</summary>
+/// <summary>Asks for the node's <see cref="BootstrapStatus"/>.</summary>
 internal sealed record BootstrapStatusRequest
 {
-    /// <summary>The one request.</summary>
     public static BootstrapStatusRequest Instance { get; } = new();
 }
 
-/// <summary>Where the node stands on its way into a cluster.</summary>
-/// <param name="Standing">Where it stands.</param>
-/// <param name="Votes">The votes that it hears, its own included.</param>
-/// <param name="WaitsFor">What it waits for, as a sentence; empty in a quorate cluster.</param>
+/// <summary>The node's progress in joining a quorate cluster.</summary>
+/// <param name="Standing">The current stage.</param>
+/// <param name="Votes">The number of reachable votes, including its own.</param>
+/// <param name="WaitsFor">What it is waiting for, as a sentence; empty in a quorate cluster.</param>
 internal sealed record BootstrapStatus(FormationStanding Standing, int Votes, string WaitsFor)
 {
-    /// <summary>The newest voters that the node knows.</summary>
+    /// <summary>The newest voter set that the node knows.</summary>
     public required Electorate Electorate { get; init; }
 
-    /// <summary>Those of them that it hears, itself included.</summary>
+    /// <summary>The reachable voters, including this node.</summary>
     public required ImmutableSortedSet<NodeName> Heard { get; init; }
 
-    /// <summary>Those that are here, but have no vote now.</summary>
+    /// <summary>The reachable nodes that currently have no vote.</summary>
     public ImmutableSortedSet<NodeName> Voteless { get; init; } = [];
 }
 
 /// <summary>
-/// Carries out <see cref="Formation"/>: brings the node into a cluster, answers others that look for one, and ends the actor system if the
-/// cluster it is in stays without a majority of the votes; the node then starts a new one and looks again.
+/// Executes <see cref="Formation"/>: forms or joins a cluster, and answers other nodes that search for one. If the
+/// cluster stays without quorum, it terminates the actor system; the node then starts a new one and searches again.
 /// </summary>
 internal sealed class BootstrapActor : ReceiveActor, IWithTimers
 {
@@ -59,13 +58,12 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
     private ReplicaConfiguration? _replica;
     private int _askedLast;
 
-    /// <summary>Begins to look for a cluster.</summary>
     public BootstrapActor(NodeContext node, IActorRef membership)
     {
         _node = node;
         _membership = membership;
         node.PowerOwners.Know(node.Self, node.Agreement);
-        // Which voters count, and whether this node's vote is sound, is known when the replica is up.
+        // The current voters, and whether this node's vote is valid, are unknown until the replica is up.
         _formation = new Formation(node.Self, node.Voters, node.Formation)
         {
             IsSound = false,
@@ -77,7 +75,9 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
         Receive<FormationQuestion>(question =>
         {
             var isLeaving = _cluster.SelfMember.Status is MemberStatus.Leaving or MemberStatus.Exiting;
-            Sender.Tell(new FormationAnswer(_node.Self, _cluster.SelfUniqueAddress.Uid, _formation.Standing(_view.Members, _view.Reachable, isLeaving), Votes.Version.Generation)
+            var uid = _cluster.SelfUniqueAddress.Uid;
+            var standing = _formation.Standing(_view.Members, _view.Reachable, isLeaving);
+            Sender.Tell(new FormationAnswer(_node.Self, uid, standing, Votes.Version.Generation)
             {
                 Electorate = _formation.Told,
                 Committed = _replica?.Committed,
@@ -183,7 +183,9 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
                     break;
                 case FormationStep.RequestPromises request:
                     foreach (var voter in request.Voters)
-                        Peer(voter).Tell(new PromiseRequest(_node.Self, _cluster.SelfUniqueAddress.Uid, request.Round, Votes.Version));
+                        Peer(voter).Tell(
+                            new PromiseRequest(_node.Self, _cluster.SelfUniqueAddress.Uid,
+                                request.Round, Votes.Version));
                     break;
                 case FormationStep.Form:
                     Enter(_node.Self, "is forming a cluster with a majority of the votes");
@@ -207,10 +209,11 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
         foreach (var difference in _formation.Differences(Now))
             _log.Warning("{0}: {1}; joining anyway because akkaha.settings-may-differ is on", _node.Self, difference);
         foreach (var difference in _formation.FencingDifferences(Now))
-            Context.ActorSelection($"/user/{ActorNames.Events}").Tell(new RecordEvent(EventKinds.FenceTestFailed, _node.Self.Value, difference));
+            Context.ActorSelection($"/user/{ActorNames.Events}")
+                .Tell(new RecordEvent(EventKinds.FenceTestFailed, _node.Self.Value, difference));
         _stay = new ClusterStay(Now);
         Context.Stop(Context.Child(DrillRescue));
-        // Who is in a cluster only watches over it, which needs no haste.
+        // From here on the actor only monitors the cluster, so it can tick less often.
         Timers.StartPeriodicTimer("tick", new Step(OnTick), AskOthersEvery);
         _cluster.Join(_node.Nodes[contact]);
     }
@@ -226,7 +229,8 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>
-    /// Its own resolver would find that out late: nodes that answer on the network count as heard for a while though no heartbeat comes, and the lease is over by then.
+    /// Downs this node without waiting for its resolver. The resolver would notice only after the lease has expired,
+    /// because nodes that answer link probes count as reachable for a while without heartbeats.
     /// </summary>
     private void GiveWay(NodeName by)
     {
@@ -244,8 +248,8 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>
-    /// Nodes that are no members may know of a newer generation than this cluster does. Members are asked by turns: the log does not tell those that have lost
-    /// their votes who has them now.
+    /// Polls all non-members, which may know a newer generation than this cluster, and one member in turn, because a
+    /// node that has lost its vote does not learn the current voters from the log.
     /// </summary>
     private void AskOthers()
     {
@@ -277,13 +281,26 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
         StartOver();
     }
 
-    private FormationQuestion Question => new(_node.Self, _cluster.SelfUniqueAddress.Uid) { Electorate = _formation.Told, Committed = _replica?.Committed };
+    private FormationQuestion Question =>
+        new(_node.Self, _cluster.SelfUniqueAddress.Uid)
+        {
+            Electorate = _formation.Told,
+            Committed = _replica?.Committed,
+        };
 
     private BootstrapStatus Status()
     {
         if (_stay is null)
-            return new BootstrapStatus(Standing, _formation.Heard(Now).Count, _formation.WaitsFor(Now)) { Electorate = Votes, Heard = _formation.Heard(Now), Voteless = _formation.Voteless(Now) };
-        // A node that has just downed itself is in its own view no more, but it is here all the same.
+        {
+            return new BootstrapStatus(Standing, _formation.Heard(Now).Count, _formation.WaitsFor(Now))
+            {
+                Electorate = Votes,
+                Heard = _formation.Heard(Now),
+                Voteless = _formation.Voteless(Now),
+            };
+        }
+
+        // A node that has just downed itself is missing from its own view, but is still reachable.
         var here = _view.Reachable.Add(_node.Self);
         var votes = Votes.VotesOf(here);
         var missing = Votes.Voters.Except(here);

@@ -24,7 +24,7 @@ internal sealed class ConfigActor : ReceiveActor, IWithTimers
     private ConfigScan? _scan;
     private string? _installError;
 
-    /// <summary>Creates the actor of a node that has a store.</summary>
+    /// <summary>Requires a node that has a configuration store.</summary>
     public ConfigActor(NodeContext node, IActorRef crm, IActorRef replica, IActorRef membership, IActorRef events)
     {
         (_node, _store, _crm, _events) = (node, node.ConfigStore!, crm, events);
@@ -80,7 +80,7 @@ internal sealed class ConfigActor : ReceiveActor, IWithTimers
     {
         _installError = scan.Gossip.Revision == _scan?.Gossip.Revision ? _installError : null;
         (_scan, _peers[_node.Self]) = (scan, scan.Gossip);
-        // A first revision shows that all nodes understand gossip. One that is behind may need it in order to join.
+        // Once a revision exists, all nodes understand gossip. A node that is behind may need it in order to join.
         var peers = scan.Gossip.Revision == default ? _view.Upgraded.Intersect(_view.Reachable) : _node.Nodes.Keys;
         foreach (var peer in peers.Where(peer => peer != _node.Self))
             Peer(peer).Tell(scan.Gossip);
@@ -94,7 +94,7 @@ internal sealed class ConfigActor : ReceiveActor, IWithTimers
             return;
         if (gossip.Revision.IsAfter(own.Revision))
             Sender.Tell(own);
-        // The files go to the configured address, and never to whoever asks.
+        // The files go to the configured address, never to the sender.
         else if (own.Revision.IsAfter(gossip.Revision) && _node.Nodes.ContainsKey(gossip.Node))
             Run(_store.Export, bundle => Peer(gossip.Node).Tell(bundle));
         Report();

@@ -10,19 +10,19 @@ namespace AkkaHa.Cluster.ConfigSync;
 /// </summary>
 public interface IConfigStore
 {
-    /// <summary>Runs work on the files outside the calling actor, one piece at a time.</summary>
+    /// <summary>Runs file operations outside the calling actor, one at a time.</summary>
     Task<T> RunAsync<T>(Func<T> work);
 
     /// <summary>Compares the files with the running settings.</summary>
     ConfigScan Scan();
 
-    /// <summary>The running shared file, without secrets.</summary>
+    /// <summary>Returns the shared file that is in effect, without secrets.</summary>
     ConfigText Show();
 
     /// <summary>Collects the files that a request asks for.</summary>
     ConfigProposal Propose(ChangeConfig request);
 
-    /// <summary>Validates files, and keeps them durably unless it is a dry run.</summary>
+    /// <summary>Validates files, and stores them durably unless it is a dry run.</summary>
     NodeConfigResult Stage(StageConfig request);
 
     /// <summary>Installs a committed revision if it is staged here and is newer.</summary>
@@ -31,7 +31,7 @@ public interface IConfigStore
     /// <summary>Installs committed files if they are newer.</summary>
     NodeConfigResult Import(ConfigBundle bundle);
 
-    /// <summary>The running files, for a node that is behind.</summary>
+    /// <summary>Returns the files that are in effect, for a node that is behind.</summary>
     ConfigBundle Export();
 
     /// <summary>Puts this node's own files into effect, unless they remove something that is in use.</summary>

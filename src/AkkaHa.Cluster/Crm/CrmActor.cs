@@ -44,7 +44,6 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
     private readonly Recheck _recheck;
     private MembershipView _view = MembershipView.Empty;
 
-    /// <summary>Starts to campaign for an epoch.</summary>
     public CrmActor(NodeContext node, IActorRef replica, IActorRef membership, IActorRef events)
     {
         var crm = new CrmContext(node, Context, events);

@@ -6,7 +6,7 @@ using AkkaHa.Devices.Fencing;
 
 namespace AkkaHa.Cluster.Crm;
 
-/// <summary>What the parts of the CRM share. They all run inside its actor.</summary>
+/// <summary>The context shared by the parts of the CRM, which all run inside its actor.</summary>
 internal sealed record CrmContext(NodeContext Node, IActorContext Actor, IActorRef Events)
 {
     public TimeSpan Now => Actor.System.Scheduler.MonotonicClock;

@@ -8,7 +8,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Crm;
 
-/// <summary>Records events for what the CRM commits, and for what takes too long.</summary>
+/// <summary>Records events for committed entries and for slow operations.</summary>
 internal sealed class CrmEvents(CrmContext crm, CrmLog log, CrmObserver observer)
 {
     private readonly FailoverAlerts _failoverAlerts = new();

@@ -6,7 +6,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Cluster.Crm;
 
-/// <summary>What the CRM knows beside the log. All of it is lost with the actor, and observed again.</summary>
+/// <summary>What the CRM knows besides the log. It is not persisted: a new CRM observes it again.</summary>
 internal sealed class CrmObserver(CrmContext crm, CrmLog log, Action onChange)
 {
     /// <summary>The observations as they arrived. Setting them does not trigger a decision.</summary>
@@ -21,7 +21,7 @@ internal sealed class CrmObserver(CrmContext crm, CrmLog log, Action onChange)
     /// <summary>Whether this CRM has authority and reaches a majority of the votes.</summary>
     public bool MayDecide => log.HasAuthority && log.Projected.Configuration?.IsMajority(Seen.Reached) == true;
 
-    /// <summary>Stores new observations, and has the CRM decide again.</summary>
+    /// <summary>Stores new observations and triggers a decision.</summary>
     public void See(Observations seen)
     {
         if (ReferenceEquals(seen, Seen))

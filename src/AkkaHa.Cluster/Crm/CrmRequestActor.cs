@@ -3,17 +3,15 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Crm;
 
-/// <summary>No CRM has answered in time.</summary>
-/// <param name="Asker">Who waits.</param>
-/// <param name="Message">The order or question.</param>
-/// <param name="IfLate">What the asker is told where nothing better is known.</param>
-internal sealed record Unanswered(IActorRef Asker, object Message, CommandRefused IfLate) : INoSerializationVerificationNeeded;
+/// <summary>No CRM answered in time. <c>IfLate</c> is the reply to use if no more specific cause is found.</summary>
+internal sealed record Unanswered(IActorRef Asker, object Message, CommandRefused IfLate)
+    : INoSerializationVerificationNeeded;
 
-/// <summary>Takes one order or question to the acting CRM, wherever it runs, and the answer back to who asked.</summary>
+/// <summary>Forwards one command or query to the active CRM, and returns the reply to the asker.</summary>
 /// <remarks>
-/// An actor, and not <c>Ask</c>: the address that <c>Ask</c> answers to is numbered from the start in every actor system. A CRM that stood still
-/// while this node's system was started anew would answer the order of the former one to whoever asks next, and an operator would be told that a
-/// command is committed of which no voter has heard. An actor's address is never given twice.
+/// <c>Ask</c> is unsafe here, because every actor system numbers its reply addresses from the start. If the CRM was
+/// suspended while this node restarted its actor system, its reply to an old command could reach a new asker, who would
+/// take an uncommitted command for committed. An actor's address is never reused.
 /// </remarks>
 internal sealed class CrmRequestActor : ReceiveActor
 {
@@ -21,12 +19,7 @@ internal sealed class CrmRequestActor : ReceiveActor
     private readonly object _message;
     private readonly TimeSpan _patience;
 
-    /// <summary>Asks the CRM at its start.</summary>
-    /// <param name="crm">The proxy of the acting CRM.</param>
-    /// <param name="message">The order or question.</param>
-    /// <param name="patience">How long the answer may take.</param>
-    /// <param name="asker">Who is told.</param>
-    /// <param name="ifLate">What it is told where no answer comes in time.</param>
+    /// <summary>On a timeout, replies with <paramref name="ifLate"/>.</summary>
     public CrmRequestActor(IActorRef crm, object message, TimeSpan patience, IActorRef asker, CommandRefused ifLate)
     {
         _crm = crm;
@@ -42,8 +35,9 @@ internal sealed class CrmRequestActor : ReceiveActor
         }
     }
 
-    /// <summary>The same, but somebody else is told where no answer comes in time, and finds out why.</summary>
-    public CrmRequestActor(IActorRef crm, object message, TimeSpan patience, IActorRef asker, CommandRefused ifLate, IActorRef judge)
+    /// <summary>On a timeout, notifies <paramref name="judge"/> instead, which finds out the cause.</summary>
+    public CrmRequestActor(
+        IActorRef crm, object message, TimeSpan patience, IActorRef asker, CommandRefused ifLate, IActorRef judge)
     {
         _crm = crm;
         _message = message;

@@ -6,12 +6,11 @@ using AkkaHa.Devices.Storage;
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>
-/// Completes the names of disks that operators give: <c>nfs:vm-100.raw</c> lies in the folder of that storage. A name without a folder would be looked for in
-/// that of the daemon, and be another disk on every host.
+/// Expands the disk names that operators enter: <c>nfs:vm-100.raw</c> is in that storage's directory. A relative name
+/// would otherwise resolve against the daemon's directory, and be a different disk on every host.
 /// </summary>
 internal static class DiskPlaces
 {
-    /// <summary>The command with whole names.</summary>
     public static LogCommand Complete(LogCommand command, IReadOnlyCollection<StorageDefinition> storages) => command switch
     {
         AddResource add => add with { Definition = Complete(add.Definition, storages) },

@@ -8,12 +8,14 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Crm;
 
-/// <summary>What a committed entry means to people: the events that tell of it.</summary>
+/// <summary>Translates committed entries into events for operators.</summary>
 internal static class EventTexts
 {
-    /// <summary>The events of an applied entry; none for one that nobody needs to be told of.</summary>
+    /// <summary>The events of an applied entry; empty if it is not worth reporting.</summary>
     public static IEnumerable<RecordEvent> Of(LogEntry entry, ClusterState before, ClusterState after) =>
-        new[] { Of(entry, after), SlowRecovery(entry, before, after), Reset(entry, before) }.OfType<RecordEvent>().Concat(EndedMigrations(entry, before, after));
+        new[] { Of(entry, after), SlowRecovery(entry, before, after), Reset(entry, before) }
+            .OfType<RecordEvent>()
+            .Concat(EndedMigrations(entry, before, after));
 
     private static RecordEvent? Of(LogEntry entry, ClusterState after)
     {
@@ -26,7 +28,11 @@ internal static class EventTexts
                 $"{c.Report.Session.Boot} is not admitted but reports running guests; "
                 + "they will not start elsewhere until they stop there or the node is proven off",
                 epoch),
-            AdmitBoot c => new RecordEvent(EventKinds.NodeAdmitted, c.Report.Session.Node.Value, $"boot {c.Report.Session.Boot} may run guests", epoch),
+            AdmitBoot c => new RecordEvent(
+                EventKinds.NodeAdmitted,
+                c.Report.Session.Node.Value,
+                $"boot {c.Report.Session.Boot} may run guests",
+                epoch),
             LoseNode c => new RecordEvent(
                 EventKinds.NodeLost,
                 c.Boot.Node.Value,
@@ -51,7 +57,11 @@ internal static class EventTexts
                 c.IsBelieved ? EventKinds.FenceTestPassed : EventKinds.FenceTestFailed, c.Node.Value,
                 $"fence device '{c.Device}' is {(c.IsBelieved ? "trusted again" : "no longer trusted")}: {c.Why}",
                 epoch),
-            SwitchPower c => new RecordEvent(EventKinds.PowerOrdered, c.Node.Value, $"{c.Node} is to be switched {(c.On ? "on" : "off")}: {c.Why}", epoch),
+            SwitchPower c => new RecordEvent(
+                EventKinds.PowerOrdered,
+                c.Node.Value,
+                $"{c.Node} is to be switched {(c.On ? "on" : "off")}: {c.Why}",
+                epoch),
             NoticePower c => new RecordEvent(
                 EventKinds.PowerReturned, c.Node.Value,
                 $"{c.Node} was off, "
@@ -80,8 +90,10 @@ internal static class EventTexts
                 $"{c.Report.Session.Node} left cleanly with no running guests",
                 epoch),
             RecordIncident c => new RecordEvent(EventKinds.Incident, c.Subject, c.Text, epoch),
-            PlaceStart c => new RecordEvent(EventKinds.ResourcePlaced, c.Id.ToString(), $"{c.Id} is placed on {c.Session.Node}: {c.Why}", epoch),
-            ConfirmStart c => new RecordEvent(EventKinds.ResourceStarted, c.Id.ToString(), $"{c.Id} runs on {c.Session.Node}", epoch),
+            PlaceStart c => new RecordEvent(
+                EventKinds.ResourcePlaced, c.Id.ToString(), $"{c.Id} is placed on {c.Session.Node}: {c.Why}", epoch),
+            ConfirmStart c => new RecordEvent(
+                EventKinds.ResourceStarted, c.Id.ToString(), $"{c.Id} runs on {c.Session.Node}", epoch),
             RetryError c => new RecordEvent(
                 EventKinds.ResourceRetried,
                 c.Id.ToString(),
@@ -92,11 +104,16 @@ internal static class EventTexts
                 c.Id.ToString(),
                 $"{c.Id} is no longer ignored: the time limit expired",
                 epoch),
-            ReleaseGuest c when after.Resources.TryGetValue(c.Id, out var failed) && failed.Actual == ActualState.Error => new RecordEvent(
-                EventKinds.ResourceError, c.Id.ToString(), $"{c.Id}: {failed.Reason}", epoch),
+            ReleaseGuest c when after.Resources.TryGetValue(c.Id, out var failed)
+                && failed.Actual == ActualState.Error =>
+                new RecordEvent(EventKinds.ResourceError, c.Id.ToString(), $"{c.Id}: {failed.Reason}", epoch),
             ReleaseGuest c => new RecordEvent(
-                EventKinds.ResourceReleased, c.Id.ToString(), $"{c.Id} {Ended(c.Cause)} {c.Session.Node}{Because(c.Reason)}", epoch),
-            MoveResource c => new RecordEvent(EventKinds.ResourceMoving, c.Id.ToString(), $"{c.Id} moves to {c.Target}: {c.Why}", epoch),
+                EventKinds.ResourceReleased,
+                c.Id.ToString(),
+                $"{c.Id} {Ended(c.Cause)} {c.Session.Node}{Because(c.Reason)}",
+                epoch),
+            MoveResource c => new RecordEvent(
+                EventKinds.ResourceMoving, c.Id.ToString(), $"{c.Id} moves to {c.Target}: {c.Why}", epoch),
             MarkPausedSource c => new RecordEvent(
                 EventKinds.ResourceMoving,
                 c.Id.ToString(),
@@ -134,14 +151,22 @@ internal static class EventTexts
                     : $"the maintenance of {c.Node} has ended",
                 epoch),
             BeginLeave c => new RecordEvent(
-                EventKinds.NodeLeaving, c.Node.Value, $"{c.Node} is about to {c.Kind.Word()}; policy {after.Nodes[c.Node].Leaving?.Policy.Word()}", epoch),
+                EventKinds.NodeLeaving,
+                c.Node.Value,
+                $"{c.Node} is about to {c.Kind.Word()}; policy {after.Nodes[c.Node].Leaving?.Policy.Word()}",
+                epoch),
             CancelLeave c => new RecordEvent(
                 EventKinds.NodeLeaving, c.Node.Value, $"the shutdown or reboot of {c.Node} was cancelled", epoch),
             ReleaseNode c => new RecordEvent(EventKinds.NodeReleased, c.Node.Value, $"{c.Node} is out of quarantine", epoch),
             ReplaceMachine c =>
                 new RecordEvent(EventKinds.NodeReleased, c.Node.Value, $"another machine may replace {c.Node}", epoch),
-            SetShutdownPolicy c => new RecordEvent(EventKinds.PolicyChanged, "cluster", $"the shutdown policy is {c.Policy.Word()}", epoch),
-            SetArmed c => new RecordEvent(EventKinds.Armed, "cluster", c.Armed ? "the cluster is armed" : $"the cluster is disarmed: {c.Why}", epoch),
+            SetShutdownPolicy c => new RecordEvent(
+                EventKinds.PolicyChanged, "cluster", $"the shutdown policy is {c.Policy.Word()}", epoch),
+            SetArmed c => new RecordEvent(
+                EventKinds.Armed,
+                "cluster",
+                c.Armed ? "the cluster is armed" : $"the cluster is disarmed: {c.Why}",
+                epoch),
             BeginRolling or AdvanceRolling or StopRolling => OfRolling(after.Rolling!, epoch),
             BeginDrill c => new RecordEvent(
                 EventKinds.Drill, c.Node.Value, $"drill started: {DrillWords.Name(c.Kind)} of {c.Node}", epoch),
@@ -170,7 +195,7 @@ internal static class EventTexts
         _ => new(EventKinds.Rolling, "cluster", "rolling maintenance finished", epoch),
     };
 
-    /// <summary>What the drill does now, or how it ended; what it only saw has events of its own.</summary>
+    /// <summary>The drill's current action or its result. What it merely observed has events of its own.</summary>
     private static RecordEvent? OfDrill(StepDrill step, Drill drill, Epoch epoch) =>
         !drill.IsOpen ? drill.HasPassed
             ? new RecordEvent(
@@ -186,21 +211,23 @@ internal static class EventTexts
                 epoch)
         : step.Interrupted is { } why
             ? new RecordEvent(EventKinds.Drill, drill.Node.Value, $"drill interrupted: {why}", epoch)
-        : step.Moments.FindLast(m => m.Event == EventKinds.Drill) is { } moment ? new RecordEvent(EventKinds.Drill, drill.Node.Value, moment.Text, epoch)
+        : step.Moments.FindLast(m => m.Event == EventKinds.Drill) is { } moment
+            ? new RecordEvent(EventKinds.Drill, drill.Node.Value, moment.Text, epoch)
         : null;
 
-    /// <summary>The migrations that a lost node has ended: nobody else tells of them.</summary>
+    /// <summary>The migrations aborted by the loss of a node. No other entry reports them.</summary>
     private static IEnumerable<RecordEvent> EndedMigrations(LogEntry entry, ClusterState before, ClusterState after) =>
         entry.Command is not LoseNode lost ? [] :
         from resource in after.Resources.Values
-        where resource.Migration is { Phase: MigrationPhase.Aborting } && before.Resources[resource.Id].Migration is { Phase: MigrationPhase.Preparing }
+        where resource.Migration is { Phase: MigrationPhase.Aborting }
+            && before.Resources[resource.Id].Migration is { Phase: MigrationPhase.Preparing }
         select new RecordEvent(
             EventKinds.ResourceMoveFailed,
             resource.Id.ToString(),
             $"the migration of {resource.Id} was aborted: {lost.Boot.Node} was lost",
             entry.Epoch);
 
-    /// <summary>A host that was reset under its guests, and was back before anybody could declare it lost.</summary>
+    /// <summary>A host that was reset while running guests, and came back before it was declared lost.</summary>
     private static RecordEvent? Reset(LogEntry entry, ClusterState before)
     {
         if (entry.Command is not AdmitBoot { Report.Session.Boot: var boot }
@@ -213,7 +240,7 @@ internal static class EventTexts
         return guests.Count == 0 ? null : new RecordEvent(EventKinds.NodeLost, node.Name.Value, text, entry.Epoch);
     }
 
-    /// <summary>A recovery that took longer than it is promised.</summary>
+    /// <summary>A recovery that took longer than promised.</summary>
     private static RecordEvent? SlowRecovery(LogEntry entry, ClusterState before, ClusterState after) =>
         Recovered(entry.Command, before) is { } id && RecoveryPromises.OfLast(after.Resources[id]) is { } slow
             ? new RecordEvent(EventKinds.RecoverySlow, id.ToString(), slow, entry.Epoch)

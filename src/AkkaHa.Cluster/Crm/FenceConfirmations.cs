@@ -80,7 +80,7 @@ internal sealed class FenceConfirmations(CrmContext crm, CrmLog log, CrmObserver
 
         if (LossBy(request) is { } loss && log.Offer([loss]) is not null)
         {
-            // Voters answer only about a denial that they know as committed, which the next heartbeat tells them.
+            // Voters attest only a denial that they know is committed. They learn that from the next heartbeat.
             var retry = new Step(() => AskVoters(request, asker));
             actor.Timers.StartSingleTimer(request, retry, crm.Node.Log.HeartbeatInterval * 1.5);
             return;

@@ -6,7 +6,7 @@ using AkkaHa.Protocol.Lrm;
 
 namespace AkkaHa.Cluster.Crm;
 
-/// <summary>Sends the LRMs what the committed state asks of them, and repeats it until they answer.</summary>
+/// <summary>Sends the LRMs the orders that follow from the committed state, and retries until they reply.</summary>
 internal sealed class LrmOrders(CrmContext crm, CrmLog log, CrmObserver observer)
 {
     private readonly SentOrders _orders = new(crm.Node.Times.OrderRetry);

@@ -5,11 +5,9 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Cluster.Crm;
 
-/// <summary>What an operator asked for, with its values, as the history tells it.</summary>
+/// <summary>Describes operator commands and their arguments for the history.</summary>
 internal static class OperatorTexts
 {
-    /// <param name="command">The command.</param>
-    /// <param name="before">The committed state before it.</param>
     public static string Of(LogCommand command, ClusterState before) => command switch
     {
         AddResource c => $"add {c.Definition.Id} with requested state {c.Requested.Word()}",
@@ -57,7 +55,7 @@ internal static class OperatorTexts
         _ => command.Describe(),
     };
 
-    /// <summary>Whether a node has replicated a change that leaves the summary as it is, such as a TPM write.</summary>
+    /// <summary>Whether a replicated change leaves the guest's summary unchanged, such as a TPM write.</summary>
     public static bool IsRoutine(LogCommand command, ClusterState before) =>
         command is SetResource { Definition: { Driver.IsFollowed: true } now }
         && before.Resources[now.Id].Definition is var old && now.Driver != old.Driver && !Changes(old, now).Any();
@@ -76,11 +74,21 @@ internal static class OperatorTexts
             yield return $"group {now.Group?.Value ?? "none"}";
         if (now.Failback != old.Failback)
             yield return $"failback {now.Failback switch { true => "on", false => "off", null => "as its group" }}";
-        if (now with { Driver = old.Driver is { IsFollowed: true } ? old.Driver : now.Driver, Name = old.Name, MemoryMib = old.MemoryMib, Cpus = old.Cpus, Disks = old.Disks, Group = old.Group, Failback = old.Failback, After = now.After.SetEquals(old.After) ? old.After : now.After } != old)
+        var withoutListedChanges = now with
+        {
+            Driver = old.Driver is { IsFollowed: true } ? old.Driver : now.Driver,
+            Name = old.Name,
+            MemoryMib = old.MemoryMib,
+            Cpus = old.Cpus,
+            Disks = old.Disks,
+            Group = old.Group,
+            Failback = old.Failback,
+            After = now.After.SetEquals(old.After) ? old.After : now.After,
+        };
+        if (withoutListedChanges != old)
             yield return "other settings (akkaha resource show)";
     }
 
-    /// <summary>What an operator's command is about.</summary>
     public static string SubjectOf(LogCommand command) => command switch
     {
         AddResource c => c.Definition.Id.ToString(),

@@ -35,7 +35,7 @@ internal static class PlacementAnswers
         if (Explain.Of(state, seen, settings, request.Id) is not { } explanation)
             return Unknown(request.Id);
         var decision = explanation.Decision;
-        // The status has room for the first words of a long reason: here all of it stands.
+        // The status truncates a long reason, so the explanation gives it in full.
         var remarks = string.Join("; ", StatusReport.Remarks(explanation.Resource, state, seen, explanation.Blockers)
             .Where(remark => !explanation.Standing.Contains(remark, StringComparison.Ordinal)));
         var standing = remarks.Length == 0 ? explanation.Standing : $"{explanation.Standing}: {remarks}";
@@ -64,7 +64,9 @@ internal static class PlacementAnswers
 
         var plan = WhatIf.Fail(state, seen, settings, request.Fail);
         return new PlanReply(
-            plan.KeepsQuorum, [.. plan.Moves.Select(m => new PlannedResource(m.Resource, m.From, m.Decision.Chosen?.Node, m.Decision.Why))]);
+            plan.KeepsQuorum,
+            [.. plan.Moves.Select(m =>
+                new PlannedResource(m.Resource, m.From, m.Decision.Chosen?.Node, m.Decision.Why))]);
     }
 
     private static CommandRefused Unknown(ResourceId id) =>

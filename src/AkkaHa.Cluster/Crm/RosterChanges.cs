@@ -8,7 +8,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Crm;
 
-/// <summary>Commits configuration changes, adds and removes nodes, and has their votes follow.</summary>
+/// <summary>Commits configuration changes, adds and removes nodes, and updates the voters to match.</summary>
 internal sealed class RosterChanges(CrmContext crm, CrmLog log, CrmObserver observer, VoterChanges voters)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);

@@ -19,12 +19,12 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Crm;
 
-/// <summary>Makes the status that operators see from the committed state and the membership.</summary>
+/// <summary>Builds the cluster status from the committed state and the membership.</summary>
 internal static class StatusReport
 {
     public static ClusterStatus Of(
-        NodeContext context, ClusterState state, MembershipView view, NodeName? crm, Observations? seen, IReadOnlyDictionary<NodeName, string> fencing,
-        ImmutableSortedSet<NodeName>? silent = null)
+        NodeContext context, ClusterState state, MembershipView view, NodeName? crm, Observations? seen,
+        IReadOnlyDictionary<NodeName, string> fencing, ImmutableSortedSet<NodeName>? silent = null)
     {
         var voters = Electorate.Of(state.Configuration, context.Voters);
         var heard = SilentVotes.Without(view.Reachable, silent);
@@ -42,7 +42,11 @@ internal static class StatusReport
             CrmNode = crm,
             CommittedIndex = state.AppliedIndex,
             Hypervisor = context.Hypervisor,
-            Nodes = [.. context.Nodes.Keys.Union(state.Nodes.Keys).Except(state.Roster.Removed).Order().Select(n => Node(context, state, view, crm, seen, fencing, n))],
+            Nodes =
+            [
+                .. context.Nodes.Keys.Union(state.Nodes.Keys).Except(state.Roster.Removed).Order()
+                    .Select(n => Node(context, state, view, crm, seen, fencing, n)),
+            ],
             Resources =
             [
                 .. state.Resources.Values.Where(r => !r.Removed)
@@ -50,9 +54,21 @@ internal static class StatusReport
             ],
             Problems =
             [
-                .. FalseProofs.Problems(state), .. DeviceDoubts.Problems(state), .. SilentVotes.Problems(silent ?? []), .. VoteProblems.Unaware(state.LeftOut.Except(view.Members)), .. seen is null ? [] : VoteProblems.Of(voters.Voters, context.Voters.Except(state.Roster.Removed), heard), .. Disarming.Problems(state, seen),
-                .. seen is null ? [] : Strangers.Problems(state, seen).Concat(Copies.Problems(state, seen)).Concat(MigrationsByHand.Problems(state, seen)),
-                .. RecoveryPromises.Problems(state, seen?.Clock), .. Unguarded(context, state), .. FormerHosts(context, state), .. RuleProblems.Of(state), .. seen is null ? [] : StorageFailures.Problems(state, seen),
+                .. FalseProofs.Problems(state),
+                .. DeviceDoubts.Problems(state),
+                .. SilentVotes.Problems(silent ?? []),
+                .. VoteProblems.Unaware(state.LeftOut.Except(view.Members)),
+                .. seen is null ? []
+                    : VoteProblems.Of(voters.Voters, context.Voters.Except(state.Roster.Removed), heard),
+                .. Disarming.Problems(state, seen),
+                .. seen is null ? [] : Strangers.Problems(state, seen)
+                    .Concat(Copies.Problems(state, seen))
+                    .Concat(MigrationsByHand.Problems(state, seen)),
+                .. RecoveryPromises.Problems(state, seen?.Clock),
+                .. Unguarded(context, state),
+                .. FormerHosts(context, state),
+                .. RuleProblems.Of(state),
+                .. seen is null ? [] : StorageFailures.Problems(state, seen),
                 .. seen is null ? [] : DriverFit.WithoutFailover(state, seen).Values,
                 .. seen?.Reports.Values.SelectMany(report => report.Concerns).Distinct() ?? context.Concerns?.Now ?? [],
             ],
@@ -60,7 +76,7 @@ internal static class StatusReport
         };
     }
 
-    /// <summary>What there is to say about a guest beside its state: its last failure, then the blockers.</summary>
+    /// <summary>The remarks shown next to a guest's state: its last failure, then the blockers.</summary>
     public static IEnumerable<string> Remarks(
         ResourceRecord resource, ClusterState state, Observations? seen, IEnumerable<StartBlocker> blockers) =>
         blockers.DistinctBy(blocker => blocker.Text).Select(blocker => blocker.Describe())
@@ -73,7 +89,7 @@ internal static class StatusReport
     private static ResourceStatus Resource(
         ResourceRecord resource, ClusterState state, Observations? seen, ImmutableArray<StartBlocker> blockers)
     {
-        // The log still has it as started, but its host may have been dark since a site power cut.
+        // The log still lists it as started, but its host may have been off since a site power cut.
         var isUnknown = resource is { Actual: ActualState.Started, Owner: { } owner }
             && seen?.HasNeverSeen(owner.Node) == true;
         return new ResourceStatus(
@@ -90,12 +106,14 @@ internal static class StatusReport
 
     private static IEnumerable<string> Unguarded(NodeContext context, ClusterState state)
     {
-        var hosts = state.Nodes.Values.Where(n => n.Condition == NodeCondition.Online && !context.Arbiters.Contains(n.Name)).ToList();
-        var gap = FenceGap.Of(context.FenceLevels, [.. hosts.Select(n => n.Name)]).Except(hosts.Where(n => n.Terms.IsArmed).Select(n => n.Name)).ToList();
+        var hosts = state.Nodes.Values
+            .Where(n => n.Condition == NodeCondition.Online && !context.Arbiters.Contains(n.Name)).ToList();
+        var gap = FenceGap.Of(context.FenceLevels, [.. hosts.Select(n => n.Name)])
+            .Except(hosts.Where(n => n.Terms.IsArmed).Select(n => n.Name)).ToList();
         return gap.Count == 0 || StorageFences.CoverAllGuests(state, context.Manager) ? [] : [FenceGap.Text(gap)];
     }
 
-    // The daemon of an arbiter never says what runs there, so nothing but a person's word ends the wait for it.
+    // An arbiter never reports guests, so only an operator's confirmation ends the wait for its report.
     private static IEnumerable<string> FormerHosts(NodeContext context, ClusterState state) =>
         from name in context.Arbiters
         where state.Nodes.GetValueOrDefault(name) is { HostMayBeOn: true } or { Condition: NodeCondition.Lost }
@@ -104,11 +122,15 @@ internal static class StatusReport
 
     /// <summary>Why a started guest is paused.</summary>
     private static string? Still(ResourceRecord resource, ClusterState state, Observations? seen) =>
-        resource.Owner is not { } owner || state.Nodes.GetValueOrDefault(owner.Node) is not { } node || seen?.ReportOf(node)?.Of(resource.Id) is not { } guest ? null
-        : resource.Actual == ActualState.Started && guest.IsStill ? Standstills.Text(guest.Standstill, owner.Node)
-        : null;
+        resource.Owner is { } owner
+        && state.Nodes.GetValueOrDefault(owner.Node) is { } node
+        && seen?.ReportOf(node)?.Of(resource.Id) is { } guest
+        && resource.Actual == ActualState.Started
+        && guest.IsStill
+            ? Standstills.Text(guest.Standstill, owner.Node)
+            : null;
 
-    // In steps, because commands that wait print each new text.
+    // Rounded down, because commands that wait print each new text.
     private static string? TimeTaken(ResourceRecord resource, Observations? seen)
     {
         const int StepSeconds = 10;
@@ -116,14 +138,15 @@ internal static class StatusReport
         return seconds > 0 ? FormattableString.Invariant($"in progress for {seconds} s") : null;
     }
 
-    /// <summary>How far a live migration is, as its source told last.</summary>
+    /// <summary>The progress of a live migration, as last reported by its source.</summary>
     private static string? Sent(ResourceRecord resource, Observations? seen) =>
         resource.Migration is { } migration
             ? MigrationText.Progress(seen?.Reports.GetValueOrDefault(migration.Source.Node)?.Of(resource.Id))
             : null;
 
     private static NodeStatus Node(
-        NodeContext context, ClusterState state, MembershipView view, NodeName? crm, Observations? seen, IReadOnlyDictionary<NodeName, string> fencing, NodeName name)
+        NodeContext context, ClusterState state, MembershipView view, NodeName? crm, Observations? seen,
+        IReadOnlyDictionary<NodeName, string> fencing, NodeName name)
     {
         var record = state.Nodes.GetValueOrDefault(name);
         if (record is { IsOnline: true } && seen?.HasNeverSeen(name) == true && !context.Arbiters.Contains(name))
@@ -135,7 +158,10 @@ internal static class StatusReport
 
         var fence = record?.Condition switch
         {
-            NodeCondition.Lost when seen is not null && FenceStorm.Describe(state, record, seen.Clock, context.Manager.FenceStormLimit) is { Length: > 0 } held => held,
+            NodeCondition.Lost when seen is not null
+                && FenceStorm.Describe(state, record, seen.Clock, context.Manager.FenceStormLimit)
+                    is { Length: > 0 } held =>
+                held,
             NodeCondition.Lost when seen is not null && record.Fence is null && !LostNodes.EndsByTime(record)
                 && LostNodes.MayBeBooting(state, record, seen, context.Manager) =>
                 $"not fenced, because it may still be booting. If it is dead, {FencePursuit.WayOut(name)}",
@@ -143,21 +169,29 @@ internal static class StatusReport
                 && StorageFences.AreOnlyFence(name, context.Manager) =>
                 (fencing.GetValueOrDefault(name, "") is { Length: > 0 } detail ? $"{detail}; " : "")
                 + $"only its guests on Ceph can be fenced. If it is dead, {FencePursuit.WayOut(name)}",
-            NodeCondition.Lost => fencing.GetValueOrDefault(name, "") is { Length: > 0 } progress ? progress : LostNodes.WaitsFor(record, view.Members.Contains(name)),
+            NodeCondition.Lost => fencing.GetValueOrDefault(name, "") is { Length: > 0 } progress
+                ? progress
+                : LostNodes.WaitsFor(record, view.Members.Contains(name)),
             NodeCondition.Offline when record.Power is { Open: true } power =>
                 fencing.GetValueOrDefault(name, "") is { Length: > 0 } switching
                     ? switching
                     : $"power-{(power.IsOn ? "on" : "off")} pending",
-            NodeCondition.Offline when record is { IsOnAgain: true, Power.IsOn: true, Identity.Length: > 0 } => "may be on again; its daemon has not come up",
+            NodeCondition.Offline when record is { IsOnAgain: true, Power.IsOn: true, Identity.Length: > 0 } =>
+                "may be on again; its daemon has not come up",
             NodeCondition.Offline when record.Proof is { Kind: ProofKind.CleanLeave } => "left cleanly",
-            NodeCondition.Offline when record.Proof is { } proof => $"proven off by {proof.By}{(record.Identity.Length == 0 ? NodeStatus.AwaitsMachine : "")}",
+            NodeCondition.Offline when record.Proof is { } proof =>
+                $"proven off by {proof.By}{(record.Identity.Length == 0 ? NodeStatus.AwaitsMachine : "")}",
             _ => "",
         };
         return new NodeStatus(
             name,
             context.Arbiters.Contains(name) ? "arbiter" : Condition(record),
             record?.Admitted?.Id.Value ?? "",
-            record is null ? "" : DrillWords.Progress(state, name) ?? Evacuations.Progress(state, record, seen?.ReportOf(record)) ?? (record.Condition == NodeCondition.Online ? "" : record.Reason ?? ""),
+            record is null
+                ? ""
+                : DrillWords.Progress(state, name)
+                    ?? Evacuations.Progress(state, record, seen?.ReportOf(record))
+                    ?? (record.Condition == NodeCondition.Online ? "" : record.Reason ?? ""),
             view.Members.Contains(name),
             view.Reachable.Contains(name),
             fence,
@@ -168,7 +202,8 @@ internal static class StatusReport
     {
         null => "unknown",
         { IsAwayEmptied: true } => "maintenance",
-        { Condition: NodeCondition.Online, Maintenance: true } or { Condition: NodeCondition.Online, Leaving.Policy: ShutdownPolicy.Migrate } => "maintenance",
+        { Condition: NodeCondition.Online, Maintenance: true }
+            or { Condition: NodeCondition.Online, Leaving.Policy: ShutdownPolicy.Migrate } => "maintenance",
         { Condition: NodeCondition.Online, IsQuarantined: true } => "quarantined",
         _ => record.Condition.Word(),
     };

@@ -9,7 +9,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Crm;
 
-/// <summary>Has the storages fence the guests of lost nodes, and proposes the results.</summary>
+/// <summary>Fences the guests of lost nodes at their storages, and proposes the results.</summary>
 internal sealed class StorageFenceOperations(CrmContext crm, CrmLog log, IStorageFence fence)
 {
     private readonly StorageFenceSchedule _schedule = new(() => crm.Node.Manager);

@@ -15,8 +15,8 @@ using AkkaCluster = Akka.Cluster.Cluster;
 namespace AkkaHa.Cluster.Downing;
 
 /// <summary>
-/// Carries <see cref="VoteMajority"/> out on one member: tells it what the failure detector hears, exchanges reports and confirmations with
-/// the resolvers of the others, and downs whom it says. It holds no rule of its own.
+/// Executes <see cref="VoteMajority"/> on one member: feeds it the failure detector's results, exchanges reports and
+/// confirmations with the other resolvers, and downs the members that it selects.
 /// </summary>
 internal sealed class ResolverActor : ReceiveActor, IWithTimers
 {
@@ -28,7 +28,7 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
         public static LookAgain Instance { get; } = new();
     }
 
-    // Between two ticks: one when a member misses a node, and one when it has read it off.
+    // Extra checks allowed between two ticks: one when a member misses a node, and one when it reads its power as off.
     private const int EarlyLooksPerNode = 2;
 
     private static readonly TimeSpan TellDoorInterval = TimeSpan.FromSeconds(1);
@@ -47,10 +47,13 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
     private TimeSpan? _toldDoorAt;
     private int _earlyLooks;
 
-    // What was seen last, and what it was seen in: the failure detector is asked with every look, the rest only when it is another one.
-    private sealed record Sight(Surroundings Seen, ClusterEvent.CurrentClusterState State, ReplicaConfiguration Replica, ImmutableArray<(Member Member, MemberSight Sight)> Members);
+    // The last view and its inputs. Each check polls the failure detector, but rebuilds the view only after a change.
+    private sealed record Sight(
+        Surroundings Seen,
+        ClusterEvent.CurrentClusterState State,
+        ReplicaConfiguration Replica,
+        ImmutableArray<(Member Member, MemberSight Sight)> Members);
 
-    /// <summary>Begins to look.</summary>
     public ResolverActor(NodeContext node)
     {
         _node = node;
@@ -66,8 +69,10 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
         {
             var before = _resolver.News;
             _resolver = _resolver.Heard(m.Reports, Now);
-            // Whoever is off need not be waited for. But each look sends reports, and members that disagree on who is one take each other's for news without end.
-            if (!ReferenceEquals(_resolver.News, before) && !_resolver.Off.IsEmpty && ++_earlyLooks <= EarlyLooksPerNode * _node.Nodes.Count)
+            // A node that is off need not be waited for, so check early. The number is limited because each check sends
+            // reports, and members that disagree on the membership would treat each other's as new forever.
+            var hasPowerLossNews = !ReferenceEquals(_resolver.News, before) && !_resolver.Off.IsEmpty;
+            if (hasPowerLossNews && ++_earlyLooks <= EarlyLooksPerNode * _node.Nodes.Count)
                 Look();
         });
         Receive<SettingsReloaded>(_ =>
@@ -117,7 +122,7 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
 
     private void Look()
     {
-        // Again and again: the door may have been made anew.
+        // Repeated, because the proxy may have been restarted.
         if (_toldDoorAt is not { } told || Now - told >= TellDoorInterval)
         {
             _toldDoorAt = Now;
@@ -167,7 +172,8 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
                     break;
                 case ResolverStep.ReadPower reading:
                     var node = _node;
-                    Context.ActorOf(Props.Create(() => new PowerLossActor(node, reading, PowerWatch.Times, PowerWatch.Pause, asksHost: false)));
+                    Context.ActorOf(Props.Create(
+                        () => new PowerLossActor(node, reading, PowerWatch.Times, PowerWatch.Pause, asksHost: false)));
                     break;
                 case ResolverStep.Down down:
                     Down(down);
@@ -183,21 +189,22 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
         _log.Warning("{0} downs {1}: {2}", _node.Self, string.Join(", ", down.Members), down.Why);
         foreach (var member in _cluster.State.Members)
         {
-            // By address alone the next incarnation of a node could be hit.
+            // The address alone could match the node's next incarnation.
             if (PeerOf(member) is not { } peer || !down.Members.Contains(peer))
                 continue;
             _cluster.Down(member.Address);
-            // A downed member is removed once it is unreachable. With this it is at once, and not when its heartbeats have been away for long enough.
+            // A downed member is removed once it is unreachable. Quarantine avoids waiting for the failure detector.
             if (down.Off.Contains(peer))
-                ((IRemoteActorRefProvider)((ExtendedActorSystem)Context.System).Provider).Quarantine(member.Address, member.UniqueAddress.Uid);
+                ((IRemoteActorRefProvider)((ExtendedActorSystem)Context.System).Provider)
+                    .Quarantine(member.Address, member.UniqueAddress.Uid);
         }
     }
 
-    /// <summary>What this member sees; null while it is no member, or none any more.</summary>
+    /// <summary>This member's view of the cluster; null while it is not a member.</summary>
     private Surroundings? See()
     {
         var state = _cluster.State;
-        if (_sight is { } last && ReferenceEquals(last.State, state) && ReferenceEquals(last.Replica, _replica) && last.Members.All(m => IsAsBefore(m.Member.Address, m.Sight)))
+        if (_sight is { } last && IsCurrent(last, state))
             return last.Seen;
         _sight = null;
         if (!state.Members.Any(m => m.UniqueAddress == _cluster.SelfUniqueAddress && StageOf(m) is not null))
@@ -209,7 +216,11 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
                where sight is not null
                select (member, sight),
         ];
-        var seen = Surroundings.Of(_self, [.. members.Select(m => m.Sight)], Electorate.Of(_replica.Configuration, _node.Voters), _replica.IsSound);
+        var seen = Surroundings.Of(
+            _self,
+            [.. members.Select(m => m.Sight)],
+            Electorate.Of(_replica.Configuration, _node.Voters),
+            _replica.IsSound);
         _sight = new Sight(seen, state, _replica, members);
         return seen;
     }
@@ -219,11 +230,21 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
         if (PeerOf(member) is not { } peer || StageOf(member) is not { } stage)
             return null;
         var hearing = peer == _self ? default : Hears(member.Address);
-        return new MemberSight(peer, stage, member.HasRole(CrmRole), hearing.IsHeard, hearing.IsStalled, peer != _self && IsMissing(member.Address));
+        var isMissing = peer != _self && IsMissing(member.Address);
+        return new MemberSight(peer, stage, member.HasRole(CrmRole), hearing.IsHeard, hearing.IsStalled, isMissing);
     }
 
+    private bool IsCurrent(Sight cached, ClusterEvent.CurrentClusterState state) =>
+        ReferenceEquals(cached.State, state)
+        && ReferenceEquals(cached.Replica, _replica)
+        && cached.Members.All(m => IsAsBefore(m.Member.Address, m.Sight));
+
     private bool IsAsBefore(Address member, MemberSight before) =>
-        before.Peer == _self || (Hears(member) is var hearing && hearing.IsHeard == before.IsHeard && hearing.IsStalled == before.IsStalled && IsMissing(member) == before.IsMissing);
+        before.Peer == _self
+        || (Hears(member) is var hearing
+            && hearing.IsHeard == before.IsHeard
+            && hearing.IsStalled == before.IsStalled
+            && IsMissing(member) == before.IsMissing);
 
     private static MemberStage? StageOf(Member member) => member.Status switch
     {
@@ -233,7 +254,8 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
         _ => null,
     };
 
-    private Hearing Hears(Address member) => _hearing[member] = _hearing.GetValueOrDefault(member).Look(_cluster, _node, member, Now);
+    private Hearing Hears(Address member) =>
+        _hearing[member] = _hearing.GetValueOrDefault(member).Look(_cluster, _node, member, Now);
 
     private bool IsMissing(Address member) => _node.NodeAt(member) is { } name && _node.Misses(name);
 
@@ -248,7 +270,8 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
             _log.Warning("{0}: {1} ({2})", _node.Self, verdict.Why, verdict.GetType().Name.ToLowerInvariant());
     }
 
-    private Peer? PeerOf(Member member) => _node.NodeAt(member.Address) is { } name ? new Peer(name, member.UniqueAddress.Uid) : null;
+    private Peer? PeerOf(Member member) =>
+        _node.NodeAt(member.Address) is { } name ? new Peer(name, member.UniqueAddress.Uid) : null;
 
     private ActorSelection Door(NodeName node)
     {

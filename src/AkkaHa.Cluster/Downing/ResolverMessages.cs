@@ -4,20 +4,19 @@ using AkkaHa.Core.Membership;
 
 namespace AkkaHa.Cluster.Downing;
 
-/// <summary>Asks how the split-brain resolver of this node stands.</summary>
+/// <summary>Asks for the status of this node's split-brain resolver.</summary>
 public sealed record ResolverStatusRequest : INoSerializationVerificationNeeded
 {
-    /// <summary>The one request.</summary>
+    /// <summary>The only instance.</summary>
     public static ResolverStatusRequest Instance { get; } = new();
 }
 
-/// <summary>How the resolver stands.</summary>
-/// <param name="Verdict">What it made of its last look, as a phrase.</param>
+/// <summary>The status of the split-brain resolver.</summary>
+/// <param name="Verdict">The result of its last check, as a phrase.</param>
 public sealed record ResolverStatus(string Verdict) : INoSerializationVerificationNeeded;
 
-/// <summary>Published on a node when a member has read others as off that fell silent.</summary>
-/// <param name="Members">All of them that are known now.</param>
+/// <summary>Published locally with all silent members whose power some member has read as off.</summary>
 internal sealed record MembersWithoutPower(ImmutableSortedSet<Peer> Members) : INoSerializationVerificationNeeded;
 
-/// <summary>The resolver of this node says to its door where it is.</summary>
+/// <summary>Registers this node's resolver with its proxy.</summary>
 internal sealed record ResolverHere(IActorRef Resolver) : INoSerializationVerificationNeeded;

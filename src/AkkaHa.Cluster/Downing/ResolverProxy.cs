@@ -3,14 +3,13 @@ using Akka.Actor;
 namespace AkkaHa.Cluster.Downing;
 
 /// <summary>
-/// Where the resolvers of other members find this node's. The cluster itself starts the resolver, and starts it anew if it fails, under a
-/// path that is no part of its API; this actor has a fixed one.
+/// Gives this node's resolver a fixed path for other members to use. Akka.Cluster starts and restarts the resolver
+/// under a path that is not part of its API.
 /// </summary>
 internal sealed class ResolverProxy : ReceiveActor
 {
     private IActorRef? _resolver;
 
-    /// <summary>A proxy for a resolver that has not started yet.</summary>
     public ResolverProxy()
     {
         Receive<ResolverHere>(here =>

@@ -5,19 +5,18 @@ using Akka.Configuration;
 namespace AkkaHa.Cluster.Downing;
 
 /// <summary>
-/// Downs members by <see cref="Core.Membership.VoteMajority"/>. Enabled with
-/// <c>akka.cluster.downing-provider-class = "AkkaHa.Cluster.Downing.VoteMajorityProvider, AkkaHa.Cluster"</c>; the actor system must be made with a <see cref="NodeSetup"/>.
+/// Downs members by <see cref="Core.Membership.VoteMajority"/>. To enable it, set
+/// <c>akka.cluster.downing-provider-class</c> to <see cref="ClassName"/>, and create the actor system with a
+/// <see cref="NodeSetup"/>.
 /// </summary>
 internal sealed class VoteMajorityProvider : IDowningProvider
 {
-    /// <summary>What <c>downing-provider-class</c> is to be set to.</summary>
     public const string ClassName = "AkkaHa.Cluster.Downing.VoteMajorityProvider, AkkaHa.Cluster";
 
     private readonly Akka.Cluster.Cluster _cluster;
     private readonly NodeContext _node;
 
-    /// <summary>Made by the cluster.</summary>
-    /// <exception cref="ConfigurationException">The actor system does not know its node.</exception>
+    /// <summary>Called by Akka.Cluster.</summary>
     public VoteMajorityProvider(ActorSystem system, Akka.Cluster.Cluster cluster)
     {
         _cluster = cluster;
@@ -38,7 +37,9 @@ internal sealed class VoteMajorityProvider : IDowningProvider
         get
         {
             var node = _node;
-            return Props.Create(() => new ResolverActor(node)).WithDispatcher(_cluster.Settings.UseDispatcher).WithDeploy(Deploy.Local);
+            return Props.Create(() => new ResolverActor(node))
+                .WithDispatcher(_cluster.Settings.UseDispatcher)
+                .WithDeploy(Deploy.Local);
         }
     }
 }

@@ -6,7 +6,7 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Drivers;
 
 /// <summary>
-/// The guests that name a driver, as the acting CRM has them. The local replica would not do: it can be far behind
+/// The guests that name a driver, fetched from the active CRM. The local replica is not enough: it can be far behind
 /// after a reboot, and a node without a vote has none.
 /// </summary>
 internal sealed class CommittedGuests(DriverContext node)

@@ -8,7 +8,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Drivers;
 
-/// <summary>Polls one driver's definitions on this node, and hands back the guests that were removed.</summary>
+/// <summary>Polls one driver's definitions on this node, and releases the guests that were removed from HA.</summary>
 internal sealed class DefinitionSync(DriverContext node, string driver, IDefinitionStore store)
 {
     private static readonly TimeSpan _poll = TimeSpan.FromMilliseconds(250);
@@ -42,7 +42,7 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
                 Learn(wasFresh);
             wasFresh = isFresh;
 
-            // Each guest goes at its own pace: one whose storage hangs must not delay the others.
+            // Guests are processed independently, so that one whose storage hangs does not delay the others.
             foreach (var guest in _guests.Where(guest => !busy.Contains(guest.Definition.Uuid)))
                 _syncs.GetOrAdd(guest.Definition.Uuid, _ => new GuestSync(node, store)).Step(guest, isFresh, stop);
 
@@ -66,7 +66,7 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
             _syncs.TryRemove(UuidOf(gone), out _);
             _isReleaseDue = true;
 
-            // After a gap the guest may have moved before it was removed.
+            // If the previous refresh failed, the guest may have moved before it was removed.
             if (wasFresh && gone.LastNode == node.Self)
                 _removed = _removed.Add(gone.Definition);
         }

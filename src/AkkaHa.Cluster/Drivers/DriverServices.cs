@@ -6,7 +6,7 @@ using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Cluster.Drivers;
 
-/// <summary>How the work of the drivers reaches the cluster, whichever actor system the node has at the time.</summary>
+/// <summary>Gives the drivers' background work access to the cluster, across restarts of the actor system.</summary>
 /// <param name="Self">This node.</param>
 /// <param name="Storages">Its storages.</param>
 /// <param name="Ask">Sends an operator's message to its gateway.</param>
@@ -19,7 +19,7 @@ public sealed record DriverContext(
     Action<RecordEvent> Record,
     TimeProvider Time)
 {
-    /// <summary>Whether the cluster is armed. A disarmed one follows changes, and makes none.</summary>
+    /// <summary>Whether the cluster is armed. While it is disarmed, drivers track changes but make none.</summary>
     public Func<bool> IsArmed { get; init; } = () => true;
 }
 
@@ -32,7 +32,6 @@ internal sealed class DriverServices : IAsyncDisposable
     private readonly ReadinessMonitor _readiness;
     private readonly Task _running;
 
-    /// <summary>Starts the work.</summary>
     public DriverServices(DriverContext node, IHypervisor drivers, IVmHost host)
     {
         _platforms =
@@ -66,7 +65,7 @@ internal sealed class DriverServices : IAsyncDisposable
     /// <inheritdoc cref="NodeReport.CannotReceive" />
     public ImmutableSortedDictionary<ResourceId, string> CannotReceive => _readiness.CannotReceive;
 
-    /// <summary>The platforms' problems, and the changes that are not replicated, a message each.</summary>
+    /// <summary>One message for each platform problem and each change that is not replicated.</summary>
     public IEnumerable<string> Warnings =>
         PlatformProblems.Select(problem => problem.Text).Concat(_syncs.SelectMany(sync => sync.Warnings));
 

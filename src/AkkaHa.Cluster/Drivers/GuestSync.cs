@@ -36,7 +36,7 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
 
     private TimeSpan Now => node.Time.GetElapsedTime(0);
 
-    /// <summary>Begins a step. With a record that is not fresh, it only looks for changes to warn about.</summary>
+    /// <summary>Starts a step. If the record is stale, it only checks for changes to warn about.</summary>
     public void Step(ResourceRecord guest, bool isFresh, CancellationToken stop) =>
         _step = RunAsync(guest, isFresh, stop);
 

@@ -9,7 +9,7 @@ internal sealed class PlatformMonitor(DriverContext node, ISharedDefinitions pla
 {
     private static readonly TimeSpan _poll = TimeSpan.FromSeconds(1);
 
-    // A boot and a switch between managers pass through such states.
+    // Such problems appear briefly during a boot or a switch between HA managers.
     private static readonly TimeSpan _alertAfter = TimeSpan.FromSeconds(30);
 
     private Dictionary<PlatformProblem, long?> _unraisedSince = [];

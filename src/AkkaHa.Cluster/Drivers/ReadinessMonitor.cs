@@ -21,7 +21,7 @@ internal sealed class ReadinessMonitor(DriverContext node, IVmHost host, ILiveMo
     public ImmutableSortedDictionary<ResourceId, string> CannotReceive { get; private set; } =
         ImmutableSortedDictionary<ResourceId, string>.Empty;
 
-    /// <summary>Whether the checks that have passed are void.</summary>
+    /// <summary>While this returns true, earlier passed checks do not count.</summary>
     public Func<bool> IsPlatformDown { get; init; } = () => false;
 
     public async Task RunAsync(CancellationToken stop)

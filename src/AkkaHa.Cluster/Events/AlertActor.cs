@@ -6,7 +6,7 @@ using AkkaHa.Devices.Events;
 
 namespace AkkaHa.Cluster.Events;
 
-/// <summary>Has events told to people, one after the other. When more come than can be told, the oldest that wait are left out, and the log says so.</summary>
+/// <summary>Sends alerts one at a time. If the queue overflows, it drops the oldest and logs an error.</summary>
 internal sealed class AlertActor : ReceiveActor
 {
     private const int MaxWaiting = 100;
@@ -20,9 +20,6 @@ internal sealed class AlertActor : ReceiveActor
     private int _count;
     private bool _isTelling;
 
-    /// <summary>Waits for <see cref="StoredEvent"/>s.</summary>
-    /// <param name="self">The node that tells them.</param>
-    /// <param name="alert">The way to people.</param>
     public AlertActor(NodeName self, IAlert alert)
     {
         _self = self;
@@ -69,6 +66,7 @@ internal sealed class AlertActor : ReceiveActor
         _waiting = _waiting.Dequeue(out var happened);
         _count--;
         _isTelling = true;
-        _alert.RaiseAsync(_self, happened).PipeTo(Self, Self, problem => new Told(happened, problem), cause => new Told(happened, cause.Message));
+        _alert.RaiseAsync(_self, happened)
+            .PipeTo(Self, Self, problem => new Told(happened, problem), cause => new Told(happened, cause.Message));
     }
 }

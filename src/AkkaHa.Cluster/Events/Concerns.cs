@@ -4,31 +4,34 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Events;
 
-/// <summary>What a node needs a person for before it shows in any other way: its certificate ends, a fence device would not work, or it has lost sight of a guest.</summary>
-/// <param name="look">Looks again; a sentence each. It may take a while.</param>
+/// <summary>
+/// A node's early warnings that need an operator, such as an expiring certificate, a failing fence device or a guest
+/// that it cannot monitor.
+/// </summary>
+/// <param name="look">Runs the periodic checks, which may be slow. Returns one sentence per concern.</param>
 public sealed class Concerns(Func<IReadOnlyList<string>> look)
 {
     private volatile ImmutableList<string> _now = [];
     private volatile ImmutableList<string> _devices = [];
 
-    /// <summary>What the last look and the last test of the fence devices found.</summary>
+    /// <summary>All current concerns, including those of the last check and the last fence device test.</summary>
     public ImmutableList<string> Now => [.. _now, .. _devices, .. OfGuests(), .. OfGuard(), .. OfConfig];
 
-    /// <summary>What the hypervisor has to say; it answers at once.</summary>
+    /// <summary>Returns the hypervisor's warnings, without blocking.</summary>
     public Func<IEnumerable<string>> OfGuests { get; init; } = () => [];
 
-    /// <summary>What is wrong with the start guard; it answers at once.</summary>
+    /// <summary>Returns the start guard's problems, without blocking.</summary>
     public Func<IEnumerable<string>> OfGuard { get; init; } = () => [];
 
     /// <summary>Where the configuration has drifted.</summary>
     internal ImmutableList<string> OfConfig { get; set; } = [];
 
-    /// <summary>The fence devices were tested.</summary>
-    /// <param name="failing">A sentence for each that failed, the same on every node.</param>
+    /// <summary>Stores the result of a fence device test.</summary>
+    /// <param name="failing">One sentence per failed device, worded the same on every node.</param>
     public void Tested(IEnumerable<string> failing) => _devices = [.. failing];
 
-    /// <summary>Looks again.</summary>
-    /// <returns>What was not there before.</returns>
+    /// <summary>Runs the periodic checks again.</summary>
+    /// <returns>The new concerns.</returns>
     public ImmutableList<string> Refresh()
     {
         var before = _now;
@@ -42,7 +45,6 @@ internal sealed class ConcernActor : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
-    /// <summary>Looks at once, and again and again.</summary>
     public ConcernActor(NodeContext node, IActorRef events) => Receive<Look>(_ =>
     {
         foreach (var concern in node.Concerns!.Refresh())

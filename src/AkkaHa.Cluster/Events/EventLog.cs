@@ -7,20 +7,20 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Events;
 
-/// <summary>Something happened; the event log of the node stamps and keeps it.</summary>
+/// <summary>Asks the node's event log to timestamp and store an event.</summary>
 /// <param name="Kind">One of <see cref="EventKinds"/>.</param>
 /// <param name="Subject">The node or resource it is about.</param>
 /// <param name="Text">What happened, as a sentence.</param>
-/// <param name="Epoch">The CRM's epoch, where a CRM tells it.</param>
+/// <param name="Epoch">The CRM's epoch, if a CRM reports the event.</param>
 public sealed record RecordEvent(string Kind, string Subject, string Text, Epoch Epoch = default)
 {
-    /// <summary>Who caused it: an operator; empty where HA did by itself.</summary>
+    /// <summary>The operator who caused the event; empty if HA acted by itself.</summary>
     public string By { get; init; } = "";
 }
 
 /// <summary>
-/// Keeps the newest events of this node in memory and all within the retention in the node's event store, and answers
-/// <see cref="EventsRequest"/>. A store that fails costs the events on it, never the work of the node.
+/// Keeps this node's newest events in memory, writes all events to the event store, and answers
+/// <see cref="EventsRequest"/>. A store failure loses events but never disrupts the node.
 /// </summary>
 internal sealed class EventLog : ReceiveActor, IWithTimers, IWithUnboundedStash
 {
@@ -51,10 +51,7 @@ internal sealed class EventLog : ReceiveActor, IWithTimers, IWithUnboundedStash
     private bool _isWriting;
     private long _sequence;
 
-    /// <summary>Takes up where the store ends.</summary>
-    /// <param name="self">The node whose events these are.</param>
-    /// <param name="store">Keeps them over restarts; null for memory alone.</param>
-    /// <param name="alert">Tells people of those that need them; null where nobody is told.</param>
+    /// <summary>Continues after the last stored event. Without a store, events are kept only in memory.</summary>
     public EventLog(NodeName self, IEventStore? store = null, IAlert? alert = null)
     {
         _self = self;
@@ -76,7 +73,7 @@ internal sealed class EventLog : ReceiveActor, IWithTimers, IWithUnboundedStash
         });
         Receive<NotRestored>(m =>
         {
-            // Numbered by the clock: nothing that is in the store already is written over.
+            // Derive the sequence number from the clock, so that no stored event is overwritten.
             _sequence = Context.System.Scheduler.Now.ToUnixTimeMilliseconds() * 1000;
             _log.Warning("{0}: the event store cannot be read ({1}); older events are not shown", _self, m.Cause.Message);
             Begin();
@@ -97,7 +94,7 @@ internal sealed class EventLog : ReceiveActor, IWithTimers, IWithUnboundedStash
     /// <inheritdoc />
     protected override void PostStop()
     {
-        // Nobody is left to be told how it went.
+        // Not awaited: the actor can no longer receive the result.
         if (_unwritten.Count > 0)
             _ = _store?.AppendAsync(_unwritten);
     }
@@ -128,7 +125,8 @@ internal sealed class EventLog : ReceiveActor, IWithTimers, IWithUnboundedStash
 
     private void Take(RecordEvent e)
     {
-        var record = new EventRecord(++_sequence, Context.System.Scheduler.Now, _self, e.Kind, e.Subject, e.Text, e.Epoch) { By = e.By };
+        var now = Context.System.Scheduler.Now;
+        var record = new EventRecord(++_sequence, now, _self, e.Kind, e.Subject, e.Text, e.Epoch) { By = e.By };
         _events = _events.Add(record);
         if (_events.Count > MaxEvents)
             _events = _events.RemoveAt(0);

@@ -3,13 +3,16 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Events;
 
-/// <summary>Makes one history of what the nodes have recorded.</summary>
+/// <summary>Merges the events of all nodes into one history.</summary>
 internal static class History
 {
-    // Each node sees a member come and go, by a clock of its own.
+    // Each node records a membership change separately, by its own clock.
     private static readonly TimeSpan SameMoment = TimeSpan.FromSeconds(10);
 
-    /// <summary>The newest events of all nodes, oldest first. What several nodes saw at once is told once, by the first of them by name.</summary>
+    /// <summary>
+    /// The newest events, oldest first. An event that several nodes recorded at about the same time appears once, from
+    /// the first of those nodes by name.
+    /// </summary>
     public static ImmutableList<EventRecord> Of(IEnumerable<EventRecord> recorded, int limit)
     {
         var told = new Dictionary<(string Kind, string Subject, string Text), List<EventRecord>>();

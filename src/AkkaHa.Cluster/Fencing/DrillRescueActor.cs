@@ -6,7 +6,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Cluster.Fencing;
 
-/// <summary>Carries out <see cref="DrillRescue"/>. It lives while its node is in no cluster.</summary>
+/// <summary>Executes <see cref="DrillRescue"/>. It runs only while its node is not in a cluster.</summary>
 internal sealed class DrillRescueActor : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(5);
@@ -15,7 +15,6 @@ internal sealed class DrillRescueActor : ReceiveActor, IWithTimers
     private readonly NodeContext _node;
     private readonly ILoggingAdapter _log = Context.GetLogger();
 
-    /// <summary>Begins to wait.</summary>
     public DrillRescueActor(NodeContext node)
     {
         _node = node;
@@ -35,7 +34,10 @@ internal sealed class DrillRescueActor : ReceiveActor, IWithTimers
     /// <inheritdoc />
     /// <remarks>The replica may not be up yet, so it is asked until it answers.</remarks>
     protected override void PreStart() => Timers.StartPeriodicTimer(
-        "ask", new Step(() => Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(ReplicaStatusRequest.Instance)), TimeSpan.Zero, AskInterval);
+        "ask",
+        new Step(() => Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(ReplicaStatusRequest.Instance)),
+        TimeSpan.Zero,
+        AskInterval);
 
     private void OnReplica(ReplicaStatus replica)
     {
@@ -43,7 +45,8 @@ internal sealed class DrillRescueActor : ReceiveActor, IWithTimers
             return;
         Timers.Cancel("ask");
         if (DrillRescue.Due(replica.Committed, _node.Self, Context.System.Scheduler.Now) is var (task, after, doubted))
-            Timers.StartSingleTimer("begin", new Step(() => SwitchOn(task, new Proceed(TimeSpan.MaxValue) { Doubted = doubted })), after);
+            Timers.StartSingleTimer(
+                "begin", new Step(() => SwitchOn(task, new Proceed(TimeSpan.MaxValue) { Doubted = doubted })), after);
         else
             Context.Stop(Self);
     }

@@ -12,7 +12,10 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Fencing;
 
-/// <summary>Carries one <see cref="FencePursuit"/> out: uses the node's fence devices and calls the other nodes, as it says. It holds no rule of its own.</summary>
+/// <summary>
+/// Executes one <see cref="FencePursuit"/>: operates the target's fence devices and polls the other nodes. It holds no
+/// rules.
+/// </summary>
 internal sealed class FenceActor : ReceiveActor, IWithTimers
 {
     private sealed record Use(NodeName Node, int Level, IFenceDevice Device);
@@ -42,7 +45,6 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
     private FencePursuit _pursuit;
     private int _relayLevel;
 
-    /// <summary>Begins the attempt.</summary>
     public FenceActor(NodeContext node, FenceTask order, Epoch epoch, IActorRef events)
     {
         _node = node;
@@ -50,20 +52,31 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
         _epoch = epoch;
         _events = events;
         _levels = node.FenceLevels.GetValueOrDefault(Target, []);
-        _relays = FencePursuit.Relays(order, node.Self, node.Nodes.Keys.Except(node.Arbiters), _levels.Select(level => level.Select(d => (d.Name, d.ProvesOff))));
+        _relays = FencePursuit.Relays(
+            order,
+            node.Self,
+            node.Nodes.Keys.Except(node.Arbiters),
+            _levels.Select(level => level.Select(d => (d.Name, d.ProvesOff))));
         ImmutableList<ImmutableList<string>> names =
         [
             .. _levels.Select(l => l.Select(d => d.Name).ToImmutableList()),
             .. _relays.Select(r => r.Devices.ConvertAll(d => Proof.Relayed(d, r.By))),
         ];
-        var outlets = _levels.SelectMany(level => level).Where(d => d.MayBeOutlet).SelectMany(d => _relays.Select(r => Proof.Relayed(d.Name, r.By)).Append(d.Name));
-        _pursuit = new FencePursuit(node.Self, Target, names, node.Times.FenceRetryMin, node.Times.FenceRetryMax) { Outlets = [.. outlets] };
+        var outlets = _levels.SelectMany(level => level).Where(d => d.MayBeOutlet)
+            .SelectMany(d => _relays.Select(r => Proof.Relayed(d.Name, r.By)).Append(d.Name));
+        _pursuit = new FencePursuit(node.Self, Target, names, node.Times.FenceRetryMin, node.Times.FenceRetryMax)
+        {
+            Outlets = [.. outlets],
+        };
         Receive<Proceed>(permission =>
         {
             _permission = permission;
             Do(_pursuit.Proceed(Sight(), permission.Until));
         });
-        Receive<LevelSwitched>(m => Do(_pursuit.Switched(m.Level, [.. m.Outcomes.Zip(_levels[m.Level], (outcome, device) => Word(outcome, device.ReadsMachine))], Sight())));
+        Receive<LevelSwitched>(m => Do(_pursuit.Switched(
+            m.Level,
+            [.. m.Outcomes.Zip(_levels[m.Level], (outcome, device) => Word(outcome, device.ReadsMachine))],
+            Sight())));
         Receive<LevelRead>(OnRead);
         Receive<LevelBroken>(m => Do(_pursuit.Fail(m.Level, m.Cause.Message, Sight())));
         Receive<FenceRelayed>(OnRelayed);
@@ -74,11 +87,12 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
                     IsOff: false, IsOn: false, "it does not respond")]));
         });
         Receive<ActorIdentity>(OnAnswer);
-        // Where the log does not take a doubt, another level or the test of the devices finds the same.
+        // If the log refuses to distrust a device, another level or the device test finds the same fault.
         Receive<CommandAccepted>(_ => { });
         Receive<CommandRefused>(_ => { });
         Receive<CallEnded>(m => Do(_pursuit.CallEnded(m.Round, Sight())));
-        Receive<Identified>(m => Do(_pursuit.Identified(m.Level, _node.PowerOwners.AreConfirmed(Target, _levels[m.Level], m.Told), Sight())));
+        Receive<Identified>(m => Do(
+            _pursuit.Identified(m.Level, _node.PowerOwners.AreConfirmed(Target, _levels[m.Level], m.Told), Sight())));
     }
 
     /// <inheritdoc />
@@ -99,13 +113,16 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
     {
         _stopped.Cancel();
         _stopped.Dispose();
-        // The node may be back, and get guests, before a slow device of another member switches.
+        // Otherwise the node could return and get guests before another member's slow device powers it off.
         foreach (var member in _ordered)
             RelayOn(member).Tell(FenceRelay.Withdrawal(Target), ActorRefs.NoSender);
     }
 
-    /// <summary>What is known now.</summary>
-    /// <param name="read">What was just read, if anything was: without that no offline node is known to be another machine than the one that is read.</param>
+    /// <summary>The current input of the fence operation.</summary>
+    /// <param name="read">
+    /// The readings just taken, if any. Without them, no offline node can be told apart from the machine that the
+    /// target's devices read.
+    /// </param>
     private FenceSight Sight(IEnumerable<(Use Use, PowerReading Reading)>? read = null)
     {
         var others = (read ?? []).ToLookup(r => r.Use.Node);
@@ -114,11 +131,15 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
             Context.System.Scheduler.MonotonicClock,
             fence,
             [
-                .. _levels.Select(level => DeviceDoubts.RefusalOfLevel(level.Select(d => _node.Refusal(Target, d, _permission.Doubted)))),
-                .. _relays.Select(relay => DeviceDoubts.RefusalOfLevel(relay.Devices.Select(d => DeviceDoubts.Refusal(_permission.Doubted, Target, d)))),
+                .. _levels.Select(level =>
+                    DeviceDoubts.RefusalOfLevel(level.Select(d => _node.Refusal(Target, d, _permission.Doubted)))),
+                .. _relays.Select(relay => DeviceDoubts.RefusalOfLevel(
+                    relay.Devices.Select(d => DeviceDoubts.Refusal(_permission.Doubted, Target, d)))),
             ],
             [
-                .. _levels.Select(level => fence.Offline.Where(n => _node.PowerOwners.AreApart(Target, level, n, StatesOf(others[n]))).ToImmutableSortedSet()),
+                .. _levels.Select(level => fence.Offline
+                    .Where(n => _node.PowerOwners.AreApart(Target, level, n, StatesOf(others[n])))
+                    .ToImmutableSortedSet()),
                 .. _relays.Select(_ => ImmutableSortedSet<NodeName>.Empty),
             ])
         {
@@ -144,10 +165,12 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
                 Order(level, isReading: false);
                 break;
             case FenceStep.Read(var level, _) read when level >= _levels.Count:
-                Order(level, isReading: true, FencePursuit.ReadAgainst(read.Against.SelectMany(NamesOf), _levels.Select(l => l.Select(d => (d.Name, d.ProvesOff, d.ReadsMachine)))));
+                Order(level, isReading: true, FencePursuit.ReadAgainst(
+                    read.Against.SelectMany(NamesOf),
+                    _levels.Select(l => l.Select(d => (d.Name, d.ProvesOff, d.ReadsMachine)))));
                 break;
             case FenceStep.Identify(var level) when level >= _levels.Count:
-                // An order to another member cannot ask for that.
+                // A relayed order cannot ask a device to identify its machine.
                 Do(_pursuit.Identified(level, isTarget: false, Sight()));
                 break;
             case FenceStep.Switch(var level):
@@ -155,10 +178,20 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
                     Self, Self, outcomes => new LevelSwitched(level, [.. outcomes]), cause => new LevelBroken(level, cause));
                 break;
             case FenceStep.Read(var level, var others) read:
-                ImmutableList<Use> uses = [.. read.Against.Where(l => l < _levels.Count).Prepend(level).SelectMany(l => _levels[l].Select(d => new Use(Target, l, d))), .. others.SelectMany(UsesOf).Where(u => IsReadAlong(level, u))];
+                ImmutableList<Use> uses =
+                [
+                    .. read.Against.Where(l => l < _levels.Count).Prepend(level)
+                        .SelectMany(l => _levels[l].Select(d => new Use(Target, l, d))),
+                    .. others.SelectMany(UsesOf).Where(u => IsReadAlong(level, u)),
+                ];
                 var own = uses.TakeWhile(u => u.Node == Target).Select(u => u.Device);
-                Task.WhenAll(uses.Select(u => u.Device.StatusAsync(u.Node, _stopped.Token))).WithHostAsync(_node, Target, own, _stopped.Token).PipeTo(
-                    Self, Self, all => new LevelRead(level, uses, [.. all.Read], all.Host), cause => new LevelBroken(level, cause));
+                Task.WhenAll(uses.Select(u => u.Device.StatusAsync(u.Node, _stopped.Token)))
+                    .WithHostAsync(_node, Target, own, _stopped.Token)
+                    .PipeTo(
+                        Self,
+                        Self,
+                        all => new LevelRead(level, uses, [.. all.Read], all.Host),
+                        cause => new LevelBroken(level, cause));
                 break;
             case FenceStep.Call(var nodes, var round):
                 foreach (var node in nodes)
@@ -182,24 +215,26 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
                 Context.Parent.Tell(new FenceProgress(Target, text));
                 break;
             case FenceStep.Record(var text, var isExhausted):
-                _events.Tell(new RecordEvent(isExhausted ? EventKinds.FenceExhausted : EventKinds.FenceFailed, Target.Value, text, _epoch));
+                _events.Tell(new RecordEvent(
+                    isExhausted ? EventKinds.FenceExhausted : EventKinds.FenceFailed, Target.Value, text, _epoch));
                 break;
             default:
                 throw new InvariantViolation($"{step.GetType().Name} is no known step of a fence");
         }
     }
 
-    /// <summary>Has another member use its devices.</summary>
-    /// <param name="level">Their level.</param>
-    /// <param name="isReading">Whether they are read, not switched.</param>
-    /// <param name="against">The devices of other levels that are read as well.</param>
+    /// <summary>
+    /// Orders another member to switch or read a level's devices. <paramref name="against"/> lists devices of other
+    /// levels to read as a cross-check.
+    /// </summary>
     private void Order(int level, bool isReading, params ImmutableList<string> against)
     {
         var devices = _relays[level - _levels.Count].Devices;
         Send(new FenceRelay((_relayed?.Number ?? 0) + 1, Target, [.. devices, .. against.Except(devices)], isReading, 0), level);
     }
 
-    private IEnumerable<string> NamesOf(int level) => level < _levels.Count ? _levels[level].Select(d => d.Name) : _relays[level - _levels.Count].Devices;
+    private IEnumerable<string> NamesOf(int level) =>
+        level < _levels.Count ? _levels[level].Select(d => d.Name) : _relays[level - _levels.Count].Devices;
 
     private void Send(FenceRelay order, int level)
     {
@@ -220,14 +255,14 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
         if (turn.Steps is not [FenceStep.Permit])
         {
             Timers.Cancel("relay");
-            // What comes to this one later is not looked at.
+            // Ignore any later reply to this order.
             _relayed = order with { Number = order.Number + 1 };
         }
 
         Do(turn);
     }
 
-    /// <summary>The devices of another node that prove it off and are believed.</summary>
+    /// <summary>The trusted devices that can prove another node off.</summary>
     private IEnumerable<Use> UsesOf(NodeName node) =>
         from level in _node.FenceLevels.GetValueOrDefault(node, []).Select((devices, i) => (Devices: devices, Number: i))
         where _node.AreProof(node, level.Devices, _permission.Doubted)
@@ -241,21 +276,25 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
     {
         var read = m.Uses.Zip(m.Readings, (use, reading) => (Use: use, Reading: reading)).ToList();
         var host = new PowerWord(Target, Level: -1, Means: "", ReadsMachine: true, m.Host);
-        Do(_pursuit.WasRead(m.Level, [.. read.Select(r => Word(r.Use.Node, r.Use.Level, r.Use.Device, r.Reading)), host], Sight(read)));
+        Do(_pursuit.WasRead(
+            m.Level, [.. read.Select(r => Word(r.Use.Node, r.Use.Level, r.Use.Device, r.Reading)), host], Sight(read)));
     }
 
     private void OnAnswer(ActorIdentity answer)
     {
-        // Akka.NET answers with nobody, from this very node, for one that it cannot reach.
+        // For an unreachable node, the local Akka.NET replies with a null subject.
         if (answer.Subject is not null && answer.MessageId is string question && question.Split(' ') is [var round, var node])
             Do(_pursuit.Answered(new NodeName(node), int.Parse(round, CultureInfo.InvariantCulture)));
     }
 
     private static string Question(NodeName node, int round) => FormattableString.Invariant($"{round} {node}");
 
-    internal static PowerWord Word(NodeName node, int level, IFenceDevice device, PowerReading reading) => new(node, level, device.Means, device.ReadsMachine, Word(reading));
+    internal static PowerWord Word(NodeName node, int level, IFenceDevice device, PowerReading reading) =>
+        new(node, level, device.Means, device.ReadsMachine, Word(reading));
 
-    internal static DeviceWord Word(PowerReading reading) => new(reading.State == PowerState.Off, reading.State == PowerState.On, reading.Detail);
+    internal static DeviceWord Word(PowerReading reading) =>
+        new(reading.State == PowerState.Off, reading.State == PowerState.On, reading.Detail);
 
-    internal static DeviceWord Word(FenceOutcome outcome, bool readsMachine) => DeviceWord.OfSwitch(outcome.IsVerified, outcome.IsProof, outcome.IsOn, readsMachine, outcome.Detail);
+    internal static DeviceWord Word(FenceOutcome outcome, bool readsMachine) =>
+        DeviceWord.OfSwitch(outcome.IsVerified, outcome.IsProof, outcome.IsOn, readsMachine, outcome.Detail);
 }

@@ -5,16 +5,18 @@ using AkkaHa.Devices.Fencing;
 
 namespace AkkaHa.Cluster.Fencing;
 
-/// <summary>Finds nodes that fencing was left out for: when one of them fails, nothing but a person proves it off, and its guests wait for that person.</summary>
+/// <summary>
+/// Finds nodes without fencing. If one fails, its guests wait for an operator to confirm that it is off.
+/// </summary>
 internal static class FenceGap
 {
-    /// <summary>Those nodes, as <see cref="DeviceDoubts.LeftOut"/> says.</summary>
-    /// <param name="levels">For each node its fence devices.</param>
-    /// <param name="hosts">The nodes that run guests.</param>
-    public static ImmutableList<NodeName> Of(ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> levels, IReadOnlyCollection<NodeName> hosts) =>
-        DeviceDoubts.LeftOut(hosts, levels.SelectMany(node => node.Value, (node, level) => (node.Key, level.Select(device => (device.ProvesOff, device.Kind == "manual")))));
+    public static ImmutableList<NodeName> Of(
+        ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> levels,
+        IReadOnlyCollection<NodeName> hosts) =>
+        DeviceDoubts.LeftOut(hosts, levels.SelectMany(
+            node => node.Value,
+            (node, level) => (node.Key, level.Select(device => (device.ProvesOff, device.Kind == "manual")))));
 
-    /// <summary>A sentence for people.</summary>
     public static string Text(IReadOnlyCollection<NodeName> nodes) =>
         $"Nothing can prove {string.Join(", ", nodes)} off after a failure: akkaha.fencing has no suitable device, "
         + "and no watchdog is armed. Guests would wait for an operator to run 'akkaha fence confirm'. "

@@ -4,43 +4,40 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Cluster.Fencing;
 
-/// <summary>The fence attempts that are open now: what is not among them any more is given up.</summary>
+/// <summary>Lists all open fence attempts. Any attempt that is no longer listed is aborted.</summary>
 /// <param name="Open">The committed, open attempts.</param>
-/// <param name="Epoch">The epoch of the CRM that asks.</param>
-/// <param name="Until">Until when, on the monotonic clock, that CRM has authority: a device is not asked later.</param>
+/// <param name="Epoch">The epoch of the requesting CRM.</param>
+/// <param name="Until">When that CRM's authority expires, on the monotonic clock. No device is used after it.</param>
 internal sealed record PursueFences(ImmutableList<FenceTask> Open, Epoch Epoch, TimeSpan Until)
 {
-    /// <summary>The first entry of this epoch: attempts before it were begun in an earlier one.</summary>
+    /// <summary>The first entry of this epoch. Attempts with a lower index began in an earlier epoch.</summary>
     public long LeadsSince { get; init; } = -1;
 
-    /// <summary>The open orders to switch the power of nodes that run nothing.</summary>
+    /// <summary>The open power requests for idle nodes.</summary>
     public ImmutableList<PowerTask> Power { get; init; } = [];
 
-    /// <summary>The devices that are not believed, each for the node that it is to switch.</summary>
+    /// <summary>The distrusted devices, each with the node for which it is distrusted.</summary>
     public ImmutableSortedSet<(NodeName Node, string Device)> Doubted { get; init; } = [];
 }
 
-/// <summary>An order to switch a node's power was carried out, or given up; the CRM commits that.</summary>
-/// <param name="Result">How it ended.</param>
+/// <summary>A power request was completed or abandoned. The CRM commits the result.</summary>
+/// <param name="Result">The outcome.</param>
 public sealed record PowerEnded(PowerResult Result);
 
-/// <summary>A fence attempt reached a proof; the CRM commits it.</summary>
-/// <param name="Proof">The proof.</param>
+/// <summary>A fence attempt produced a proof, which the CRM commits.</summary>
 internal sealed record FenceProven(Proof Proof);
 
-/// <summary>How a fence attempt stands, for people.</summary>
-/// <param name="Node">The node.</param>
-/// <param name="Text">What is tried, or why it failed and when it is tried again.</param>
+/// <summary>A fence attempt's status text: what is being tried, or why it failed and when it is retried.</summary>
 internal sealed record FenceProgress(NodeName Node, string Text);
 
 /// <summary>
-/// The CRM has authority now: a fence actor that is due may begin its next level. Without it no device is asked, so a CRM that lost its
-/// majority fences nothing more (S2).
+/// The CRM has authority, so a fence actor may start its next level. No device is used without this message, so a CRM
+/// that has lost its majority stops fencing (S2).
 /// </summary>
-/// <param name="Until">Until when it holds, on the monotonic clock.</param>
+/// <param name="Until">When the authority expires, on the monotonic clock.</param>
 internal sealed record Proceed(TimeSpan Until)
 {
-    /// <summary>The attempt as the committed state has it now, with how the other nodes stand; null for an order to switch power.</summary>
+    /// <summary>The attempt and the other nodes' states, as currently committed; null for a power request.</summary>
     public FenceTask? Fence { get; init; }
 
     /// <inheritdoc cref="PursueFences.Doubted" />

@@ -8,14 +8,13 @@ using AkkaHa.Protocol.Fencing;
 
 namespace AkkaHa.Cluster.Fencing;
 
-/// <summary>Uses this node's fence devices for the CRM, when that one does not reach its own.</summary>
+/// <summary>Operates fence devices on behalf of a CRM that cannot reach them from its own node.</summary>
 internal sealed class FenceRelayActor : ReceiveActor
 {
     private readonly NodeContext _node;
     private readonly SortedDictionary<NodeName, CancellationTokenSource> _underWay = [];
     private RelayPermits _permits = new();
 
-    /// <summary>Begins without an order.</summary>
     public FenceRelayActor(NodeContext node)
     {
         _node = node;
@@ -47,10 +46,12 @@ internal sealed class FenceRelayActor : ReceiveActor
             return;
         }
 
-        // Which devices the log doubts, the CRM knows that orders.
+        // The ordering CRM has already checked which devices the log distrusts.
         ImmutableList<IFenceDevice> known = [.. _node.ProvingLevels(order.Node, ClusterState.Empty).SelectMany(level => level)];
         var hasMajority = _node.Lease.IsJustRenewed(_node.LeaseGuard.Until - _node.BootTime());
-        if (RelayPermits.Refusal(_node.Self, order.Node, order.IsReading, hasMajority, order.Devices, [.. known.Select(d => d.Name)]) is { } refusal)
+        var refusal = RelayPermits.Refusal(
+            _node.Self, order.Node, order.IsReading, hasMajority, order.Devices, [.. known.Select(d => d.Name)]);
+        if (refusal is not null)
         {
             Sender.Tell(Failure(order, refusal));
             return;
@@ -62,7 +63,8 @@ internal sealed class FenceRelayActor : ReceiveActor
         var withdrawn = work.Token;
         var words = order.IsReading
             ? ReadAsync(order.Node, devices, withdrawn)
-            : Task.WhenAll(devices.Select(async d => FenceActor.Word(await d.OffAsync(order.Node, withdrawn).ConfigureAwait(false), d.ReadsMachine)));
+            : Task.WhenAll(devices.Select(async d =>
+                FenceActor.Word(await d.OffAsync(order.Node, withdrawn).ConfigureAwait(false), d.ReadsMachine)));
         words.PipeTo(
             Sender, Self, said => new FenceRelayed(order.Number, 0, [.. said]),
             cause => Failure(order, cause.Message));
@@ -76,5 +78,6 @@ internal sealed class FenceRelayActor : ReceiveActor
         return [.. read.Select(FenceActor.Word), host];
     }
 
-    private static FenceRelayed Failure(FenceRelay order, string reason) => new(order.Number, 0, [new DeviceWord(IsOff: false, IsOn: false, reason)]);
+    private static FenceRelayed Failure(FenceRelay order, string reason) =>
+        new(order.Number, 0, [new DeviceWord(IsOff: false, IsOn: false, reason)]);
 }

@@ -11,7 +11,8 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Fencing;
 
 /// <content>
-/// Holds what devices have read against the nodes that answer, or whose hosts do. They are called after the reading: one that answered before may have lost its power since.
+/// Cross-checks device readings against the nodes whose daemon or host responds. The liveness poll follows the reading,
+/// because a node that responded earlier may have lost power since.
 /// </content>
 internal sealed partial class FenceTestActor
 {
@@ -21,7 +22,7 @@ internal sealed partial class FenceTestActor
 
     private readonly Dictionary<int, (Read Read, ImmutableSortedSet<NodeName> Alive)> _calls = [];
 
-    // The nodes that are no members, and since when. What goes down in good order has power for a while after its daemon has ended.
+    // The unreachable nodes, and since when. After a clean shutdown a host has power for a while without its daemon.
     private ImmutableSortedDictionary<NodeName, TimeSpan> _away = ImmutableSortedDictionary<NodeName, TimeSpan>.Empty;
     private ImmutableSortedSet<(NodeName Node, string Device)> _doubted = [];
     private ImmutableSortedSet<NodeName> _mayBeOn = [];
@@ -49,7 +50,7 @@ internal sealed partial class FenceTestActor
             _doubted = DeviceDoubts.Of(m.Committed);
             _mayBeOn = DeviceReadings.MayBeOn(m.Committed);
         });
-        // Several nodes find the same, and the log takes it once.
+        // Several nodes submit the same finding, and the log accepts it only once.
         Receive<CommandAccepted>(_ => { });
         Receive<CommandRefused>(_ => { });
     }
@@ -91,7 +92,7 @@ internal sealed partial class FenceTestActor
 
     private void OnAlive(ActorIdentity answer)
     {
-        // Akka.NET answers with nobody, from this very node, for one that it cannot reach.
+        // For an unreachable node, the local Akka.NET replies with a null subject.
         if (answer.Subject is null)
             return;
         foreach (var (number, (read, alive)) in _calls.ToList())
@@ -107,28 +108,39 @@ internal sealed partial class FenceTestActor
 
     private static string Question(int number, NodeName node) => FormattableString.Invariant($"{number} {node}");
 
-    private static DeviceReading Reading(Use use, PowerReading reading) => new(new DeviceUse(use.Node, use.Device.Name), use.Device.ProvesOff, reading.State == PowerState.Off) { IsOn = reading.State == PowerState.On };
+    private static DeviceReading Reading(Use use, PowerReading reading) =>
+        new(new DeviceUse(use.Node, use.Device.Name), use.Device.ProvesOff, reading.State == PowerState.Off)
+        {
+            IsOn = reading.State == PowerState.On,
+        };
 
     private void Judge(Read m, ImmutableSortedSet<NodeName> alive)
     {
         ImmutableList<DeviceReading> readings = [.. m.Checked.Uses.Zip(m.Readings, Reading)];
         var mayBeOn = _mayBeOn.Union(alive);
         var longAway = new AwayReadings(_away
-            .Where(a => DeviceReadings.Cover(Now - a.Value, mayBeOn.Contains(a.Key), ProvingDevices(a.Key), readings)).ToImmutableSortedDictionary(a => a.Key, a => ReadingsOf(m, a.Key)));
+            .Where(a => DeviceReadings.Cover(Now - a.Value, mayBeOn.Contains(a.Key), ProvingDevices(a.Key), readings))
+            .ToImmutableSortedDictionary(a => a.Key, a => ReadingsOf(m, a.Key)));
         (_readings, var wrong) = _readings.Hear(readings, alive);
         foreach (var (use, _) in m.Checked.Uses.Zip(readings).Where(r => r.Second.IsConfirmed(alive)))
             _node.PowerOwners.NoteOn(use.Node, use.Device, longAway);
-        // A device that names another machine is not mended, whatever it reads.
-        ImmutableList<DeviceReading> own = [.. m.Checked.Uses.Zip(readings).Where(r => _node.PowerOwners.Mismatch(r.First.Node, r.First.Device) is null).Select(r => r.Second)];
+        // A device that identifies another machine stays distrusted, whatever it reads.
+        ImmutableList<DeviceReading> own =
+        [
+            .. m.Checked.Uses.Zip(readings)
+                .Where(r => _node.PowerOwners.Mismatch(r.First.Node, r.First.Device) is null).Select(r => r.Second),
+        ];
         foreach (var finding in wrong.Concat(DeviceDoubts.Ended(_doubted, own, alive, m.Checked.IsNodeNamed)))
             Submit(finding);
     }
 
     private IEnumerable<DeviceUse> ProvingDevices(NodeName node) =>
-        _node.FenceLevels.GetValueOrDefault(node, []).SelectMany(l => l).Where(d => d.ProvesOff).Select(d => new DeviceUse(node, d.Name));
+        _node.FenceLevels.GetValueOrDefault(node, []).SelectMany(l => l)
+            .Where(d => d.ProvesOff).Select(d => new DeviceUse(node, d.Name));
 
     private static ImmutableSortedDictionary<string, PowerState> ReadingsOf(Read m, NodeName node) =>
-        m.Checked.Uses.Zip(m.Readings).Where(r => r.First.Node == node && r.First.Device.ProvesOff).DistinctBy(r => r.First.Device.Name)
+        m.Checked.Uses.Zip(m.Readings).Where(r => r.First.Node == node && r.First.Device.ProvesOff)
+            .DistinctBy(r => r.First.Device.Name)
             .ToImmutableSortedDictionary(r => r.First.Device.Name, r => r.Second.State);
 
     private void Submit(JudgeDevice finding) =>

@@ -13,13 +13,13 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Fencing;
 
 /// <summary>
-/// Tests the fence devices that this node would use if it hosted the CRM: at the start, every day, every minute while a node is away, and when an operator asks.
-/// It reads states and changes nothing. A device that fails is told as an event once, before it is needed, and again when it works. One that tells whose power it
-/// switches is held against what the nodes tell of themselves.
+/// Tests the fence devices that this node would use as the CRM: at startup, daily, every minute while a node is
+/// unreachable, and on request. The test only reads. It records one event when a device fails, and one when it works
+/// again. If a device identifies its machine, the UUID is compared with those that the nodes report.
 /// </summary>
 /// <remarks>
-/// Where the devices of two nodes are crossed, nothing shows it while both are on. As soon as one of them is off, the device of the other one reads off though
-/// that one answers. It is not believed any more from then on, and the log remembers that.
+/// Crossed devices of two nodes go unnoticed while both are on. Once one is off, the other's device reads off although
+/// that node responds. The log then records the device as distrusted.
 /// </remarks>
 internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
 {
@@ -32,7 +32,7 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
 
     private sealed record Checked(ImmutableList<Use> Uses, ImmutableList<IReadOnlyList<string>> Problems, IActorRef AskedBy)
     {
-        /// <summary>Whether a person asks for the devices of one node.</summary>
+        /// <summary>Whether an operator requested the test for one specific node.</summary>
         public bool IsNodeNamed { get; init; }
     }
 
@@ -49,7 +49,6 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
     private ImmutableSortedSet<NodeName> _known = [];
     private FenceTestReport _last;
 
-    /// <summary>Begins with a test of all devices.</summary>
     public FenceTestActor(NodeContext node, IActorRef events)
     {
         _node = node;
@@ -66,7 +65,9 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
         Receive<Read>(OnRead);
         ReceiveDoubts();
         Receive<Broken>(m => _events.Tell(new RecordEvent(
-            EventKinds.FenceTestFailed, _node.Self.Value, $"{_node.Self}: the fence devices could not be tested: {m.Cause.Message}")));
+            EventKinds.FenceTestFailed,
+            _node.Self.Value,
+            $"{_node.Self}: the fence devices could not be tested: {m.Cause.Message}")));
     }
 
     /// <inheritdoc />
@@ -90,7 +91,9 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
         _stopped.Dispose();
     }
 
-    /// <summary>Answers another node who this one is. One that is not known yet has just come, and is asked as well.</summary>
+    /// <summary>
+    /// Replies with this node's system UUID. An unknown sender has just started, so ask for its UUID too.
+    /// </summary>
     private void Introduce()
     {
         Sender.Tell(new FenceTestReport(_node.Self, []) { SystemUuid = _node.SystemUuid });
@@ -98,7 +101,8 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
             Ask(other);
     }
 
-    private void Ask(NodeName node) => Context.ActorSelection(_node.PathOn(node, ActorNames.FenceTest)).Tell(FenceTestRequest.WhoAreYou);
+    private void Ask(NodeName node) =>
+        Context.ActorSelection(_node.PathOn(node, ActorNames.FenceTest)).Tell(FenceTestRequest.WhoAreYou);
 
     private void OnIntroduced(FenceTestReport report)
     {
@@ -114,7 +118,7 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
     private void Check(FenceTestRequest request, IActorRef askedBy)
     {
         Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(ReplicaStatusRequest.Instance);
-        // Their answers are there long before those of the devices.
+        // The nodes reply long before the devices do.
         foreach (var other in _node.Nodes.Keys.Where(n => n != _node.Self))
             Ask(other);
         ImmutableList<Use> uses =
@@ -127,23 +131,30 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
                select new Use(node.Key, level.Number, device),
         ];
         Task.WhenAll(uses.Select(u => u.Device.CheckAsync(NodesOf(u.Device), _stopped.Token)))
-            .PipeTo(Self, Self, problems => new Checked(uses, [.. problems], askedBy) { IsNodeNamed = request.Node is not null }, cause => new Broken(cause));
+            .PipeTo(
+                Self,
+                Self,
+                problems => new Checked(uses, [.. problems], askedBy) { IsNodeNamed = request.Node is not null },
+                cause => new Broken(cause));
     }
 
     private void ReadAll(Checked m)
     {
         var readings = Task.WhenAll(m.Uses.Select(u => u.Device.StatusAsync(u.Node, _stopped.Token)));
         var identities = m.Uses.ConvertAll(u => u.Device.IdentifyAsync(u.Node, _stopped.Token));
-        // Each at once: a fence may begin while a silent device is still waited for.
+        // Record each identity as it arrives: a fence may start while an unresponsive device is still awaited.
         foreach (var (use, identity) in m.Uses.Zip(identities).Where(asked => !asked.Second.IsCompleted))
             identity.PipeTo(Self, Self, uuid => new Identified(use, uuid), _ => new Identified(use, null));
         var told = Task.WhenAll(identities);
-        Task.WhenAll(readings, told).PipeTo(Self, Self, () => new Read(m, [.. readings.Result], [.. told.Result]), cause => new Broken(cause));
+        Task.WhenAll(readings, told)
+            .PipeTo(Self, Self, () => new Read(m, [.. readings.Result], [.. told.Result]), cause => new Broken(cause));
     }
 
     private void Report(Read m, ImmutableSortedSet<NodeName> alive)
     {
-        var report = new FenceTestReport(_node.Self, [.. m.Checked.Uses.Select((use, i) => Result(use, m.Checked.Problems[i], m.Readings[i], m.Told[i], alive, m.Checked.IsNodeNamed))]) { SystemUuid = _node.SystemUuid };
+        var results = m.Checked.Uses.Select((use, i) =>
+            Result(use, m.Checked.Problems[i], m.Readings[i], m.Told[i], alive, m.Checked.IsNodeNamed));
+        var report = new FenceTestReport(_node.Self, [.. results]) { SystemUuid = _node.SystemUuid };
         Judge(m, alive);
         if (m.Checked.AskedBy.Equals(Self))
             _last = report with { At = Context.System.Scheduler.Now };
@@ -152,7 +163,9 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
         Tell(report);
     }
 
-    private FenceTestResult Result(Use use, IReadOnlyList<string> problems, PowerReading reading, SystemUuid? told, ImmutableSortedSet<NodeName> alive, bool isNodeNamed)
+    private FenceTestResult Result(
+        Use use, IReadOnlyList<string> problems, PowerReading reading, SystemUuid? told,
+        ImmutableSortedSet<NodeName> alive, bool isNodeNamed)
     {
         var read = Reading(use, reading);
         ImmutableList<string> wrong = [.. problems];
@@ -172,14 +185,15 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
 
     private void Tell(FenceTestReport report)
     {
-        // A node that is cut off reaches no device either. Its loss of quorum has an alert of its own.
+        // An isolated node cannot reach the devices either. Its loss of quorum has its own alert.
         if (_node.LeaseGuard.Freeze is { Notices.IsLossReported: true } && report.Results.Any(r => !r.Works))
         {
             Timers.StartSingleTimer("again", TestAll.Instance, _node.Times.FenceTestRepeat);
             return;
         }
 
-        var results = report.Results.DistinctBy(r => new DeviceUse(r.Node, r.Device)).ToDictionary(r => new DeviceUse(r.Node, r.Device));
+        var results = report.Results.DistinctBy(r => new DeviceUse(r.Node, r.Device))
+            .ToDictionary(r => new DeviceUse(r.Node, r.Device));
         (_tested, var broken, var mended) = _tested.Hear(results.ToDictionary(r => r.Key, r => r.Value.Works));
         foreach (var use in broken)
         {
@@ -193,7 +207,9 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
         }
 
         foreach (var use in mended)
-            _events.Tell(new RecordEvent(EventKinds.FenceTestPassed, use.Node.Value, $"fence device {use.Device} works again: {results[use].Detail}"));
+            _events.Tell(new RecordEvent(
+                EventKinds.FenceTestPassed, use.Node.Value,
+                $"fence device {use.Device} works again: {results[use].Detail}"));
         _tested = _tested.Keep(use =>
             _node.FenceLevels.GetValueOrDefault(use.Node, []).Exists(level => level.Exists(d => d.Name == use.Device)));
         _node.Concerns?.Tested(_tested.Failing.Select(use =>

@@ -5,8 +5,8 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Cluster.Fencing;
 
 /// <summary>
-/// Keeps one <see cref="FenceActor"/> for each open fence attempt, and one <see cref="PowerActor"/> for each open order to switch power. An actor that crashes is started again and resumes the attempt;
-/// one whose attempt ended is stopped.
+/// Keeps one <see cref="FenceActor"/> per open fence attempt, and one <see cref="PowerActor"/> per open power request.
+/// A crashed actor is restarted and resumes its attempt; one whose attempt has ended is stopped.
 /// </summary>
 internal sealed class FencingSupervisor : ReceiveActor
 {
@@ -15,7 +15,6 @@ internal sealed class FencingSupervisor : ReceiveActor
     private readonly HashSet<string> _attempts = [];
     private long _newestBegun = -1;
 
-    /// <summary>Begins without an attempt.</summary>
     public FencingSupervisor(NodeContext node, IActorRef events)
     {
         _node = node;
@@ -32,7 +31,7 @@ internal sealed class FencingSupervisor : ReceiveActor
     protected override SupervisorStrategy SupervisorStrategy() =>
         new OneForOneStrategy(maxNrOfRetries: -1, withinTimeMilliseconds: -1, localOnlyDecider: _ => Directive.Restart);
 
-    // A corrected device must help the attempt that is failing now.
+    // A corrected device setting must also apply to the attempt that is currently failing.
     private void RestartAttempts()
     {
         foreach (var name in _attempts)
@@ -41,11 +40,12 @@ internal sealed class FencingSupervisor : ReceiveActor
 
     private void Pursue(PursueFences message)
     {
-        // This comes with every look of the CRM, and props are costly to make: only a new attempt needs them.
+        // This runs at every CRM tick and props are expensive, so they are created only for new attempts.
         var fences = message.Open.ToDictionary(ActorName);
         var begun = Math.Max(_newestBegun, message.LeadsSince);
         var open = message.Open.Select(order => order with { IsResumed = order.Attempt.StartedIndex <= begun })
-            .ToDictionary(ActorName, order => new Func<Props>(() => Props.Create(() => new FenceActor(_node, order, message.Epoch, _events))));
+            .ToDictionary(ActorName, order => new Func<Props>(
+                () => Props.Create(() => new FenceActor(_node, order, message.Epoch, _events))));
         _newestBegun = message.Open.Select(order => order.Attempt.StartedIndex).Append(begun).Max();
         foreach (var task in message.Power)
             open[ActorName(task)] = () => Props.Create(() => new PowerActor(_node, task));
@@ -59,7 +59,8 @@ internal sealed class FencingSupervisor : ReceiveActor
         {
             if (_attempts.Add(name))
                 Context.ActorOf(attempt(), name);
-            Context.Child(name).Tell(new Proceed(message.Until) { Fence = fences.GetValueOrDefault(name), Doubted = message.Doubted });
+            Context.Child(name).Tell(
+                new Proceed(message.Until) { Fence = fences.GetValueOrDefault(name), Doubted = message.Doubted });
         }
     }
 

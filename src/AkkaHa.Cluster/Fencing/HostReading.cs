@@ -5,20 +5,19 @@ using AkkaHa.Devices.Fencing;
 
 namespace AkkaHa.Cluster.Fencing;
 
-/// <summary>Asks the host of a node beside its fence devices: <see cref="HostAnswers"/>.</summary>
+/// <summary>Probes a node's host independently of its fence devices. See <see cref="HostAnswers"/>.</summary>
 internal static class HostReading
 {
-    /// <summary>How the host's address replies.</summary>
     public static Task<HostReply> ProbeHostAsync(
         this NodeContext node, NodeName host, TimeSpan timeout, CancellationToken stop) =>
         node.HostProbe?.ProbeAsync(host, timeout, stop) ?? Task.FromResult(HostReply.Silent);
 
-    /// <summary>What the host says: that it is on, or nothing.</summary>
+    /// <summary>The host probe as a power reading: either on or unknown.</summary>
     public static async Task<DeviceWord> AskHostAsync(
         this NodeContext node, NodeName host, TimeSpan patience, CancellationToken stop) =>
         Word(host, await node.ProbeHostAsync(host, patience, stop).ConfigureAwait(false));
 
-    /// <summary>The same, but a reset does not count while the host's own BMC reads off. This is no proof.</summary>
+    /// <summary>Probes the host, but ignores a TCP reset while its own BMC reads off. This is not a proof.</summary>
     public static async Task<DeviceWord> AskHostAndBmcAsync(
         this NodeContext node, NodeName host, ClusterState committed, CancellationToken stop)
     {
@@ -36,7 +35,7 @@ internal static class HostReading
             ? Task.FromResult(new DeviceWord(false, IsOn: true, $"{host}: it writes its storage heartbeat, so it is on."))
             : node.AskHostAsync(host, HostAnswers.Patience, stop);
 
-    /// <summary>Asks the host while devices are read. The first readings are those of its own devices.</summary>
+    /// <summary>Probes the host while devices are read. The readings of its own devices must come first.</summary>
     public static async Task<(PowerReading[] Read, DeviceWord Host)> WithHostAsync(
         this Task<PowerReading[]> reading,
         NodeContext node,

@@ -6,7 +6,7 @@ using AkkaHa.Devices.Fencing;
 
 namespace AkkaHa.Cluster.Fencing;
 
-/// <summary>Uses the devices of a node as one <see cref="PowerPursuit"/> says.</summary>
+/// <summary>Executes one <see cref="PowerPursuit"/> with the node's fence devices.</summary>
 internal sealed class PowerActor : ReceiveActor
 {
     private sealed record Switched(ImmutableList<IFenceDevice> Devices, ImmutableList<FenceOutcome> Outcomes);
@@ -19,15 +19,20 @@ internal sealed class PowerActor : ReceiveActor
     private readonly CancellationTokenSource _stopped = new();
     private PowerPursuit _pursuit;
 
-    /// <summary>Begins with the first permission.</summary>
     public PowerActor(NodeContext node, PowerTask task)
     {
         _node = node;
         _task = task;
         _levels = node.FenceLevels.GetValueOrDefault(task.Node, []);
-        _pursuit = new PowerPursuit(node.Self, task, [.. _levels.Select(level => level.Select(d => d.Name).ToImmutableList())], node.Times.FenceRetryMin);
+        _pursuit = new PowerPursuit(
+            node.Self,
+            task,
+            [.. _levels.Select(level => level.Select(d => d.Name).ToImmutableList())],
+            node.Times.FenceRetryMin);
         Receive<Proceed>(OnProceed);
-        Receive<Switched>(m => _pursuit = _pursuit.Switched([.. m.Outcomes.Zip(m.Devices, (outcome, device) => (outcome.IsVerified, device.ProvesOff, outcome.Detail))]));
+        Receive<Switched>(m => _pursuit = _pursuit.Switched(
+            [.. m.Outcomes.Zip(m.Devices, (outcome, device) =>
+                (outcome.IsVerified, device.ProvesOff, outcome.Detail))]));
         Receive<Broken>(m => _pursuit = _pursuit.Switched(isDone: false, $"a device could not be used: {m.Cause.Message}"));
     }
 
@@ -43,7 +48,9 @@ internal sealed class PowerActor : ReceiveActor
         if (_pursuit.Result is not null)
             return;
         (_pursuit, var use) = _pursuit.Proceed(
-            Context.System.Scheduler.MonotonicClock, permission.Until, name => _node.Refusal(_task.Node, Device(name), permission.Doubted));
+            Context.System.Scheduler.MonotonicClock,
+            permission.Until,
+            name => _node.Refusal(_task.Node, Device(name), permission.Doubted));
         if (_pursuit.Result is { } result)
             Context.Parent.Tell(new PowerEnded(new PowerResult(_task, result)));
         if (use.IsEmpty)
@@ -52,7 +59,9 @@ internal sealed class PowerActor : ReceiveActor
         Context.Parent.Tell(new FenceProgress(
             _task.Node,
             $"{string.Join(Proof.And, use)} is powering {_task.Node} {(_task.Request.IsOn ? "on" : "off")}"));
-        Task.WhenAll(devices.Select(d => _task.Request.IsOn ? d.OnAsync(_task.Node, _stopped.Token) : d.OffAsync(_task.Node, _stopped.Token)))
+        var switching = devices.Select(d =>
+            _task.Request.IsOn ? d.OnAsync(_task.Node, _stopped.Token) : d.OffAsync(_task.Node, _stopped.Token));
+        Task.WhenAll(switching)
             .PipeTo(Self, Self, outcomes => new Switched(devices, [.. outcomes]), cause => new Broken(cause));
     }
 

@@ -11,16 +11,20 @@ using AkkaHa.Devices.Fencing;
 namespace AkkaHa.Cluster.Fencing;
 
 /// <summary>The fence devices of a silent member read off.</summary>
-/// <param name="Reading">What was asked.</param>
-/// <param name="Devices">The devices.</param>
-internal sealed record PowerLossFound(ResolverStep.ReadPower Reading, ImmutableList<string> Devices) : INoSerializationVerificationNeeded;
+internal sealed record PowerLossFound(ResolverStep.ReadPower Reading, ImmutableList<string> Devices)
+    : INoSerializationVerificationNeeded;
 
-/// <summary>Reads the power of one member that fell silent, as <see cref="PowerLoss"/> says, switches nothing, and tells its parent if it is off. Only devices that prove are read.</summary>
+/// <summary>
+/// Executes <see cref="PowerLoss"/>: reads a silent member's power, and notifies its parent if it is off. It reads only
+/// devices that can prove a node off, and switches nothing.
+/// </summary>
 internal sealed class PowerLossActor : ReceiveActor, IWithTimers
 {
     private sealed record ReadAgain(int Level, int Number) : INoSerializationVerificationNeeded;
 
-    private sealed record LevelRead(int Level, ImmutableList<PowerReading> Readings, int Number, DeviceWord? Host = null) : INoSerializationVerificationNeeded;
+    private sealed record LevelRead(
+        int Level, ImmutableList<PowerReading> Readings, int Number, DeviceWord? Host = null)
+        : INoSerializationVerificationNeeded;
 
     private sealed record LevelIdentified(int Level, ImmutableList<SystemUuid?> Told) : INoSerializationVerificationNeeded;
 
@@ -32,12 +36,14 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
     private ImmutableList<ImmutableList<IFenceDevice>> _levels = [];
     private PowerLoss _loss;
 
-    /// <summary>Begins. All levels are read at once: a dead device of one does not hold up the others.</summary>
+    /// <summary>Reads all levels in parallel, so that a dead device in one does not delay the others.</summary>
     /// <param name="node">This node.</param>
-    /// <param name="reading">Whose power.</param>
-    /// <param name="times">How often in a row the devices must read off.</param>
-    /// <param name="pause">How long they are left alone between two readings.</param>
-    /// <param name="asksHost">Whether the host is asked, too. That takes time, and is needless where a fence follows, which asks it.</param>
+    /// <param name="reading">The member to read.</param>
+    /// <param name="times">How many consecutive readings must be off.</param>
+    /// <param name="pause">The interval between readings.</param>
+    /// <param name="asksHost">
+    /// Whether to probe the host too. That takes time, and is unnecessary if a fence follows, which probes it anyway.
+    /// </param>
     public PowerLossActor(NodeContext node, ResolverStep.ReadPower reading, int times, TimeSpan pause, bool asksHost)
     {
         _node = node;
@@ -49,10 +55,13 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
         Receive<ReadAgain>(m => Read(m.Level, m.Number));
         Receive<LevelRead>(m => Do(
             _loss.WasRead(
-                m.Number, [.. _levels[m.Level].Zip(m.Readings, (device, reading) => FenceActor.Word(Target, m.Level, device, reading))],
+                m.Number,
+                [.. _levels[m.Level].Zip(m.Readings, (device, reading) =>
+                    FenceActor.Word(Target, m.Level, device, reading))],
                 PowerLoss.OthersAnswer(_node.Self, Target, _node.Nodes.Keys, _node.Hears), m.Host),
             m.Level, m.Number));
-        Receive<LevelIdentified>(m => Do(_loss.Identified(_node.PowerOwners.AreConfirmed(Target, _levels[m.Level], m.Told)), m.Level));
+        Receive<LevelIdentified>(m =>
+            Do(_loss.Identified(_node.PowerOwners.AreConfirmed(Target, _levels[m.Level], m.Told)), m.Level));
         Receive<Status.Failure>(_ => Do(_loss.Fail()));
         Receive<ReceiveTimeout>(_ => Context.Stop(Self));
     }
@@ -65,7 +74,7 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
     /// <inheritdoc />
     protected override void PreStart()
     {
-        // A replica that does not say whom the log believes leaves the reading out.
+        // The replica knows which devices are trusted. If it does not reply, nothing is read.
         Context.SetReceiveTimeout(_asksHost ? PowerLoss.LongPatience : PowerLoss.Patience);
         Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(ReplicaStatusRequest.Instance);
     }
@@ -91,7 +100,8 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
     {
         var reading = Task.WhenAll(_levels[level].Select(d => d.StatusAsync(Target, _stopped.Token)));
         if (_asksHost)
-            reading.WithHostAsync(_node, Target, _levels[level], _stopped.Token).PipeTo(Self, Self, all => new LevelRead(level, [.. all.Read], number, all.Host));
+            reading.WithHostAsync(_node, Target, _levels[level], _stopped.Token)
+                .PipeTo(Self, Self, all => new LevelRead(level, [.. all.Read], number, all.Host));
         else
             reading.PipeTo(Self, Self, readings => new LevelRead(level, [.. readings], number));
     }
@@ -107,7 +117,8 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
                 Timers.StartSingleTimer(level, new ReadAgain(level, number + 1), _loss.Pause(_pause));
                 break;
             case PowerLossStep.Identify:
-                Task.WhenAll(_levels[level].Select(d => d.IdentifyAsync(Target, _stopped.Token))).PipeTo(Self, Self, told => new LevelIdentified(level, [.. told]));
+                Task.WhenAll(_levels[level].Select(d => d.IdentifyAsync(Target, _stopped.Token)))
+                    .PipeTo(Self, Self, told => new LevelIdentified(level, [.. told]));
                 break;
             case PowerLossStep.Found:
                 Context.Parent.Tell(new PowerLossFound(_reading, _levels[level].ConvertAll(d => d.Name)));

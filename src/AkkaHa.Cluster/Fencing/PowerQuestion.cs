@@ -7,13 +7,13 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Fencing;
 
-/// <summary>What a node's fence devices and its host say to an operator's word that it is off.</summary>
-/// <param name="Word">The word.</param>
-/// <param name="Asker">Who gave it.</param>
-/// <param name="Objection">What shows that it is on; null where nothing does.</param>
+/// <summary>
+/// The result of checking an operator's confirmation against the node's fence devices and host. <c>Objection</c> is the
+/// evidence that the node is on; null if there is none.
+/// </summary>
 internal sealed record WordHeard(ConfirmOff Word, IActorRef Asker, string? Objection);
 
-/// <summary>Reads a node's power before an operator's word is taken: people confuse machines.</summary>
+/// <summary>Reads a node's power before a manual confirmation is accepted, because operators confuse hosts.</summary>
 internal sealed class PowerQuestion : ReceiveActor
 {
     private readonly NodeContext _node;
@@ -23,7 +23,6 @@ internal sealed class PowerQuestion : ReceiveActor
     private readonly CancellationTokenSource _stopped = new();
     private ImmutableList<(bool IsOn, string Words)> _answers = [];
 
-    /// <summary>Asks the host and all of the devices at once.</summary>
     public PowerQuestion(NodeContext node, ConfirmOff word, IActorRef asker, ImmutableList<IFenceDevice> devices)
     {
         _node = node;

@@ -7,13 +7,16 @@ using AkkaHa.Devices.Fencing;
 
 namespace AkkaHa.Cluster.Fencing;
 
-/// <summary>A host that is taken for off was read.</summary>
+/// <summary>The power reading of a host that is presumed off.</summary>
 /// <param name="Node">The host.</param>
 /// <param name="AsOf">The newest committed entry when the reading began.</param>
-/// <param name="OnBy">What shows that it is on; null where nothing does.</param>
+/// <param name="OnBy">The evidence that it is on; null if there is none.</param>
 internal sealed record OffHostRead(NodeName Node, long AsOf, string? OnBy) : INoSerializationVerificationNeeded;
 
-/// <summary>Reads the power of one host that is taken for off, as <see cref="PowerReturn"/> says, and tells its parent.</summary>
+/// <summary>
+/// Executes <see cref="PowerReturn"/>: reads the power of a host that is presumed off, and notifies its parent. The
+/// host and all relevant devices are queried in parallel.
+/// </summary>
 internal sealed class PowerReturnActor : ReceiveActor
 {
     private sealed record DeviceRead(IFenceDevice Device, PowerReading Reading) : INoSerializationVerificationNeeded;
@@ -27,13 +30,16 @@ internal sealed class PowerReturnActor : ReceiveActor
     private readonly CancellationTokenSource _stopped = new();
     private PowerReturn _power;
 
-    /// <summary>Asks the host and all devices that can tell at once.</summary>
     public PowerReturnActor(NodeContext node, NodeRecord host, ClusterState committed)
     {
         _node = node;
         _host = host.Name;
         _asOf = committed.AppliedIndex;
-        _devices = [.. node.ProvingLevels(_host, committed).SelectMany(level => level).Distinct().Where(d => PowerReturn.Tells(host.Proof!, d.Name, d.ReadsMachine))];
+        _devices =
+        [
+            .. node.ProvingLevels(_host, committed).SelectMany(level => level).Distinct()
+                .Where(d => PowerReturn.Tells(host.Proof!, d.Name, d.ReadsMachine)),
+        ];
         _power = new PowerReturn(_devices.Count + 1);
         Receive<DeviceRead>(m => Know(_power.Hear(m.Device.Name, m.Device.ReadsMachine, FenceActor.Word(m.Reading))));
         var hasOwnBmc = _devices.Exists(d => node.PowerOwners.IsOwnBmc(_host, d));
@@ -50,7 +56,11 @@ internal sealed class PowerReturnActor : ReceiveActor
         _node.ProbeHostAsync(_host, HostAnswers.Patience, _stopped.Token)
             .PipeTo(Self, Self, reply => new HostAsked(reply), _ => new HostAsked(HostReply.Silent));
         foreach (var device in _devices)
-            device.StatusAsync(_host, _stopped.Token).PipeTo(Self, Self, reading => new DeviceRead(device, reading), error => new DeviceRead(device, PowerReading.Unknown(error.Message)));
+            device.StatusAsync(_host, _stopped.Token).PipeTo(
+                Self,
+                Self,
+                reading => new DeviceRead(device, reading),
+                error => new DeviceRead(device, PowerReading.Unknown(error.Message)));
     }
 
     /// <inheritdoc />

@@ -7,14 +7,16 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Fencing;
 
-/// <summary>Records what this node's sentry sees on its SBD disks. It obeys nothing: the sentry does, with or without an actor system.</summary>
+/// <summary>
+/// Records events for what this node's sentry reads on its SBD disks. The sentry itself acts on SBD messages, with or
+/// without an actor system.
+/// </summary>
 internal sealed class SentryActor : ReceiveActor
 {
     private readonly NodeContext _node;
     private IDisposable? _watch;
     private bool _isSound = true;
 
-    /// <summary>Begins to listen.</summary>
     public SentryActor(NodeContext node, IActorRef events)
     {
         _node = node;

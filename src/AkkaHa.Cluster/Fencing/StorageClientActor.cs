@@ -21,7 +21,6 @@ internal sealed class StorageClientActor : ReceiveActor
     private readonly Dictionary<ResourceId, int> _failures = [];
     private bool _isBusy;
 
-    /// <summary>Waits for the CRM's requests.</summary>
     public StorageClientActor(IStorageFence fence, IActorRef events)
     {
         (_fence, _events) = (fence, events);

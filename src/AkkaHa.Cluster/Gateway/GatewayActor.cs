@@ -19,10 +19,10 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Gateway;
 
 /// <summary>
-/// Answers operators on every node. What needs the CRM is passed on to it; where none answers in time, status comes from this node's own
-/// replica, read-only and marked stale, and says what the node waits for.
+/// Answers operators on every node, and forwards to the CRM what needs it. If no CRM replies in time, the status comes
+/// from the local replica, is marked stale, and says what the node is waiting for.
 /// </summary>
-/// <remarks>Every step of an answer is a message of its own, so that a simulation decides about its order as well.</remarks>
+/// <remarks>Each step of a reply is a separate message, so that the simulation also controls their order.</remarks>
 internal sealed class GatewayActor : ReceiveActor
 {
     private sealed record Formed(IActorRef Asker, BootstrapStatus Bootstrap);
@@ -35,7 +35,7 @@ internal sealed class GatewayActor : ReceiveActor
 
     private sealed record Judged(Unanswered Unanswered, CommandRefused? NoQuorum);
 
-    // An LRM that has just started looks first for what lives here, and nobody waits for that with a status.
+    // A newly started LRM first scans for running guests. The status must not wait for that.
     private static readonly TimeSpan LrmPatience = TimeSpan.FromMilliseconds(300);
 
     private const string NoCrm = "no CRM is active yet; waiting for the election";
@@ -47,8 +47,9 @@ internal sealed class GatewayActor : ReceiveActor
     private readonly IActorRef _events;
     private MembershipView _view = MembershipView.Empty;
 
-    /// <summary>Begins to answer.</summary>
-    public GatewayActor(NodeContext node, IActorRef crm, IActorRef replica, IActorRef bootstrap, IActorRef membership, IActorRef events, IActorRef fenceTest)
+    public GatewayActor(
+        NodeContext node, IActorRef crm, IActorRef replica, IActorRef bootstrap, IActorRef membership, IActorRef events,
+        IActorRef fenceTest)
     {
         _node = node;
         _crm = crm;
@@ -62,7 +63,8 @@ internal sealed class GatewayActor : ReceiveActor
         {
             var (asker, members) = (Sender, _view.Members.Add(_node.Self));
             var question = new EventsRequest(0, request.Limit) { From = request.From };
-            Action<ImmutableList<EventsReply>> end = answers => asker.Tell(new EventsReply(History.Of(answers.SelectMany(a => a.Events), request.Limit)), ActorRefs.NoSender);
+            Action<ImmutableList<EventsReply>> end = answers => asker.Tell(
+                new EventsReply(History.Of(answers.SelectMany(a => a.Events), request.Limit)), ActorRefs.NoSender);
             Context.ActorOf(Props.Create(() => new MemberInquiry<EventsReply>(_node, members, ActorNames.Events, question, end)));
         });
         Receive<IQuorumRequest>(request => Context.ActorSelection($"/user/{ActorNames.Quorum}").Tell(request, Sender));
@@ -102,8 +104,10 @@ internal sealed class GatewayActor : ReceiveActor
     {
         var members = _view.Members.Add(_node.Self).Except(_node.Arbiters);
         Action<ImmutableList<OwnGuests>> end = answers => asker.Tell(
-            new FoundGuestsReport([.. answers.OrderBy(a => a.Node)], [.. members.Except(answers.Select(a => a.Node))]), ActorRefs.NoSender);
-        Context.ActorOf(Props.Create(() => new MemberInquiry<OwnGuests>(_node, members, ActorNames.Lrm, OwnGuestsRequest.Instance, end)));
+            new FoundGuestsReport([.. answers.OrderBy(a => a.Node)], [.. members.Except(answers.Select(a => a.Node))]),
+            ActorRefs.NoSender);
+        Context.ActorOf(Props.Create(
+            () => new MemberInquiry<OwnGuests>(_node, members, ActorNames.Lrm, OwnGuestsRequest.Instance, end)));
     }
 
     private void CheckGuests(ReadinessRequest request, IActorRef asker)
@@ -125,16 +129,19 @@ internal sealed class GatewayActor : ReceiveActor
             Context.ActorOf(Props.Create(() => new GuestTakeOver(_node, _crm, submit, add!, asker)));
     }
 
-    /// <summary>No CRM has answered. Where this node has no quorum, that is why, and what it remembers may do.</summary>
-    private void Judge(Unanswered m) => _bootstrap.Ask<BootstrapStatus>(BootstrapStatusRequest.Instance, _node.Times.StatusTimeout).PipeTo(
-        Self, Self,
-        bootstrap => new Judged(m, bootstrap.Standing == FormationStanding.Quorate ? null
-            : m.IfLate with { Reason = Submissions.Unanswered(_node.Self, bootstrap.WaitsFor, m.IfLate.MayBeCommitted) }),
-        _ => new Judged(m, null));
+    /// <summary>No CRM answered. If this node lacks quorum, that is the cause, and its replica may be enough.</summary>
+    private void Judge(Unanswered m) =>
+        _bootstrap.Ask<BootstrapStatus>(BootstrapStatusRequest.Instance, _node.Times.StatusTimeout).PipeTo(
+            Self, Self,
+            bootstrap => new Judged(m, bootstrap.Standing == FormationStanding.Quorate ? null : m.IfLate with
+            {
+                Reason = Submissions.Unanswered(_node.Self, bootstrap.WaitsFor, m.IfLate.MayBeCommitted),
+            }),
+            _ => new Judged(m, null));
 
     private void Answer(Judged m)
     {
-        // Of all questions only this one is answered by the log alone.
+        // Only a resource query can be answered from the log alone.
         if (m.NoQuorum is not { } refused || m.Unanswered.Message is not ResourceQuery query)
         {
             m.Unanswered.Asker.Tell(m.NoQuorum ?? m.Unanswered.IfLate);
@@ -142,7 +149,12 @@ internal sealed class GatewayActor : ReceiveActor
         }
 
         _replica.Ask<ReplicaStatus>(ReplicaStatusRequest.Instance, _node.Times.StatusTimeout).PipeTo(
-            m.Unanswered.Asker, Self, replica => PlacementAnswers.Of(query, replica.Committed) is ResourceReply known ? known with { IsStale = true } : refused, _ => refused);
+            m.Unanswered.Asker,
+            Self,
+            replica => PlacementAnswers.Of(query, replica.Committed) is ResourceReply known
+                ? known with { IsStale = true }
+                : refused,
+            _ => refused);
     }
 
     private void Order(object order) => OrderAfter(TimeSpan.Zero, order);
@@ -177,7 +189,7 @@ internal sealed class GatewayActor : ReceiveActor
 
         _crm.Ask<ClusterStatus>(StatusRequest.Instance, _node.Times.StatusTimeout).PipeTo(
             Self, Self,
-            // No manager reports those of an arbiter to the CRM.
+            // Add the local concerns: an arbiter has no LRM that reports them to the CRM.
             status => new CrmAnswered(m.Asker, status with
             {
                 AnsweredBy = _node.Self,
@@ -187,7 +199,7 @@ internal sealed class GatewayActor : ReceiveActor
             _ => new FromMemory(m.Asker, NoCrm, null));
     }
 
-    /// <summary>What runs here is known, whatever the log had last.</summary>
+    /// <summary>The local LRM knows what runs on this node, even if the log is stale.</summary>
     private void AskLrm(FromMemory m)
     {
         if (_node.Arbiters.Contains(_node.Self))
@@ -204,20 +216,25 @@ internal sealed class GatewayActor : ReceiveActor
     {
         var (view, m) = (_view, seen.Memory);
         _replica.Ask<ReplicaStatus>(ReplicaStatusRequest.Instance, _node.Times.StatusTimeout).PipeTo(
-            m.Asker, Self, replica => Stale(replica, view, seen), _ => new CommandRefused($"{_node.Self}: {m.WaitsFor}, and its replica of the state log is busy; try again in a moment"));
+            m.Asker,
+            Self,
+            replica => Stale(replica, view, seen),
+            _ => new CommandRefused(
+                $"{_node.Self}: {m.WaitsFor}, and its replica of the state log is busy; try again in a moment"));
     }
 
     private ClusterStatus Stale(ReplicaStatus replica, MembershipView view, Seen seen)
     {
         var m = seen.Memory;
-        var status = StatusReport.Of(_node, replica.Committed, view, crm: null, seen: null, ImmutableDictionary<NodeName, string>.Empty) with
+        var noFencing = ImmutableDictionary<NodeName, string>.Empty;
+        var status = StatusReport.Of(_node, replica.Committed, view, crm: null, seen: null, noFencing) with
         {
             IsStale = true,
             WaitsFor = m.WaitsFor,
         };
         status = status with
         {
-            // It is no member of anything now, and answers all the same.
+            // This node may not be a cluster member, but it is the one that answers.
             Nodes = [.. status.Nodes.Select(n => n.Name == _node.Self ? n with { IsReachable = true } : n)],
             Resources = [.. status.Resources.Select(r => RememberedGuests.Tell(r, _node.Self, seen.Guests))],
         };
@@ -228,7 +245,9 @@ internal sealed class GatewayActor : ReceiveActor
             IsQuorate = false,
             Problems =
             [
-                VoteProblems.WayOut(_node.Self, isRolledBack: replica.Learns == LearnerReason.RolledBack, bootstrap.Electorate.Voters, bootstrap.Heard, bootstrap.Voteless, _node.Voters),
+                VoteProblems.WayOut(
+                    _node.Self, isRolledBack: replica.Learns == LearnerReason.RolledBack, bootstrap.Electorate.Voters,
+                    bootstrap.Heard, bootstrap.Voteless, _node.Voters),
                 .. FreezeActor.Describe(_node) is { } frozen ? (string[])[frozen] : [],
                 .. status.Problems,
             ],

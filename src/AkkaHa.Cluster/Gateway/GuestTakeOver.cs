@@ -7,7 +7,9 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Gateway;
 
-/// <summary>Carries out a <see cref="TakeOver"/>: between the hypervisor of a guest that runs, the CRM and the operator.</summary>
+/// <summary>
+/// Adopts a running guest (<see cref="TakeOver"/>), coordinating its hypervisor, the CRM and the operator.
+/// </summary>
 internal sealed class GuestTakeOver : ReceiveActor
 {
     private readonly NodeContext _node;
@@ -17,12 +19,7 @@ internal sealed class GuestTakeOver : ReceiveActor
     private readonly IActorRef _asker;
     private TakeOver _takeOver;
 
-    /// <summary>Begins with the hypervisor.</summary>
-    /// <param name="node">This node.</param>
-    /// <param name="crm">The proxy of the acting CRM.</param>
-    /// <param name="submit">The command.</param>
-    /// <param name="add">The same; it names the node where the guest runs.</param>
-    /// <param name="asker">Who is told how it ends.</param>
+    /// <summary><paramref name="add"/> is the submitted command, and names the node where the guest runs.</summary>
     public GuestTakeOver(NodeContext node, IActorRef crm, Submit submit, AddResource add, IActorRef asker)
     {
         _node = node;
@@ -101,5 +98,6 @@ internal sealed class GuestTakeOver : ReceiveActor
     private CommandRefused Refused(string why) => new($"{_add.Definition.Id}: {why}.");
 
     private void Tell(HandOverStep step) =>
-        Context.ActorSelection(_node.PathOn(_add.Node!.Value, ActorNames.Lrm)).Tell(new HandOverRequest(_add.Definition.Uuid, step));
+        Context.ActorSelection(_node.PathOn(_add.Node!.Value, ActorNames.Lrm))
+            .Tell(new HandOverRequest(_add.Definition.Uuid, step));
 }

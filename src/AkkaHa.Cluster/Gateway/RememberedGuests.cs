@@ -4,19 +4,21 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Gateway;
 
-/// <summary>What a node can say of guests without a CRM: of those that live on it what it sees, of all others what it remembers.</summary>
+/// <summary>Guest status without a CRM: current for local guests, and last known for all others.</summary>
 internal static class RememberedGuests
 {
-    /// <summary>A guest, with what is known told apart from what is old.</summary>
-    /// <param name="remembered">The guest as the state log had it last.</param>
+    /// <summary>Updates a guest's status with what the local LRM knows, or marks it as possibly outdated.</summary>
+    /// <param name="remembered">The guest's last status in the state log.</param>
     /// <param name="self">The node that answers.</param>
-    /// <param name="here">The guests that its LRM knows; null where it has not answered, and where there is none.</param>
-    public static ResourceStatus Tell(ResourceStatus remembered, NodeName self, ImmutableSortedDictionary<ResourceId, GuestReport>? here)
+    /// <param name="here">The guests that its LRM knows; null if it has no LRM or the LRM did not reply.</param>
+    public static ResourceStatus Tell(
+        ResourceStatus remembered, NodeName self, ImmutableSortedDictionary<ResourceId, GuestReport>? here)
     {
         var guest = here?.GetValueOrDefault(remembered.Id);
         if (guest is { IsReleased: false, State: not GuestState.Incoming })
             return remembered with { Actual = Word(guest.State), Node = self, Reason = guest.Reason ?? "", Blockers = [] };
-        if (remembered.Node == self && here is not null && remembered.Actual is ("started" or "starting" or "stopping" or "migrating"))
+        var wasActive = remembered.Actual is "started" or "starting" or "stopping" or "migrating";
+        if (remembered.Node == self && here is not null && wasActive)
         {
             return remembered with
             {

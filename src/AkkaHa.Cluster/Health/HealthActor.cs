@@ -9,7 +9,10 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Health;
 
-/// <summary>Asks one running guest again and again whether it is well, and tells its actor when it is ready and when it hangs.</summary>
+/// <summary>
+/// Runs one guest's health check periodically, and notifies its resource actor when the guest is ready or hung. The
+/// results apply to one guest process.
+/// </summary>
 internal sealed class HealthActor : ReceiveActor, IWithTimers
 {
     private sealed record Due
@@ -28,11 +31,6 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
     private readonly CancellationTokenSource _stopped = new();
     private GuestHealth _health;
 
-    /// <param name="node">The node.</param>
-    /// <param name="checker">Asks the guest.</param>
-    /// <param name="id">The resource.</param>
-    /// <param name="process">The guest's process: what is found is about that one.</param>
-    /// <param name="check">How it is looked after.</param>
     public HealthActor(NodeContext node, IGuestChecker checker, ResourceId id, int process, HealthCheck check)
     {
         _node = node;
@@ -117,10 +115,14 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
                 Context.Parent.Tell(new GuestHangs(_process, GivesUp: true, answer.Detail));
                 break;
             case HealthStep.Postponed:
-                _log.Warning("{0}: the health of {1} cannot be checked now: {2}", _node.Self, _id, answer.Verdict == CheckVerdict.Failed ? "it is paused" : answer.Detail);
+                _log.Warning(
+                    "{0}: the health of {1} cannot be checked now: {2}",
+                    _node.Self, _id, answer.Verdict == CheckVerdict.Failed ? "it is paused" : answer.Detail);
                 break;
             case HealthStep.Unchecked:
-                Tell(EventKinds.GuestUnchecked, $"the health of {_id} on {_node.Self} cannot be checked ({_check.Describe()}): {answer.Detail}");
+                Tell(
+                    EventKinds.GuestUnchecked,
+                    $"the health of {_id} on {_node.Self} cannot be checked ({_check.Describe()}): {answer.Detail}");
                 Context.Parent.Tell(new GuestReady(_process));
                 break;
             case null or HealthStep.Well or HealthStep.Booting or HealthStep.StillFailing:

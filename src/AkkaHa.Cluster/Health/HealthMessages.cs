@@ -2,16 +2,11 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Cluster.Health;
 
-/// <summary>How a guest is to be looked after from now on, from the LRM to the guest's actor.</summary>
-/// <param name="Check">The check; null for none.</param>
+/// <summary>From the LRM to a resource actor: sets the guest's health check, or removes it if null.</summary>
 internal sealed record SetHealthCheck(HealthCheck? Check);
 
-/// <summary>A guest passed its check for the first time since it was started or reset, or it cannot be asked.</summary>
-/// <param name="Process">The guest's process.</param>
+/// <summary>A guest passed its first check since it was started or reset, or it cannot be checked.</summary>
 internal sealed record GuestReady(int Process);
 
-/// <summary>A guest hangs.</summary>
-/// <param name="Process">Its process.</param>
-/// <param name="GivesUp">Whether it is to be ended here; else it is to be reset.</param>
-/// <param name="Reason">What it failed, as a sentence.</param>
+/// <summary>A guest is hung. If <c>GivesUp</c> is set it must be stopped on this node, otherwise reset.</summary>
 internal sealed record GuestHangs(int Process, bool GivesUp, string Reason);

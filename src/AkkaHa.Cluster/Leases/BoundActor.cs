@@ -7,18 +7,16 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Cluster.Leases;
 
-/// <summary>The denied boots whose self-fence bound is waited for now: what is not among them any more is given up.</summary>
+/// <summary>Lists all denied boots whose self-fence bound is awaited. The wait for any other boot is aborted.</summary>
 /// <param name="Cases">The boots.</param>
 /// <param name="Configuration">The newest configuration in the CRM's log.</param>
 /// <param name="Epoch">The CRM's epoch.</param>
 internal sealed record PursueBounds(ImmutableList<BoundCase> Cases, Configuration? Configuration, Epoch Epoch);
 
-/// <summary>How long a self-fence bound still lasts, for people.</summary>
-/// <param name="Node">The node.</param>
-/// <param name="Text">What is waited for; empty where nothing is any more.</param>
+/// <summary>The status text of the wait for a node's self-fence bound; empty once the wait is over.</summary>
 internal sealed record BoundProgress(NodeName Node, string Text);
 
-/// <summary>Carries one <see cref="BoundPursuit"/> out: asks the voters, and hands proofs to the CRM.</summary>
+/// <summary>Executes a <see cref="BoundPursuit"/>: queries the voters, and passes proofs to the CRM.</summary>
 internal sealed class BoundActor : ReceiveActor
 {
     private readonly NodeContext _node;

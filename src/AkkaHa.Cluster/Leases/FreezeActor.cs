@@ -39,7 +39,7 @@ internal sealed class FreezeActor : ReceiveActor, IWithTimers
 
     private void Poll()
     {
-        // An actor system that is ending may drop the events. The next one reports them.
+        // A terminating actor system may drop the events, so leave them to the next one.
         if (CoordinatedShutdown.Get(Context.System).ShutdownReason is not null)
             return;
 

@@ -4,15 +4,14 @@ using AkkaHa.Core.Leases;
 namespace AkkaHa.Cluster.Leases;
 
 /// <summary>
-/// A voter's grants (<see cref="GrantLedger"/>). It waits for no disk, so that a slow one costs no node its lease, and answers whoever asks,
-/// member of the cluster or not. It grants nothing before its replica has told it what the log says.
+/// Grants leases for one voter (<see cref="GrantLedger"/>). It never waits for a disk, so a slow disk cannot cost a
+/// node its lease. It also answers non-members, and grants nothing until its replica has sent the lease roster.
 /// </summary>
 internal sealed class GrantActor : ReceiveActor
 {
     private readonly NodeContext _node;
     private GrantLedger _ledger;
 
-    /// <summary>Begins without a vote.</summary>
     public GrantActor(NodeContext node)
     {
         _node = node;

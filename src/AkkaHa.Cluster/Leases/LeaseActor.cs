@@ -7,8 +7,8 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Cluster.Leases;
 
 /// <summary>
-/// Renews this boot's lease with the voters (<see cref="LeaseHolder"/>), and gets a fresh round for whoever is about to start a guest (<see cref="LeaseRounds{T}"/>). What a
-/// lease's end means is enforced by the process's lease guard, not here.
+/// Renews this boot's lease with the voters (<see cref="LeaseHolder"/>), and runs a fresh round before each guest start
+/// (<see cref="LeaseRounds{T}"/>). Expiry is enforced by the process's lease guard, not here.
 /// </summary>
 internal sealed class LeaseActor : ReceiveActor, IWithTimers
 {
@@ -33,7 +33,6 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
     private string? _problem;
     private IActorRef? _restarter;
 
-    /// <summary>Begins with a round at once.</summary>
     public LeaseActor(NodeContext node)
     {
         _node = node;
@@ -91,7 +90,10 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
             Begin();
     }
 
-    /// <summary>The voters grant it once they know of the terms that the node's next admission tells, so it is asked for until then.</summary>
+    /// <summary>
+    /// Retries until the voters grant the restart lease, which they do only once they know its terms from the node's
+    /// next admission.
+    /// </summary>
     private void OnRestart(RestartLeaseRequest request)
     {
         _restarter = Sender;

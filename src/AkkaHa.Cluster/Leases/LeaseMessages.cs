@@ -4,33 +4,34 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Cluster.Leases;
 
-/// <summary>What grants depend on has changed; from the replica to the grant actor of its node, before the change is acknowledged.</summary>
-/// <param name="Roll">What the voter's log says now; null while it has no vote.</param>
+/// <summary>
+/// From the replica to the local grant actor: the lease roster has changed. It is sent before the change is
+/// acknowledged. The roster is null while the replica has no vote.
+/// </summary>
 internal sealed record RollChanged(LeaseRoll? Roll);
 
-/// <summary>A grant actor that began anew asks its replica for the roll.</summary>
+/// <summary>A newly started grant actor asks its replica for the lease roster.</summary>
 internal sealed record RollRequest
 {
-    /// <summary>The one request.</summary>
     public static RollRequest Instance { get; } = new();
 }
 
-/// <summary>Asks this node's lease actor for a round that is sent after this request; answered with a <see cref="FreshLease"/>.</summary>
-/// <param name="Id">The resource that is to be started.</param>
-/// <param name="Token">The token of its start.</param>
+/// <summary>
+/// Asks for a lease round that begins after this request, for one start order. The reply is a <see cref="FreshLease"/>.
+/// </summary>
 internal sealed record FreshLeaseRequest(ResourceId Id, Token Token);
 
-/// <summary>How the round ended.</summary>
+/// <summary>The result of a fresh lease round.</summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Token">The token of its start.</param>
-/// <param name="Promised">The highest epoch that a voter of the round has promised: an order of an older one is void.</param>
+/// <param name="Promised">The highest epoch promised by a voter of the round. Orders of older epochs are void.</param>
 /// <param name="Problem">Why no guest may be started here now, as a sentence; null if it may.</param>
 internal sealed record FreshLease(ResourceId Id, Token Token, Epoch Promised, string? Problem);
 
-/// <summary>The daemon is about to be restarted while guests live here: asks this node's lease actor for a lease that is long enough for it.</summary>
-/// <param name="Terms">The terms that say how long it shall be, as the node's next admission tells them.</param>
+/// <summary>Asks for a lease that is long enough to restart the daemon while guests keep running.</summary>
+/// <param name="Terms">The terms that set its duration, as recorded by the node's next admission.</param>
 public sealed record RestartLeaseRequest(LeaseTerms Terms) : INoSerializationVerificationNeeded;
 
-/// <summary>That lease is held.</summary>
-/// <param name="Until">Its end on CLOCK_BOOTTIME.</param>
+/// <summary>The restart lease is held.</summary>
+/// <param name="Until">When it expires, on CLOCK_BOOTTIME.</param>
 public sealed record RestartLease(TimeSpan Until) : INoSerializationVerificationNeeded;

@@ -11,10 +11,10 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Cluster.Leases;
 
-/// <summary>What is known of the online nodes that this node does not reach.</summary>
+/// <summary>The life signs of the online nodes that this node cannot reach.</summary>
 internal sealed record LifeSignsSeen(ImmutableSortedDictionary<NodeName, LifeSigns> Signs);
 
-/// <summary>Probes the nodes that the CRM misses, and reports to the CRM what it finds.</summary>
+/// <summary>Probes the nodes that the CRM cannot reach, and reports the results to it.</summary>
 internal sealed class LifeSignActor : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);

@@ -6,8 +6,9 @@ using AkkaCluster = Akka.Cluster.Cluster;
 namespace AkkaHa.Cluster.Leases;
 
 /// <summary>
-/// Starts what looks after the guests of this node. Where the daemon before left them a lease for its restart, that one is to last until a cluster is there that
-/// grants the next: of many daemons that are restarted at once, the first may be back long before the others. It is cut before anything is told of this node.
+/// Shortens the restart lease left by the previous daemon, then starts the actors that manage this node's guests. The
+/// long lease is kept until a cluster can grant the next one, because if many daemons restart together, the first may
+/// be back long before the others. It must be shortened before this node sends any report.
 /// </summary>
 internal sealed class TakeOverActor : ReceiveActor, IWithTimers
 {
@@ -24,9 +25,6 @@ internal sealed class TakeOverActor : ReceiveActor, IWithTimers
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private string? _problem;
 
-    /// <summary>Begins to look for the cluster.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="start">Starts the actors; called once.</param>
     public TakeOverActor(NodeContext node, Action start)
     {
         _node = node;
@@ -56,10 +54,13 @@ internal sealed class TakeOverActor : ReceiveActor, IWithTimers
     private void OnLook()
     {
         var isMember = AkkaCluster.Get(Context.System).SelfMember.Status == MemberStatus.Up;
-        if (_node.Lease.IsKept(_node.LeaseGuard.Until - _node.BootTime(), needsNone: _node.LeaseGuard.LeaseFreeSince is not null, isMember))
+        var left = _node.LeaseGuard.Until - _node.BootTime();
+        if (_node.Lease.IsKept(left, needsNone: _node.LeaseGuard.LeaseFreeSince is not null, isMember))
             LookLater();
         else
-            _node.LeaseGuard.TakeOverAsync().PipeTo(Self, Self, problem => new TakenOver(problem), cause => new TakenOver($"{_node.Self}: {cause.Message}."));
+            _node.LeaseGuard.TakeOverAsync().PipeTo(
+                Self, Self, problem => new TakenOver(problem),
+                cause => new TakenOver($"{_node.Self}: {cause.Message}."));
     }
 
     private void LookLater() => Timers.StartSingleTimer("look", Look.Instance, Interval);

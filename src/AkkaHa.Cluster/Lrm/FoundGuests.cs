@@ -5,10 +5,10 @@ using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Cluster.Lrm;
 
-/// <summary>Says of guests that a hypervisor has found whether HA can have them as they run, and if not, what to do.</summary>
+/// <summary>Checks whether guests found by a hypervisor can be adopted while running, and if not, what to do.</summary>
 internal static class FoundGuests
 {
-    // The name of a storage where none is configured: every disk is taken for shared then.
+    // The storage name used when no storage is configured. Every disk is then treated as shared.
     private const string AnyStorage = "shared";
 
     /// <summary>The unmanaged guests of a node. One that was removed and still runs keeps its id and policies.</summary>
@@ -43,14 +43,18 @@ internal static class FoundGuests
         };
     }
 
-    /// <summary>What an operator is told.</summary>
-    /// <param name="guest">The guest, as its hypervisor describes it.</param>
-    /// <param name="storages">The node's storages.</param>
+    /// <summary>
+    /// Assigns a found guest's disks to their storages, and sets the obstacle to its adoption, if any.
+    /// </summary>
     public static FoundGuest Judge(FoundGuest guest, IReadOnlyCollection<StorageDefinition> storages)
     {
         var placed = guest.Definition with
         {
-            Disks = [.. guest.Definition.Disks.Select(disk => disk with { Storage = StorageOf(disk, storages)?.Name ?? AnyStorage })],
+            Disks =
+            [
+                .. guest.Definition.Disks
+                    .Select(disk => disk with { Storage = StorageOf(disk, storages)?.Name ?? AnyStorage }),
+            ],
             Hardware = guest.Definition.Hardware with
             {
                 Firmware = guest.Definition.Hardware.Firmware is { Variables: { } variables } firmware
@@ -61,7 +65,9 @@ internal static class FoundGuests
         return guest with
         {
             Definition = placed,
-            Obstacle = guest.Obstacle ?? Unreachable(guest.Definition, storages) ?? (guest.IsPartial ? Unsaid(guest, placed) : null),
+            Obstacle = guest.Obstacle
+                ?? Unreachable(guest.Definition, storages)
+                ?? (guest.IsPartial ? Unsaid(guest, placed) : null),
         };
     }
 
@@ -72,15 +78,17 @@ internal static class FoundGuests
         ? path.StartsWith(storage.Path.TrimEnd('/') + "/", StringComparison.Ordinal)
         : storage.HasRemoteDisk(path);
 
-    private static string? Unreachable(ResourceDefinition guest, IReadOnlyCollection<StorageDefinition> storages) => StorageRefusals.OfRunning(
-        from disk in guest.AllDisks
-        let storage = StorageOf(disk, storages)
-        select (disk.Path, storage?.Name, storage?.IsShared == true),
-        [.. storages.Select(s => s.Name)]);
+    private static string? Unreachable(ResourceDefinition guest, IReadOnlyCollection<StorageDefinition> storages) =>
+        StorageRefusals.OfRunning(
+            from disk in guest.AllDisks
+            let storage = StorageOf(disk, storages)
+            select (disk.Path, storage?.Name, storage?.IsShared == true),
+            [.. storages.Select(s => s.Name)]);
 
     private static string Unsaid(FoundGuest guest, ResourceDefinition placed) =>
         "Its command line does not show which NICs and firmware it needs for a restart. To adopt it while it runs, "
         + "specify its hardware: "
-        + FormattableString.Invariant($"akkaha add {(guest.HasId ? placed.Id : "vm:N")} {string.Concat(placed.Disks.Select(d => $"--disk {d.Storage}:{d.Path} "))}--memory-mib {placed.MemoryMib} --cpus {placed.Cpus}")
+        + FormattableString.Invariant(
+            $"akkaha add {(guest.HasId ? placed.Id : "vm:N")} {string.Concat(placed.Disks.Select(d => $"--disk {d.Storage}:{d.Path} "))}--memory-mib {placed.MemoryMib} --cpus {placed.Cpus}")
         + " (--from FILE for all hardware)";
 }

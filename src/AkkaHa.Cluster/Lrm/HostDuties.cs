@@ -6,7 +6,7 @@ using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Cluster.Lrm;
 
-/// <summary>What the CRM asks an LRM about the host itself: its load, and maintenance jobs.</summary>
+/// <summary>Handles the CRM's requests that concern the host itself: load samples and maintenance jobs.</summary>
 internal sealed class HostDuties(NodeContext node, IActorRef lrm, Action<string> warn)
 {
     private bool _isPolling;

@@ -8,7 +8,7 @@ using AkkaHa.Protocol.Lrm;
 
 namespace AkkaHa.Cluster.Lrm;
 
-/// <content>What resources there are: the hypervisor has to know, to recognize copies that somebody has started or is moving here by hand.</content>
+/// <content>Gives the hypervisor the resource list, so that it recognizes manual starts and migrations.</content>
 internal sealed partial class LrmActor
 {
     private ImmutableArray<ResourceDefinition>? _definitions;
@@ -16,8 +16,10 @@ internal sealed partial class LrmActor
     private bool _knowsUnlogged;
     private Action? _look;
 
-    /// <summary>Asks this node's replica what resources there are: a copy of one is recognized by its UUID and its disks, whatever it is called.</summary>
-    /// <param name="look">What is done then.</param>
+    /// <summary>
+    /// Fetches the resource list from the local replica, then runs <paramref name="look"/>. A copy of a guest is
+    /// recognized by its UUID and disks, whatever its name.
+    /// </summary>
     private void LearnDefinitions(Action look)
     {
         if (_node.VmHost is not ICopyFinder)
@@ -35,14 +37,18 @@ internal sealed partial class LrmActor
     {
         ImmutableArray<ResourceDefinition> logged = [.. LocalManager.GuestsOf(replica.Committed).Select(r => r.Recognized)];
         var (isLogTaken, isCrmAsked) = LocalManager.ListOfGuests(
-            _node.Self, replica.Configuration, isLearner: replica.Learns is not null, isLogged: !logged.IsEmpty, isTold: _node.VmHost is not ICopyFinder { KnowsGuests: false });
+            _node.Self,
+            replica.Configuration,
+            isLearner: replica.Learns is not null,
+            isLogged: !logged.IsEmpty,
+            isTold: _node.VmHost is not ICopyFinder { KnowsGuests: false });
         if (isLogTaken && !IsKnown(logged))
         {
             _definitions = logged;
             _knowsUnlogged = (_node.VmHost as ICopyFinder)?.KnowAlso(TraitsOf(logged)) == true;
         }
 
-        // The log may be behind, and the watchdog must not forget a guest for that: only the CRM tells that one was removed.
+        // The log may be behind, and the watchdog must not forget a guest because of that. Only the CRM removes one.
         if (isCrmAsked || _knowsUnlogged)
             _crm.Tell(new KnownGuestsRequest(_knowsUnlogged ? 0 : _digest));
         GoOnLooking();
@@ -54,9 +60,11 @@ internal sealed partial class LrmActor
         (_node.VmHost as ICopyFinder)?.Know(TraitsOf(known.Guests));
     }
 
-    private bool IsKnown(ImmutableArray<ResourceDefinition> definitions) => _definitions is { } known && definitions.SequenceEqual(known, (one, other) => ReferenceEquals(one, other));
+    private bool IsKnown(ImmutableArray<ResourceDefinition> definitions) =>
+        _definitions is { } known && definitions.SequenceEqual(known, (one, other) => ReferenceEquals(one, other));
 
-    private static List<GuestTraits> TraitsOf(ImmutableArray<ResourceDefinition> definitions) => [.. definitions.Select(ResourceActor.Definition).Select(GuestTraits.Of)];
+    private static List<GuestTraits> TraitsOf(ImmutableArray<ResourceDefinition> definitions) =>
+        [.. definitions.Select(ResourceActor.Definition).Select(GuestTraits.Of)];
 
     private void GoOnLooking()
     {

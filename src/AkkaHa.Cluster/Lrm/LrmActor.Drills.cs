@@ -7,7 +7,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Cluster.Lrm;
 
-/// <content>What this node breaks of its own for a drill.</content>
+/// <content>Injects a drill's fault on this node.</content>
 internal sealed partial class LrmActor
 {
     private void OnBlow(DrillBlow blow)
@@ -36,6 +36,11 @@ internal sealed partial class LrmActor
         if (_node.Faults is not { } faults)
             Tell("it does not support fault injection");
         else
-            Then(blow.Kind == DrillKind.Partition ? faults.PartitionAsync(blow.Lasts) : faults.StandStillAsync(blow.Lasts), Tell, Tell);
+            Then(
+                blow.Kind == DrillKind.Partition
+                    ? faults.PartitionAsync(blow.Lasts)
+                    : faults.StandStillAsync(blow.Lasts),
+                Tell,
+                Tell);
     }
 }

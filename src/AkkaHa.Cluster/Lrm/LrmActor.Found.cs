@@ -12,7 +12,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Lrm;
 
-/// <content>Guests that run here and that HA does not care for: found when somebody asks, and handed over when HA gets them.</content>
+/// <content>Lists the local guests that run outside HA, and hands them over when HA adopts them.</content>
 internal sealed partial class LrmActor
 {
     private ImmutableList<ResourceId> _killedUnjoined = [];
@@ -20,7 +20,8 @@ internal sealed partial class LrmActor
     private List<StorageDefinition> Storages => [.. _node.Storages.Select(probe => probe.Storage)];
 
     private void OnFindGuests(IActorRef asker) => Then(
-        Context.ActorSelection(_node.PathOn(_node.Self, ActorNames.Replica)).Ask<ReplicaStatus>(ReplicaStatusRequest.Instance, _manager.ListPatience),
+        Context.ActorSelection(_node.PathOn(_node.Self, ActorNames.Replica))
+            .Ask<ReplicaStatus>(ReplicaStatusRequest.Instance, _manager.ListPatience),
         replica => FindGuests(asker, replica.Committed),
         why => _log.Warning("{0}: managed guests could not be listed: {1}", _node.Self, why));
 
@@ -60,12 +61,18 @@ internal sealed partial class LrmActor
     private void OnHandOver(HandOverRequest request, IActorRef asker)
     {
         Then(
-            _node.VmHost is IGuestFinder finder ? finder.HandOverAsync(request.Guest, request.Step, _stopped.Token) : Task.FromResult(new HandOverOutcome(null)), Answer, why => Answer(new HandOverOutcome(why)));
+            _node.VmHost is IGuestFinder finder
+                ? finder.HandOverAsync(request.Guest, request.Step, _stopped.Token)
+                : Task.FromResult(new HandOverOutcome(null)),
+            Answer,
+            why => Answer(new HandOverOutcome(why)));
 
         void Answer(HandOverOutcome outcome)
         {
             if (outcome.Problem is { } problem)
-                _log.Warning("{0}: the guest {1} could not be handed over ({2}): {3}", _node.Self, request.Guest, request.Step, problem);
+                _log.Warning(
+                    "{0}: the guest {1} could not be handed over ({2}): {3}",
+                    _node.Self, request.Guest, request.Step, problem);
             if (outcome.Guest is { } guest)
                 outcome = outcome with { Guest = FoundGuests.OnSharedStorages(guest, Storages) };
             asker.Tell(new HandOverReply(request.Guest, request.Step, outcome));

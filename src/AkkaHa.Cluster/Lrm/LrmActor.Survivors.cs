@@ -5,7 +5,7 @@ using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Cluster.Lrm;
 
-/// <content>The search for what lives here already, before the first report.</content>
+/// <content>The scan for guests that are already running, which precedes the first report.</content>
 internal sealed partial class LrmActor
 {
     private ImmutableList<Survivor> _survivors = [];
@@ -29,7 +29,10 @@ internal sealed partial class LrmActor
                 Kill(survivor, migration);
                 break;
             case SurvivorStep.AskStage:
-                Then(migration!.MigrationAsync(survivor.Guest.Id!.Value, _stopped.Token), outcome => Settle(survivor with { Stage = outcome.Stage }, migration), Fail);
+                Then(
+                    migration!.MigrationAsync(survivor.Guest.Id!.Value, _stopped.Token),
+                    outcome => Settle(survivor with { Stage = outcome.Stage }, migration),
+                    Fail);
                 break;
             case SurvivorStep.CancelMigration:
                 Then(
@@ -47,7 +50,7 @@ internal sealed partial class LrmActor
         }
     }
 
-    // The answer or the end of the patience, whichever comes first. The kill goes on, and a later look finds its result.
+    // Waits for the result or the timeout. After a timeout the kill continues, and a later scan finds its result.
     private void Kill(Survivor survivor, ILiveMigration? migration)
     {
         var isOpen = true;

@@ -21,12 +21,12 @@ using LocalStep = AkkaHa.Core.Node.Step<AkkaHa.Core.Node.LocalManager, AkkaHa.Co
 namespace AkkaHa.Cluster.Lrm;
 
 /// <summary>
-/// The local resource manager: has the CRM's orders carried out on this node, one actor a resource, and reports everything that runs here.
-/// What it takes and what it says is decided by <see cref="LocalManager"/>.
+/// The local resource manager: executes the CRM's orders on this node, with one actor per resource, and reports
+/// everything that runs here. <see cref="LocalManager"/> decides what it accepts and reports.
 /// </summary>
 /// <remarks>
-/// The session is this actor's, not the process's: with the actor go the tokens it knew, and an order that it refused once must not be
-/// taken by its successor.
+/// The session belongs to this actor, not to the process. The tokens that it knows are lost with it, and its successor
+/// must not accept an order that it has refused.
 /// </remarks>
 internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnboundedStash
 {
@@ -44,10 +44,6 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
     private IActorRef _leaver = ActorRefs.Nobody;
     private long _sequence;
 
-    /// <summary>Begins by looking for what runs here already.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="crm">Where reports go: the proxy of the acting CRM.</param>
-    /// <param name="lease">This boot's lease: nothing is started without a fresh round of it.</param>
     public LrmActor(NodeContext node, IActorRef crm, IActorRef lease)
     {
         _node = node;
@@ -57,14 +53,16 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
         _lease = lease;
         _host = new HostDuties(node, Self, text => _log.Warning("{0}: {1}", node.Self, text));
         _storages = node.Storages.ToImmutableSortedDictionary(
-            p => p.Storage.Name, p => new StorageHealth(node.Self, p.Storage.Name, p.Storage.IsShared).Sight, StringComparer.Ordinal);
+            p => p.Storage.Name,
+            p => new StorageHealth(node.Self, p.Storage.Name, p.Storage.IsShared).Sight,
+            StringComparer.Ordinal);
         Receive<StoragesSeen>(m => _storages = m.Sights);
         Receive<Step>(step => step.Run());
         Receive<ReplicaStatus>(OnReplica);
         Receive<KnownGuests>(OnKnownGuests);
         Receive<LeaveRequest>(OnLeave);
         Receive<GuestExit>(_ => Stash.Stash());
-        // Orders are given again as long as they stand, and a question is answered by the first report anyhow.
+        // Safe to drop: pending orders are resent, and the first report answers any request.
         ReceiveAny(_ => { });
     }
 
@@ -81,15 +79,20 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
     {
         var self = Self;
         _watch = _node.VmHost.Watch(exit => self.Tell(exit));
-        // Nothing is found out while a start of an earlier incarnation is under way.
+        // The scan must wait for any start that an earlier incarnation has left in progress.
         _node.VmHost.SettleAsync().PipeTo(
-            Self, Self, () => new Step(() => LearnDefinitions(() => Then(_node.VmHost.ListAsync(_stopped.Token), FindSurvivors, Fail))), cause => new Step(() => Fail(cause.Message)));
+            Self,
+            Self,
+            () => new Step(() => LearnDefinitions(
+                () => Then(_node.VmHost.ListAsync(_stopped.Token), FindSurvivors, Fail))),
+            cause => new Step(() => Fail(cause.Message)));
         WatchStorages();
     }
 
-    private void WatchStorages() => Context.ActorSelection($"/user/{ActorNames.Storage}").Tell(Storage.WatchStorages.Instance, Self);
+    private void WatchStorages() =>
+        Context.ActorSelection($"/user/{ActorNames.Storage}").Tell(Storage.WatchStorages.Instance, Self);
 
-    // What a resource's actor knew of its guest is lost with it; only a new session's look at what runs here tells again.
+    // A failed resource actor loses its guest's state. Only the initial scan of a new session can recover it.
     /// <inheritdoc />
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Escalate);
 
@@ -104,7 +107,8 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
     private void Begin()
     {
         Become(Working);
-        // At once: guests under names of their own are recognized, and ended with the lease, only once it is known what HA cares for.
+        // No initial delay: a guest that runs under another name is recognized, and killed on lease expiry, only once
+        // the resource list is known.
         Timers.StartPeriodicTimer("look", new Step(LookAround), TimeSpan.Zero, _node.Times.LookInterval);
         Timers.StartPeriodicTimer("report", new Step(Report), _node.Times.ReportInterval);
         Take(_manager.Begin(_survivors));
@@ -127,7 +131,9 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
         Receive<GuestSearch>(search => Take(_manager.Search(search)));
         Receive<ReplicaStatus>(OnReplica);
         Receive<KnownGuests>(OnKnownGuests);
-        Receive<DiskLookRequest>(m => (_node.DiskSight?.LookAsync([.. m.Disks.SelectMany(DiskUse.Of)]) ?? Task.FromResult(DiskSights.None)).PipeTo(Sender, failure: _ => DiskSights.None));
+        Receive<DiskLookRequest>(m =>
+            (_node.DiskSight?.LookAsync([.. m.Disks.SelectMany(DiskUse.Of)]) ?? Task.FromResult(DiskSights.None))
+                .PipeTo(Sender, failure: _ => DiskSights.None));
         Receive<GuestsRequest>(_ => Sender.Tell(new GuestsReply(_manager.Guests)));
         Receive<OwnGuestsRequest>(_ => OnFindGuests(Sender));
         Receive<HandOverRequest>(m => OnHandOver(m, Sender));
@@ -158,11 +164,14 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
         Receive<LeaseRule>(m =>
         {
             if (_manager.Heeds(m.Session))
-                Then(m.IsArmed ? _node.LeaseGuard.ArmAsync(m.Index) : _node.LeaseGuard.GoLeaseFreeAsync(m.Index), OnLeaseRule, OnLeaseRule);
+                Then(
+                    m.IsArmed ? _node.LeaseGuard.ArmAsync(m.Index) : _node.LeaseGuard.GoLeaseFreeAsync(m.Index),
+                    OnLeaseRule,
+                    OnLeaseRule);
         });
         Receive<ReopenSession>(m =>
         {
-            // Its supervisor starts another one, which opens a session of its own.
+            // The supervisor starts a new LRM, which opens a new session.
             if (_manager.Heeds(m.Session))
                 Context.Stop(Self);
         });
@@ -184,7 +193,7 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
         Take(_manager.Look(isUnasked: true));
         Take(_manager.Seek());
         TellOfKilledCopies();
-        // One that was restarted knows its watchers no more.
+        // A restarted storage actor has lost its subscribers.
         WatchStorages();
     }
 
@@ -231,7 +240,10 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
                     why => Take(_manager.SearchFailed(search, why)));
                 break;
             case LocalEffect.FindStrangers search:
-                Then(_node.VmHost.FindStrangersAsync(_stopped.Token), found => Take(_manager.Met(search, found)), why => Take(_manager.MeetFailed(search, why)));
+                Then(
+                    _node.VmHost.FindStrangersAsync(_stopped.Token),
+                    found => Take(_manager.Met(search, found)),
+                    why => Take(_manager.MeetFailed(search, why)));
                 break;
             case LocalEffect.EndSecondCopy copy:
                 (_node.VmHost as ICopyFinder)?.EndSecondCopy(copy.ProcessId);
@@ -257,7 +269,11 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
     private void Claim(LocalEffect.Claim claim)
     {
         if (_node.DiskOwnership is { } records)
-            Then(records.TakeAsync(ResourceActor.Definition(claim.Definition), claim.Token, arrives: true, _stopped.Token), refusal => Warn(refusal?.Detail), Warn);
+            Then(
+                records.TakeAsync(
+                    ResourceActor.Definition(claim.Definition), claim.Token, arrives: true, _stopped.Token),
+                refusal => Warn(refusal?.Detail),
+                Warn);
 
         void Warn(string? why)
         {
@@ -282,7 +298,7 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
         Take(_manager.EndSecondCopies(guests, IsArmed).Then(m => m.Looked(guests, IsArmed)));
     }
 
-    /// <summary>Goes on with what a device has answered, on this actor's own thread of control.</summary>
+    /// <summary>Handles the result of a device call inside this actor.</summary>
     private void Then<T>(Task<T> work, Action<T> next, Action<string> broken) =>
         work.PipeTo(Self, Self, result => new Step(() => next(result)), cause => new Step(() => broken(cause.Message)));
 
@@ -290,7 +306,9 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
     {
         var name = VmDefinition.NameOf(id);
         var child = Context.Child(name);
-        return child.IsNobody() ? Context.ActorOf(Props.Create(() => new ResourceActor(_node, id, _crm, _stopped.Token)), name) : child;
+        return child.IsNobody()
+            ? Context.ActorOf(Props.Create(() => new ResourceActor(_node, id, _crm, _stopped.Token)), name)
+            : child;
     }
 
     private void Report()
@@ -328,7 +346,7 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
             MovedByHand = [.. _node.VmHost.MovedByHand],
         };
         _crm.Tell(report);
-        // The same again, which the CRM takes once: where it is has to be found out for the first way, and that may fail.
+        // The proxy may fail to locate the CRM, so also reply directly. The CRM ignores the duplicate.
         if (!_asker.Equals(_crm))
             _asker.Tell(report);
     }

@@ -4,7 +4,7 @@ using AkkaHa.Protocol.Lrm;
 
 namespace AkkaHa.Cluster.Lrm;
 
-/// <content>Asks the CRM about the guest that a disk's record names.</content>
+/// <content>Asks the CRM about the guest named in a disk's ownership record.</content>
 internal sealed partial class ResourceActor
 {
     private OwnershipRecord? _holder;

@@ -11,7 +11,7 @@ using GuestStep = AkkaHa.Core.Node.Step<AkkaHa.Core.Node.GuestDriver, AkkaHa.Cor
 
 namespace AkkaHa.Cluster.Lrm;
 
-/// <summary>Has done to one guest on this node what <see cref="GuestDriver"/> decides.</summary>
+/// <summary>Executes the decisions of <see cref="GuestDriver"/> for one guest on this node.</summary>
 internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
 {
     private sealed record Answer(object? What);
@@ -28,10 +28,7 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
     private CancellationTokenSource? _sending;
     private CancellationTokenSource? _starting;
 
-    /// <param name="node">The node.</param>
-    /// <param name="id">The resource.</param>
-    /// <param name="crm">The proxy of the acting CRM.</param>
-    /// <param name="stopped">Ends what is under way with the LRM.</param>
+    /// <summary><paramref name="stopped"/> cancels operations in progress when the LRM stops.</summary>
     public ResourceActor(NodeContext node, ResourceId id, IActorRef crm, CancellationToken stopped)
     {
         _crm = crm;
@@ -104,7 +101,8 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
                 _log.Warning("{0}: {1}", _node.Self, warn.Text);
                 break;
             case GuestEffect.Killed killed:
-                Context.ActorSelection($"/user/{ActorNames.Events}").Tell(new RecordEvent(EventKinds.GuestKilled, _id.ToString(), killed.Text));
+                Context.ActorSelection($"/user/{ActorNames.Events}")
+                    .Tell(new RecordEvent(EventKinds.GuestKilled, _id.ToString(), killed.Text));
                 break;
             case GuestEffect.NotSent failure:
                 Context.ActorSelection($"/user/{ActorNames.Events}")
@@ -169,7 +167,8 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
                     Deadline = _node.MigrationDeadline,
                     OnLeft = () => self.Tell(new Left(send)),
                 };
-                Await(Host!.Migration!.CopyToSwitchOverAsync(_id, send.Address, limits, progress => self.Tell(progress), _sending.Token));
+                Await(Host!.Migration!.CopyToSwitchOverAsync(
+                    _id, send.Address, limits, progress => self.Tell(progress), _sending.Token));
                 break;
             case GuestEffect.Complete:
                 Await(Host!.Migration!.CompleteAsync(_id, _stopped));
@@ -202,7 +201,10 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
     }
 
     internal static VmDefinition Definition(ResourceDefinition resource) =>
-        new(resource.Id, resource.Uuid, [.. resource.Disks.Select(d => new VmDisk(d.Path) { Storage = d.Storage, Format = d.Format, Bus = d.Bus, Cache = d.Cache, Options = d.Options })])
+        new(resource.Id, resource.Uuid, [.. resource.Disks.Select(d => new VmDisk(d.Path)
+        {
+            Storage = d.Storage, Format = d.Format, Bus = d.Bus, Cache = d.Cache, Options = d.Options,
+        })])
         {
             MemoryMib = resource.MemoryMib,
             Cpus = resource.Cpus,
@@ -210,8 +212,10 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
             StartTimeout = resource.StartTimeout,
             Hardware = resource.Hardware,
             Firmware = resource.Hardware.Firmware is { } firmware ? (firmware.Code, firmware.Variables?.Path) : null,
-            VariablesLayout = resource.Hardware.Firmware?.Variables is { } variables ? (variables.Format, variables.Options) : (DiskFormat.Raw, ""),
-            // The number of processors may have been changed since.
+            VariablesLayout = resource.Hardware.Firmware?.Variables is { } variables
+                ? (variables.Format, variables.Options)
+                : (DiskFormat.Raw, ""),
+            // The CPU count may have changed since the sockets were set.
             Sockets = resource.Hardware.Sockets is { } sockets && resource.Cpus % sockets == 0 ? sockets : null,
             HasAgent = AgentChannels.Of(resource) != AgentChannel.None,
             IsAgentInSpareSlot = resource.Hardware.AgentChannel == AgentChannel.SpareSlot,

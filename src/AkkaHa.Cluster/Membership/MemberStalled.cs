@@ -2,6 +2,9 @@ using Akka.Actor;
 
 namespace AkkaHa.Cluster.Membership;
 
-/// <summary>Published at each look while a member's heartbeats, or a node's answers to one that looks for a cluster, stay out though the node answers on the network.</summary>
+/// <summary>
+/// Published at every check while a node answers link probes, but its heartbeats or its replies during cluster
+/// formation are missing.
+/// </summary>
 /// <param name="Member">Its address.</param>
 public sealed record MemberStalled(Address Member) : INoSerializationVerificationNeeded;

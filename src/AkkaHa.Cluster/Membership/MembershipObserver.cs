@@ -13,11 +13,13 @@ using AkkaCluster = Akka.Cluster.Cluster;
 namespace AkkaHa.Cluster.Membership;
 
 /// <summary>
-/// Follows the membership on every node, from its start on, so that a CRM that begins here knows how a node went: downed, or gone by itself.
+/// Tracks the membership on every node from startup, so that a CRM that starts here knows whether an absent node was
+/// downed or left voluntarily.
 /// </summary>
 /// <remarks>
-/// The cluster calls a member unreachable for all as soon as one member does not hear it. Lost packets that hold up a few streams so make nearly everybody
-/// unreachable though each node hears a majority; what counts here is whom this node hears itself.
+/// Akka.Cluster marks a member unreachable for all as soon as one member cannot reach it. Packet loss on a few
+/// connections thus marks nearly all members, although each node reaches a majority. Only this node's own reachability
+/// counts here.
 /// </remarks>
 internal sealed class MembershipObserver : ReceiveActor, IWithTimers
 {
@@ -26,8 +28,10 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
         public static LookAgain Instance { get; } = new();
     }
 
-    /// <summary>What an observer that failed leaves to its next incarnation: who is told, and how nodes went.</summary>
-    private sealed record Legacy(ImmutableList<IActorRef> Subscribers, ImmutableSortedDictionary<NodeName, Absence> Absences) : INoSerializationVerificationNeeded;
+    /// <summary>The state that a failed observer passes to its next incarnation.</summary>
+    private sealed record Legacy(
+        ImmutableList<IActorRef> Subscribers, ImmutableSortedDictionary<NodeName, Absence> Absences)
+        : INoSerializationVerificationNeeded;
 
     private readonly NodeContext _node;
     private readonly IActorRef _events;
@@ -36,12 +40,11 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
     private readonly Dictionary<NodeName, TimeSpan> _missedSince = [];
     private readonly Dictionary<UniqueAddress, Member> _unnamed = [];
 
-    // The members that somebody does not hear, and whether this node does.
+    // The members that some node cannot reach, and whether this node can.
     private readonly SortedDictionary<NodeName, Hearing> _suspected = [];
     private (ImmutableSortedSet<Peer> Members, TimeSpan At) _withoutPower = ([], default);
     private MembershipView _view = MembershipView.Empty;
 
-    /// <summary>Begins to follow.</summary>
     public MembershipObserver(NodeContext node, IActorRef events)
     {
         _node = node;
@@ -159,7 +162,8 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
         if (Name(member) is not { } name || !IsCurrent(name, member))
             return;
         _incarnations.Remove(name);
-        var absence = Absence.OfRemoved(Now, Sight(name, member), previous == MemberStatus.Down, _view.Absences.GetValueOrDefault(name));
+        var absence = Absence.OfRemoved(
+            Now, Sight(name, member), previous == MemberStatus.Down, _view.Absences.GetValueOrDefault(name));
         _suspected.Remove(name);
         Publish(Without(name) with { Absences = _view.Absences.SetItem(name, absence) });
         Record(EventKinds.NodeRemoved, name, $"{name} is no longer a member");
@@ -188,7 +192,8 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
     private void Look()
     {
         foreach (var (name, before) in _suspected.ToList())
-            _suspected[name] = before.Look(AkkaCluster.Get(Context.System), _node, _node.PathOn(name, ActorNames.Membership).Address, Now);
+            _suspected[name] = before.Look(
+                AkkaCluster.Get(Context.System), _node, _node.PathOn(name, ActorNames.Membership).Address, Now);
         foreach (var (name, _) in _suspected.Where(s => s.Value.IsStalled))
             Context.System.EventStream.Publish(new MemberStalled(_node.PathOn(name, ActorNames.Membership).Address));
         var silent = Hearing.Silent(_view.Members, _suspected);
@@ -202,12 +207,16 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
         _view with { Members = _view.Members.Remove(name), Unreachable = _view.Unreachable.Remove(name) };
 
     private LastSight Sight(NodeName name, Member member) => new(
-        _suspected.ContainsKey(name), _node.HasAnswered(name), IsWithoutPower(name, member), _missedSince.TryGetValue(name, out var since) ? since : null);
+        _suspected.ContainsKey(name),
+        _node.HasAnswered(name),
+        IsWithoutPower(name, member),
+        _missedSince.TryGetValue(name, out var since) ? since : null);
 
     private NodeName? Name(Member member) => _node.NodeAt(member.Address);
 
     private bool IsWithoutPower(NodeName name, Member member) =>
-        _withoutPower.Members.Contains(new Peer(name, member.UniqueAddress.Uid)) && PowerWatch.Explains(_withoutPower.At, _node.Misses(name), Now);
+        _withoutPower.Members.Contains(new Peer(name, member.UniqueAddress.Uid))
+        && PowerWatch.Explains(_withoutPower.At, _node.Misses(name), Now);
 
     private bool IsCurrent(NodeName name, Member member) =>
         !_incarnations.TryGetValue(name, out var uid) || uid == member.UniqueAddress.Uid;

@@ -4,29 +4,30 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Cluster.Membership;
 
-/// <summary>Asks for the <see cref="MembershipView"/> now and after every change; ends when the subscriber stops.</summary>
+/// <summary>
+/// Subscribes the sender, until it stops, to the current <see cref="MembershipView"/> and every change.
+/// </summary>
 internal sealed record WatchMembership
 {
-    /// <summary>The one request.</summary>
     public static WatchMembership Instance { get; } = new();
 }
 
-/// <summary>Who is a member, as this node sees it.</summary>
+/// <summary>This node's view of the cluster's membership.</summary>
 /// <param name="Members">The nodes that are up.</param>
-/// <param name="Unreachable">Those of them that this node does not hear; whether others do does not matter.</param>
-/// <param name="Absences">What is known of nodes that were members and are none now.</param>
+/// <param name="Unreachable">The members that this node cannot reach, whether or not others can.</param>
+/// <param name="Absences">What is known about former members.</param>
 public sealed record MembershipView(
     ImmutableSortedSet<NodeName> Members,
     ImmutableSortedSet<NodeName> Unreachable,
     ImmutableSortedDictionary<NodeName, Absence> Absences)
 {
-    /// <summary>The Akka.NET role by which a node, arbiters too, says which log commands it understands.</summary>
+    /// <summary>The Akka.NET role by which a node or arbiter declares which log commands it understands.</summary>
     public const string LogRole = "log-2";
 
     /// <summary>The role of a node that knows per-guest timeouts and the direct hand-over of a migration.</summary>
     internal const string LargeGuestsRole = "large-guests";
 
-    /// <summary>Before anything was seen.</summary>
+    /// <summary>The view before any membership event.</summary>
     public static MembershipView Empty { get; } = new([], [], ImmutableSortedDictionary<NodeName, Absence>.Empty);
 
     /// <summary>The nodes that had <see cref="LogRole"/> when they last joined.</summary>
@@ -35,6 +36,6 @@ public sealed record MembershipView(
     /// <summary>The nodes that lacked <see cref="LargeGuestsRole"/> when they last joined.</summary>
     internal ImmutableSortedSet<NodeName> Outdated { get; init; } = [];
 
-    /// <summary>The members that are heard.</summary>
+    /// <summary>The members that this node can reach.</summary>
     public ImmutableSortedSet<NodeName> Reachable => Members.Except(Unreachable);
 }

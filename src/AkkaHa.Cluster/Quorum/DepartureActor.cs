@@ -9,16 +9,16 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Cluster.Quorum;
 
-/// <summary>This node's daemon is being stopped: asks when it may go; answered with a <see cref="MayDepart"/>.</summary>
-/// <param name="IsLogged">Whether the log is to tell that it goes: by a lease for its restart, or a clean leave.</param>
-/// <param name="Patience">How long it can stay for others.</param>
+/// <summary>Asks when this node's stopping daemon may exit. The reply is a <see cref="MayDepart"/>.</summary>
+/// <param name="IsLogged">Whether the log will record the departure, as a restart lease or a clean leave.</param>
+/// <param name="Patience">The longest time that the daemon can wait for other nodes.</param>
 public sealed record DepartureRequest(bool IsLogged, TimeSpan Patience) : INoSerializationVerificationNeeded;
 
-/// <summary>It goes now.</summary>
-/// <param name="Dependents">The nodes that can renew no lease without it, and run guests; none where it is not missed.</param>
+/// <summary>The daemon may exit now.</summary>
+/// <param name="Dependents">The nodes that run guests and cannot renew their leases without its vote.</param>
 public sealed record MayDepart(ImmutableSortedSet<NodeName> Dependents) : INoSerializationVerificationNeeded;
 
-/// <summary>Has a daemon that is being stopped stay as long as <see cref="StoppedDaemon"/> says.</summary>
+/// <summary>Delays the exit of a stopping daemon for as long as <see cref="StoppedDaemon"/> requires.</summary>
 internal sealed class DepartureActor : ReceiveActor, IWithTimers
 {
     private sealed record Look
@@ -36,7 +36,6 @@ internal sealed class DepartureActor : ReceiveActor, IWithTimers
     private bool _isTold;
     private MembershipView _view = MembershipView.Empty;
 
-    /// <summary>Waits for the request.</summary>
     public DepartureActor(NodeContext node, IActorRef replica)
     {
         _node = node;
@@ -50,9 +49,10 @@ internal sealed class DepartureActor : ReceiveActor, IWithTimers
     /// <inheritdoc />
     public ITimerScheduler Timers { get; set; } = null!;
 
-    // The members that this node hears itself: the cluster calls one unreachable as soon as a single other member does not hear it.
+    // Uses this node's own view: Akka.Cluster marks a member unreachable as soon as any one member cannot reach it.
     /// <inheritdoc />
-    protected override void PreStart() => Context.ActorSelection($"/user/{ActorNames.Membership}").Tell(WatchMembership.Instance, Self);
+    protected override void PreStart() =>
+        Context.ActorSelection($"/user/{ActorNames.Membership}").Tell(WatchMembership.Instance, Self);
 
     private TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 

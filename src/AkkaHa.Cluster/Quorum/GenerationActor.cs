@@ -15,10 +15,11 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Quorum;
 
 /// <summary>
-/// Carries out one <c>quorum expected</c>: asks the fence devices of the voters that are left out whether they are off. Where they cannot tell, the word of the operator
-/// is enough. Then it leads the log just long enough to write the new generation. Lives as long as the command.
+/// Executes one <c>quorum expected</c> command. It asks the fence devices whether the excluded voters are off; if they
+/// cannot tell, the operator's confirmation is enough. It then leads the log just long enough to commit the new
+/// generation.
 /// </summary>
-/// <remarks>It switches nothing off: a node without quorum fences nobody.</remarks>
+/// <remarks>It powers nothing off, because a node without quorum must not fence.</remarks>
 internal sealed class GenerationActor : ReceiveActor, IWithTimers
 {
     private sealed record LookAgain : INoSerializationVerificationNeeded
@@ -36,7 +37,8 @@ internal sealed class GenerationActor : ReceiveActor, IWithTimers
         public static ReadingsLate Instance { get; } = new();
     }
 
-    private sealed record Readings(NodeName Node, ImmutableList<PowerReading> Level, string? Disbelief) : INoSerializationVerificationNeeded;
+    private sealed record Readings(NodeName Node, ImmutableList<PowerReading> Level, string? Disbelief)
+        : INoSerializationVerificationNeeded;
 
     private sealed record HostAsked(NodeName Node, string? On) : INoSerializationVerificationNeeded;
 
@@ -50,7 +52,6 @@ internal sealed class GenerationActor : ReceiveActor, IWithTimers
     private ReplicaStatus? _replica;
     private Leader? _leader;
 
-    /// <summary>Begins with what this node knows.</summary>
     public GenerationActor(NodeContext node, ForceExpected command, IActorRef asker)
     {
         _node = node;
@@ -95,7 +96,10 @@ internal sealed class GenerationActor : ReceiveActor, IWithTimers
         if (_replica is not null)
             return;
         _replica = status;
-        if (NewGeneration.Refuse(_node.Self, status.Learns == LearnerReason.RolledBack, _node.Voters, status.Configuration, _command.Votes, _command.Dead) is { } reason)
+        var isRolledBack = status.Learns == LearnerReason.RolledBack;
+        var reason = NewGeneration.Refuse(
+            _node.Self, isRolledBack, _node.Voters, status.Configuration, _command.Votes, _command.Dead);
+        if (reason is not null)
             Refuse(reason);
         else if (LeftOutVoters.AreRead(_command.OperatorKnowsOff, _command.IsForced))
             ReadPower();
@@ -106,7 +110,9 @@ internal sealed class GenerationActor : ReceiveActor, IWithTimers
     private void ReadPower()
     {
         var admitted = _replica!.Committed.Nodes.Values.Where(node => node.Admitted is not null).Select(node => node.Name);
-        var unknown = NewGeneration.UnknownNodes(_node.Nodes.Keys.Except(_node.Arbiters), _replica.Configuration!, admitted).Except(_command.Dead).Remove(_node.Self);
+        var unknown = NewGeneration
+            .UnknownNodes(_node.Nodes.Keys.Except(_node.Arbiters), _replica.Configuration!, admitted)
+            .Except(_command.Dead).Remove(_node.Self);
         var levels = _command.Dead.Union(unknown).ToDictionary(dead => dead, dead => _node.ProvingLevels(dead, ClusterState.Empty));
         var doubted = DeviceDoubts.Of(_replica.Committed);
         _left = LeftOutVoters.Of(levels.ToDictionary(l => l.Key, l => l.Value.Count)).AskHosts() with { Unknown = unknown };
@@ -120,7 +126,10 @@ internal sealed class GenerationActor : ReceiveActor, IWithTimers
         {
             var disbelief = DeviceDoubts.RefusalOfLevel(level.Select(device => DeviceDoubts.Refusal(doubted, dead, device.Name)));
             Task.WhenAll(level.Select(device => device.StatusAsync(dead))).PipeTo(
-                Self, Self, readings => new Readings(dead, [.. readings], disbelief), cause => new Readings(dead, [PowerReading.Unknown(cause.Message)], null));
+                Self,
+                Self,
+                readings => new Readings(dead, [.. readings], disbelief),
+                cause => new Readings(dead, [PowerReading.Unknown(cause.Message)], null));
         }
 
         if (!_left.Silent.Any())
@@ -135,7 +144,9 @@ internal sealed class GenerationActor : ReceiveActor, IWithTimers
             [.. readings.Level.Select(r => (r.State == PowerState.Unknown ? (bool?)null : r.State == PowerState.Off, r.Detail))],
             readings.Disbelief);
         if (reading.Doubt is null)
-            _log.Warning("{0}: {1} is off: {2}", _node.Self, readings.Node, string.Join("; ", readings.Level.Select(r => r.Detail)));
+            _log.Warning(
+                "{0}: {1} is off: {2}",
+                _node.Self, readings.Node, string.Join("; ", readings.Level.Select(r => r.Detail)));
         Know(_left.Hear(readings.Node, reading));
     }
 
@@ -160,7 +171,10 @@ internal sealed class GenerationActor : ReceiveActor, IWithTimers
     private void Lead()
     {
         var configuration = _replica!.Configuration!;
-        var forced = ForcedGeneration.Of(configuration, _command.Dead, Context.System.Scheduler.Now) with { Disarms = _replica.Disarms || _command.Disarms };
+        var forced = ForcedGeneration.Of(configuration, _command.Dead, Context.System.Scheduler.Now) with
+        {
+            Disarms = _replica.Disarms || _command.Disarms,
+        };
         var epoch = new Epoch(NewGeneration.FirstEpoch(_replica.PromisedEpoch, forced.Generation), _node.Self, _node.NewEpochUid());
         _log.Warning("{0}: an operator is forcing generation {1} with the votes of {2}; excluded: {3}{4}",
             _node.Self,

@@ -5,17 +5,13 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Quorum;
 
-/// <summary>Answers what operators ask about votes and order by hand, on every node, also on one without quorum.</summary>
+/// <summary>Handles operators' quorum queries and commands on every node, even without quorum.</summary>
 internal sealed class QuorumActor : ReceiveActor
 {
     private readonly NodeContext _node;
     private readonly IActorRef _crm;
     private MembershipView _view = MembershipView.Empty;
 
-    /// <summary>Begins to answer.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="crm">The proxy of the acting CRM.</param>
-    /// <param name="membership">The observer of the membership.</param>
     public QuorumActor(NodeContext node, IActorRef crm, IActorRef membership)
     {
         _node = node;

@@ -9,7 +9,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Quorum;
 
-/// <summary>Collects what one <c>quorum status</c> tells from those who know it, and answers with what it has when time is up.</summary>
+/// <summary>Collects the parts of one <c>quorum status</c> reply. On a timeout it replies with what it has.</summary>
 internal sealed class QuorumInquiry : ReceiveActor
 {
     private readonly NodeContext _node;
@@ -68,8 +68,14 @@ internal sealed class QuorumInquiry : ReceiveActor
             Resolver = _resolver?.Verdict ?? "the resolver does not respond",
             OwnReplica = _replica is null
                 ? "does not respond: it is recovering, or its disk is failing"
-                : VoteProblems.OwnReplica(_node.Self, electorate.Voters, isQuorate, _replica.Learns?.Describe(), _replica.Configuration is null ? null : _replica.Committed.AppliedIndex),
-            Voters = [.. electorate.Voters.Select(n => new VoterStatus(n, heard.Contains(n), _node.Arbiters.Contains(n), _voters?.Replicas.GetValueOrDefault(n) ?? ""))],
+                : VoteProblems.OwnReplica(
+                    _node.Self, electorate.Voters, isQuorate, _replica.Learns?.Describe(),
+                    _replica.Configuration is null ? null : _replica.Committed.AppliedIndex),
+            Voters =
+            [
+                .. electorate.Voters.Select(n => new VoterStatus(
+                    n, heard.Contains(n), _node.Arbiters.Contains(n), _voters?.Replicas.GetValueOrDefault(n) ?? "")),
+            ],
         });
         Context.Stop(Self);
     }

@@ -9,8 +9,8 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.StateLog;
 
 /// <summary>
-/// This node's replica of the state log: a <see cref="Replica"/> whose events are on disk before its answers go out. It answers nothing
-/// before its recovery is complete and its start is counted.
+/// This node's replica of the state log. It persists the events of a <see cref="Replica"/> before it replies, and
+/// answers nothing until it has recovered and incremented its start counter.
 /// </summary>
 internal sealed class ReplicaActor : ReceivePersistentActor
 {
@@ -27,9 +27,7 @@ internal sealed class ReplicaActor : ReceivePersistentActor
     private long _sinceImage;
     private bool _isSavingImage;
 
-    /// <summary>Begins with recovery.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="grants">This voter's grant actor: told what the log denies before anything is acknowledged.</param>
+    /// <summary><paramref name="grants"/> is notified of denials before the replica acknowledges them.</summary>
     public ReplicaActor(NodeContext node, IActorRef grants)
     {
         _node = node;
@@ -40,8 +38,11 @@ internal sealed class ReplicaActor : ReceivePersistentActor
         Recover<RecoveryCompleted>(_ => Start());
         Command<ReplicaRequest>(request => Take(_replica.Step(request)));
         Command<RollRequest>(_ => TellRoll());
-        Command<ReplicaStatusRequest>(_ =>
-            Sender.Tell(new ReplicaStatus(_replica.PromisedEpoch, _replica.Configuration, _replica.Learns, _state.Committed) { Disarms = _replica.Disarms }));
+        Command<ReplicaStatusRequest>(_ => Sender.Tell(
+            new ReplicaStatus(_replica.PromisedEpoch, _replica.Configuration, _replica.Learns, _state.Committed)
+            {
+                Disarms = _replica.Disarms,
+            }));
         Command<HearConfiguration>(OnHear);
         Command<PardonReplica>(m => Take(_replica.Pardon(m.Generation)));
         Command<ReplicaIdentityRequest>(_ =>
@@ -56,7 +57,7 @@ internal sealed class ReplicaActor : ReceivePersistentActor
             DeleteMessages(saved.Metadata.SequenceNr);
             DeleteSnapshots(new SnapshotSelectionCriteria(saved.Metadata.SequenceNr - 1));
             TellWho();
-            // One that fell due meanwhile.
+            // Another snapshot may have become due in the meantime.
             if (_sinceImage >= _node.Log.SnapshotEvery)
                 SaveImage();
         });
@@ -69,8 +70,10 @@ internal sealed class ReplicaActor : ReceivePersistentActor
                 _node.Self,
                 failed.Cause.Message);
         });
-        Command<DeleteMessagesFailure>(failed => Log.Warning("{0}: old events of the replica could not be deleted: {1}", _node.Self, failed.Cause.Message));
-        Command<DeleteSnapshotsFailure>(failed => Log.Warning("{0}: old snapshots of the replica could not be deleted: {1}", _node.Self, failed.Cause.Message));
+        Command<DeleteMessagesFailure>(failed => Log.Warning(
+            "{0}: old events of the replica could not be deleted: {1}", _node.Self, failed.Cause.Message));
+        Command<DeleteSnapshotsFailure>(failed => Log.Warning(
+            "{0}: old snapshots of the replica could not be deleted: {1}", _node.Self, failed.Cause.Message));
         Command<DeleteMessagesSuccess>(_ => { });
         Command<DeleteSnapshotsSuccess>(_ => { });
         Command<ReplicaConfigurationRequest>(_ => Sender.Tell(Known()));
@@ -79,8 +82,9 @@ internal sealed class ReplicaActor : ReceivePersistentActor
     /// <inheritdoc />
     protected override void PostStop()
     {
-        // Who counts votes must not count that of a replica that answers nobody.
-        Context.System.EventStream.Publish(new ReplicaConfiguration(_replica.Configuration, IsSound: false) { Committed = _replica.Committed });
+        // The vote of a stopped replica must not be counted.
+        Context.System.EventStream.Publish(
+            new ReplicaConfiguration(_replica.Configuration, IsSound: false) { Committed = _replica.Committed });
         base.PostStop();
     }
 
@@ -100,7 +104,7 @@ internal sealed class ReplicaActor : ReceivePersistentActor
         Take(_replica.Start(_node.NewUuid()));
     }
 
-    /// <summary>Adopts a step only once its events are durable; commands that arrive meanwhile wait.</summary>
+    /// <summary>Applies a step only once its events are durable. Commands that arrive meanwhile wait.</summary>
     private void Take(ReplicaStep step)
     {
         var sender = Sender;
@@ -128,12 +132,13 @@ internal sealed class ReplicaActor : ReceivePersistentActor
             TellRoll();
         foreach (var outgoing in step.ThenSend)
             sender.Tell(outgoing.Reply);
-        _sinceImage += step.Persist.Sum(e => e is EntriesAppended appended ? 1 + appended.Entries.Sum(entry => entry.Command.Weight()) : 1);
+        _sinceImage += step.Persist.Sum(e =>
+            e is EntriesAppended appended ? 1 + appended.Entries.Sum(entry => entry.Command.Weight()) : 1);
         if (_sinceImage >= _node.Log.SnapshotEvery)
             SaveImage();
     }
 
-    /// <summary>Cuts the log at the commit index, and lets one snapshot stand for the whole journal up to here.</summary>
+    /// <summary>Compacts the log up to the commit index, and replaces the journal so far with one snapshot.</summary>
     private void SaveImage()
     {
         if (_isSavingImage)
@@ -164,11 +169,14 @@ internal sealed class ReplicaActor : ReceivePersistentActor
         Take(step);
     }
 
-    /// <summary>Answers those who give this replica a vote, once it has written (<see cref="NewVoter"/>).</summary>
+    /// <summary>
+    /// Answers identity requests, once the replica has shown that it can write (<see cref="NewVoter"/>).
+    /// </summary>
     private void TellWho()
     {
         foreach (var asker in _askers)
-            asker.Tell(new ReplicaIdentity(_node.Self, _replica.Id, _replica.StartCounter, _replica.Configuration?.ClusterId ?? Guid.Empty));
+            asker.Tell(new ReplicaIdentity(
+                _node.Self, _replica.Id, _replica.StartCounter, _replica.Configuration?.ClusterId ?? Guid.Empty));
         _askers.Clear();
     }
 

@@ -6,22 +6,20 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Cluster.StateLog;
 
-/// <summary>What a journal of the state log recovers to.</summary>
+/// <summary>The result of recovering a journal of the state log.</summary>
 /// <param name="Replica">The replica, not started; null if the journal cannot be read.</param>
 /// <param name="Error">Why it cannot be read; null if it can.</param>
 internal sealed record ReadReplica(Replica? Replica, string? Error);
 
-/// <summary>Reads the journal of a replica and tells what it recovers to. Writes nothing but what is to come behind a backup.</summary>
+/// <summary>
+/// Recovers a replica from its journal, and sends it to the asker. It writes only the events that <c>then</c> returns,
+/// which are appended to a backup.
+/// </summary>
 internal sealed class ReplicaReader : ReceivePersistentActor
 {
     private readonly IActorRef _asker;
     private readonly List<JournalEvent> _journal = [];
 
-    /// <summary>Begins to read.</summary>
-    /// <param name="node">The node whose journal it is.</param>
-    /// <param name="settings">The bounds of the log.</param>
-    /// <param name="asker">Who is told.</param>
-    /// <param name="then">What to write behind it.</param>
     public ReplicaReader(NodeName node, LogSettings settings, IActorRef asker, Func<Replica, ImmutableArray<JournalEvent>> then)
     {
         _asker = asker;

@@ -13,8 +13,8 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Storage;
 
 /// <summary>
-/// Probes this node's storages, each at its own pace, and tells the LRM and the operators how they stand (<see cref="StorageHealth"/>). A storage that hangs holds its own
-/// probe and nothing else.
+/// Probes this node's storages, and reports their <see cref="StorageHealth"/> to the LRM and to operators. Each storage
+/// is probed independently, so one that hangs blocks only its own probe.
 /// </summary>
 internal sealed class StorageActor : ReceiveActor, IWithTimers
 {
@@ -33,10 +33,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
     private TakenStorages _taken;
     private MembershipView _view = MembershipView.Empty;
 
-    /// <summary>Begins to probe at once: a node must know its storages before it takes guests.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="membership">The observer of the membership.</param>
-    /// <param name="events">The event log.</param>
+    /// <summary>Probes immediately: a node must know the status of its storages before it accepts guests.</summary>
     public StorageActor(NodeContext node, IActorRef membership, IActorRef events)
     {
         _node = node;
@@ -55,13 +52,20 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         Receive<SettingsReloaded>(_ => FollowSettings());
         Receive<TakeStorages>(m => _taken = _taken.Take(m.Lasts, Now));
         Receive<Terminated>(m => _watchers.Remove(m.ActorRef));
-        Receive<OwnStoragesRequest>(_ => Sender.Tell(new OwnStorages(_node.Self, [.. _storages.Select(s => Status(s.Value, s.Key.Storage))])));
+        Receive<OwnStoragesRequest>(_ =>
+            Sender.Tell(new OwnStorages(_node.Self, [.. _storages.Select(s => Status(s.Value, s.Key.Storage))])));
         Receive<StorageStatusRequest>(_ =>
         {
             var (asker, members) = (Sender, _view.Members.Add(_node.Self));
             Action<ImmutableList<OwnStorages>> end = answers => asker.Tell(
-                new StorageStatusReport(_node.Self, [.. answers.OrderBy(a => a.Node).SelectMany(a => a.Storages)], members.Except(answers.Select(a => a.Node))), ActorRefs.NoSender);
-            Context.ActorOf(Props.Create(() => new MemberInquiry<OwnStorages>(_node, members, ActorNames.Storage, OwnStoragesRequest.Instance, end)));
+                new StorageStatusReport(
+                    _node.Self,
+                    [.. answers.OrderBy(a => a.Node).SelectMany(a => a.Storages)],
+                    members.Except(answers.Select(a => a.Node))),
+                ActorRefs.NoSender);
+            Context.ActorOf(Props.Create(
+                () => new MemberInquiry<OwnStorages>(
+                    _node, members, ActorNames.Storage, OwnStoragesRequest.Instance, end)));
         });
     }
 
@@ -137,14 +141,16 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         Timers.StartSingleTimer(health.Storage, new Due(probe), _node.StorageProbing.Interval);
     }
 
-    private StoragesSeen Seen() => new(_storages.Values.ToImmutableSortedDictionary(s => s.Storage, s => s.Sight, StringComparer.Ordinal));
+    private StoragesSeen Seen() =>
+        new(_storages.Values.ToImmutableSortedDictionary(s => s.Storage, s => s.Sight, StringComparer.Ordinal));
 
-    private StorageStatus Status(StorageHealth health, StorageDefinition storage) => new(_node.Self, storage.Name, storage.Type.Word(), storage.IsShared)
-    {
-        IsAvailable = health.Sight.RecordsFail ? false : health.IsAvailable,
-        Latency = health.LastGood?.Latency,
-        UsedBytes = health.LastGood?.UsedBytes,
-        TotalBytes = health.LastGood?.TotalBytes,
-        LastError = health.LastError ?? "",
-    };
+    private StorageStatus Status(StorageHealth health, StorageDefinition storage) =>
+        new(_node.Self, storage.Name, storage.Type.Word(), storage.IsShared)
+        {
+            IsAvailable = health.Sight.RecordsFail ? false : health.IsAvailable,
+            Latency = health.LastGood?.Latency,
+            UsedBytes = health.LastGood?.UsedBytes,
+            TotalBytes = health.LastGood?.TotalBytes,
+            LastError = health.LastError ?? "",
+        };
 }

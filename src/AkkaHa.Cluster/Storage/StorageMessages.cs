@@ -3,17 +3,15 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Cluster.Storage;
 
-/// <summary>Asks this node's storage actor to tell the sender how the storages are seen, now and after every change.</summary>
+/// <summary>Subscribes the sender to the current status of this node's storages and every change.</summary>
 internal sealed record WatchStorages
 {
-    /// <summary>The one request.</summary>
     public static WatchStorages Instance { get; } = new();
 }
 
-/// <summary>A drill has this node take its shared storages for lost, whatever the probes read.</summary>
-/// <param name="Lasts">For how long at most; zero to end it.</param>
+/// <summary>For a drill: makes this node treat its shared storages as lost, whatever the probes return.</summary>
+/// <param name="Lasts">The maximum duration; zero ends the fault.</param>
 internal sealed record TakeStorages(TimeSpan Lasts);
 
-/// <summary>How this node sees its storages.</summary>
-/// <param name="Sights">Each storage of the node by its name.</param>
+/// <summary>The status of this node's storages, by name.</summary>
 internal sealed record StoragesSeen(ImmutableSortedDictionary<string, StorageSight> Sights);

@@ -8,8 +8,8 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Supervision;
 
 /// <summary>
-/// Asks the services of this node now and then whether they still take messages (<see cref="ServiceSilence{T}"/>), and tells of those that hang. Whoever owns the actor
-/// system starts all of them anew where that helps.
+/// Periodically checks that this node's services still process messages (<see cref="ServiceSilence{T}"/>), and reports
+/// those that hang. Where that helps, the owner of the actor system restarts all services.
 /// </summary>
 internal sealed class ServiceWatch : ReceiveActor, IWithTimers
 {
@@ -36,10 +36,10 @@ internal sealed class ServiceWatch : ReceiveActor, IWithTimers
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private ServiceSilence<IActorRef> _silence;
 
-    /// <summary>Begins to ask.</summary>
-    /// <param name="self">This node.</param>
-    /// <param name="limit">How long a service may stay silent.</param>
-    /// <param name="onStuck">Gets the sentence that says for which service all are to be started anew; called once.</param>
+    /// <summary>
+    /// <paramref name="limit"/> is how long a service may stay silent. <paramref name="onStuck"/> is called once, with
+    /// a sentence about the service that requires the restart.
+    /// </summary>
     public ServiceWatch(NodeName self, TimeSpan limit, Action<string> onStuck)
     {
         (_self, _onStuck) = (self, onStuck);

@@ -4,14 +4,14 @@ using AkkaHa.Core.Node;
 
 namespace AkkaHa.Cluster.Supervision;
 
-/// <summary>Tells the owner of an actor system when one of its services hangs.</summary>
+/// <summary>Notifies the owner of an actor system when one of its services hangs.</summary>
 internal static class StuckServices
 {
     /// <summary>Watches the services of a node.</summary>
     /// <param name="system">The node's actors.</param>
     /// <param name="self">This node.</param>
-    /// <param name="freezeTolerance">How long a node may stand still without being taken for dead.</param>
-    /// <returns>Ends with the sentence that says which service hangs; never while all is well.</returns>
+    /// <param name="freezeTolerance">How long a node may be suspended without being treated as dead.</param>
+    /// <returns>A task that completes only if a service hangs, with a sentence that names it.</returns>
     public static Task<string> Watch(ActorSystem system, NodeName self, TimeSpan freezeTolerance)
     {
         var stuck = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -1,17 +1,13 @@
 namespace AkkaHa.Cluster.Downing.SharedLeases;
 
-/// <summary>
-/// Runs blocking operations one after the other, in a place made for it, which exists only while there are any. An operation that
-/// is called off before its turn is left out.
-/// </summary>
+/// <summary>Runs blocking operations in order, on a dedicated thread that exists only while there is work.</summary>
 internal sealed class BlockingQueue(LeasePlace place)
 {
     private readonly Lock _lock = new();
     private readonly LinkedList<Action> _waiting = new();
     private bool _isRunning;
 
-    /// <summary>Has an operation run when those before it have.</summary>
-    /// <returns>Calls it off; true if it has not begun.</returns>
+    /// <returns>A function that cancels the operation, and returns true if it had not started.</returns>
     public Func<bool> Add(Action operation)
     {
         LinkedListNode<Action> node;

@@ -2,16 +2,16 @@ using System.Security.Cryptography;
 
 namespace AkkaHa.Cluster.Downing.SharedLeases;
 
-/// <summary>The time, the threads and the chance that a lease uses.</summary>
+/// <summary>The clock, threads and random numbers that a lease uses.</summary>
 /// <param name="Time">Monotonic time and timers.</param>
-/// <param name="RunBlocking">Runs something that may block, on a thread of its own.</param>
-/// <param name="Run">Runs something short soon.</param>
-/// <param name="NewToken">A number that no other acquisition has.</param>
+/// <param name="RunBlocking">Runs blocking work on a dedicated thread.</param>
+/// <param name="Run">Schedules short work.</param>
+/// <param name="NewToken">Returns a number that is unique to one acquisition.</param>
 internal sealed record LeasePlace(TimeProvider Time, Action<Action> RunBlocking, Action<Action> Run, Func<long> NewToken)
 {
-    /// <summary>This machine.</summary>
+    /// <summary>The real clock and threads of this host.</summary>
     public static LeasePlace Machine { get; } = new(
-#pragma warning disable RS0030 // Akka.NET makes the lease by its class's name, so nobody can hand it a clock.
+#pragma warning disable RS0030 // Akka.NET creates the lease by class name, so no clock can be injected.
         TimeProvider.System,
 #pragma warning restore RS0030
         work => Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default),

@@ -17,6 +17,7 @@ internal sealed class SharedDiskLease : StoredLease
         var directory = settings.LeaseConfig.GetString("directory", "");
         return Path.IsPathRooted(directory)
             ? new DiskLeaseStore(directory, settings.LeaseName, LeasePlace.Machine.Time, settings.TimeoutSettings.OperationTimeout)
-            : throw new ConfigurationException($"The shared-disk lease '{settings.LeaseName}' needs an absolute path as its directory, but has '{directory}'.");
+            : throw new ConfigurationException(
+                $"The shared-disk lease '{settings.LeaseName}' needs an absolute path as its directory, but has '{directory}'.");
     }
 }

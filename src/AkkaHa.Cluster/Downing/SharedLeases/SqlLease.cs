@@ -21,9 +21,11 @@ internal sealed partial class SqlLease : StoredLease
             throw new ConfigurationException($"The SQL lease '{settings.LeaseName}' has no connection-string.");
         var table = config.GetString("table-name", "akkaha_lease");
         if (!TableName().IsMatch(table))
-            throw new ConfigurationException($"The table-name of the SQL lease '{settings.LeaseName}' is '{table}'; expected letters, digits and underscores, perhaps with a schema before a dot.");
+            throw new ConfigurationException(
+                $"The table-name of the SQL lease '{settings.LeaseName}' is '{table}'; expected letters, digits and underscores, perhaps with a schema before a dot.");
         return new SqlLeaseStore(
-            SqlDialect.Named(config.GetString("provider", "postgresql")), connectionString, table, settings.LeaseName, LeasePlace.Machine.Time, settings.TimeoutSettings.OperationTimeout);
+            SqlDialect.Named(config.GetString("provider", "postgresql")), connectionString, table, settings.LeaseName,
+            LeasePlace.Machine.Time, settings.TimeoutSettings.OperationTimeout);
     }
 
     [GeneratedRegex(@"\A[A-Za-z_][A-Za-z0-9_]*(\.[A-Za-z_][A-Za-z0-9_]*)?\z", RegexOptions.CultureInvariant)]

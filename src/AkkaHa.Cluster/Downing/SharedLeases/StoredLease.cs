@@ -4,13 +4,13 @@ using AkkaHa.Devices.SharedLeases;
 namespace AkkaHa.Cluster.Downing.SharedLeases;
 
 /// <summary>
-/// A lease that is written down in a store: acquired by compare-and-set, renewed every heartbeat interval, and given up at the
-/// latest when its time is over, whatever the store does. Its time counts from the moment a request was made, by the monotonic
-/// clock, so it always ends here before it ends for others.
+/// A lease kept in a store: acquired by compare-and-set, renewed every heartbeat interval, and dropped on expiry even
+/// if the store hangs. Its duration is measured on the monotonic clock from the start of the request, so it always
+/// expires here before it expires for others.
 /// </summary>
 internal abstract class StoredLease : Lease
 {
-    // Clocks differ in speed by far less; what is left covers the time between waking up and acting.
+    // Clock drift is far below 5 %. The rest of the margin covers the delay between waking up and acting.
     private const double RelianceShare = 0.95;
 
     private readonly Lock _lock = new();
@@ -28,7 +28,7 @@ internal abstract class StoredLease : Lease
         _place = place;
         _queue = new BlockingQueue(place);
         _reliance = settings.TimeoutSettings.HeartbeatTimeout * RelianceShare;
-        // What cannot be read now is read at the first acquisition, which says what is wrong with it.
+        // If this read fails, the first acquisition repeats it and reports the error.
         _queue.Add(() => Attempt(store.Observe));
     }
 
@@ -55,7 +55,7 @@ internal abstract class StoredLease : Lease
             var isAcquired = _store.TryAcquire(Settings.OwnerName, hold.Token, Timeouts.HeartbeatTimeout);
             if (isAcquired && answer.TryGive(true, () => Begin(hold)))
                 return;
-            // What was held before does not stand in the store any more.
+            // The store no longer records the previous acquisition.
             Lose(
                 CurrentHold(),
                 isAcquired
@@ -81,7 +81,7 @@ internal abstract class StoredLease : Lease
             hold?.StopTimers();
         }
 
-        // Queued even without a hold: an acquisition may be on its way, and is to be over when this has been answered.
+        // Queued even if nothing is held: an acquisition in flight must be released before this call completes.
         var answer = new LeaseAnswer(this, "released");
         answer.Run(() =>
         {
@@ -95,7 +95,7 @@ internal abstract class StoredLease : Lease
         return answer.Task;
     }
 
-    /// <summary>Renews no more; the lease ends by itself.</summary>
+    /// <summary>Stops renewing, and lets the lease expire.</summary>
     public void Stop()
     {
         lock (_lock) _isStopped = true;
@@ -120,7 +120,7 @@ internal abstract class StoredLease : Lease
         }
     }
 
-    /// <summary>Called under the lock: from now on the lease is held.</summary>
+    /// <summary>Marks the lease as held. Call it under the lock.</summary>
     private void Begin(Hold hold)
     {
         _hold?.StopTimers();
@@ -135,11 +135,12 @@ internal abstract class StoredLease : Lease
         EndInTime(hold);
     }
 
-    /// <summary>The store may hang, but the end of the lease does not wait for it.</summary>
+    /// <summary>Expiry has its own timer, because the store may hang.</summary>
     private void EndInTime(Hold hold)
     {
         var left = Time.GetElapsedTime(Time.GetTimestamp(), hold.Until);
-        hold.Keep(Time.CreateTimer(_ => CheckEnd(hold), null, left > TimeSpan.Zero ? left : TimeSpan.Zero, Timeout.InfiniteTimeSpan));
+        hold.Keep(Time.CreateTimer(
+            _ => CheckEnd(hold), null, left > TimeSpan.Zero ? left : TimeSpan.Zero, Timeout.InfiniteTimeSpan));
     }
 
     private void CheckEnd(Hold hold)
@@ -190,7 +191,9 @@ internal abstract class StoredLease : Lease
         });
     }
 
-    /// <summary>It was got or renewed after it had been given up here, so nobody relies on it.</summary>
+    /// <summary>
+    /// Releases a lease that was acquired or renewed after it was abandoned here. Nothing relies on it.
+    /// </summary>
     private void GiveBackLate(Hold hold) => Attempt(() => _store.Release(Settings.OwnerName, hold.Token));
 
     private void Lose(Hold? hold, Exception? reason)
@@ -219,7 +222,7 @@ internal abstract class StoredLease : Lease
         }
     }
 
-    /// <summary>The answer to one operation, which comes in time or not at all.</summary>
+    /// <summary>The result of one operation. A result that arrives after the timeout is discarded.</summary>
     private sealed class LeaseAnswer(StoredLease lease, string what)
     {
         private readonly TaskCompletionSource<bool> _answer =
@@ -242,7 +245,8 @@ internal abstract class StoredLease : Lease
                 _ =>
                 {
                     callOff();
-                    Fail(new LeaseTimeoutException($"The lease '{lease.Settings.LeaseName}' could not be {what} by {lease.Settings.OwnerName} within {limit}."));
+                    Fail(new LeaseTimeoutException(
+                        $"The lease '{lease.Settings.LeaseName}' could not be {what} by {lease.Settings.OwnerName} within {limit}."));
                 },
                 null,
                 limit,
@@ -255,7 +259,10 @@ internal abstract class StoredLease : Lease
             }
         }
 
-        /// <summary>Gives the answer unless it is too late; <paramref name="first"/> is done under the lock before anybody sees it.</summary>
+        /// <summary>
+        /// Sets the result unless it is too late. <paramref name="first"/> runs under the lock, before the result is
+        /// visible.
+        /// </summary>
         public bool TryGive(bool value, Action? first = null)
         {
             lock (lease._lock)
@@ -285,6 +292,8 @@ internal abstract class StoredLease : Lease
         }
 
         private Exception Describe(Exception failure) => failure as LeaseException
-            ?? new LeaseException($"The lease '{lease.Settings.LeaseName}' could not be {what} by {lease.Settings.OwnerName}: {failure.Message}", failure);
+            ?? new LeaseException(
+                $"The lease '{lease.Settings.LeaseName}' could not be {what} by {lease.Settings.OwnerName}: {failure.Message}",
+                failure);
     }
 }
