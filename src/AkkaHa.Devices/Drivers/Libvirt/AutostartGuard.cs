@@ -2,7 +2,7 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
 /// <summary>
 /// Keeps autostart off for all managed guests. A node may still have a definition from before a guest was added, and
-/// libvirt would start it at boot beside the one that runs.
+/// libvirt would start a second instance from it at boot.
 /// </summary>
 internal sealed class AutostartGuard(Virsh virsh, Func<Guid, bool> isReleased, TimeSpan timeout, TimeProvider time)
 {

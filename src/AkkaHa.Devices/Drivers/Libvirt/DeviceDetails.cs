@@ -4,27 +4,31 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
-/// <summary>What a definition says of disks and cards in QEMU's words, in libvirt's.</summary>
+/// <summary>Translates a definition's QEMU options for disks and NICs into libvirt XML.</summary>
 internal static class DeviceDetails
 {
-    // Each is told, or changes nothing that the guest or its data could come to harm by; of the rest libvirt has no word.
+    // Each is either translated or safe to ignore for the guest and its data. libvirt has no equivalent of the rest.
     private static readonly string[] _known =
-        ["readonly", "snapshot", "size", "discard", "detect-zeroes", "werror", "rerror", "serial", "wwn", "vendor", "product", "rotation_rate", "bootindex", "addr", "bus", "host_mtu"];
+        [
+            "readonly", "snapshot", "size", "discard", "detect-zeroes", "werror", "rerror", "serial", "wwn", "vendor",
+            "product", "rotation_rate", "bootindex", "addr", "bus", "host_mtu",
+        ];
 
     private static readonly (string Qemu, string Libvirt)[] _driver =
         [("discard", "discard"), ("detect-zeroes", "detect_zeroes"), ("werror", "error_policy"), ("rerror", "rerror_policy")];
 
-    /// <summary>An option that cannot be said to libvirt; null where all can.</summary>
-    public static string? Unknown(string options) => DeviceOptions.Names(options).FirstOrDefault(name => !_known.Contains(name));
+    /// <summary>The first option that libvirt cannot express; null if there is none.</summary>
+    public static string? Unknown(string options) =>
+        DeviceOptions.Names(options).FirstOrDefault(name => !_known.Contains(name));
 
-    /// <summary>What is said of a disk's image, as attributes of its driver.</summary>
+    /// <summary>The options of a disk's image, as attributes of its <c>driver</c> element.</summary>
     public static IEnumerable<XAttribute> Driver(string options) =>
         from pair in _driver
         let value = DeviceOptions.Value(options, pair.Qemu)
         where value is not null
         select new XAttribute(pair.Libvirt, pair.Qemu == "discard" && value == "on" ? "unmap" : value);
 
-    /// <summary>What else is said of a disk.</summary>
+    /// <summary>The remaining options of a disk.</summary>
     public static IEnumerable<XElement> Disk(string options)
     {
         if (DeviceOptions.Value(options, "readonly") == "on")
@@ -38,7 +42,6 @@ internal static class DeviceDetails
         }
     }
 
-    /// <summary>What else is said of a card.</summary>
     public static IEnumerable<XElement> Card(NicDefinition nic)
     {
         if (nic.IsUnplugged)
@@ -46,21 +49,20 @@ internal static class DeviceDetails
         if (DeviceOptions.Value(nic.Options, "host_mtu") is { } mtu)
             yield return new XElement("mtu", new XAttribute("size", mtu));
         if (DeviceOptions.Value(nic.Options, "addr") is { } slot)
-            yield return new XElement("address", new XAttribute("type", "pci"), new XAttribute("bus", "0x00"), new XAttribute("slot", slot));
+            yield return new XElement(
+                "address", new XAttribute("type", "pci"), new XAttribute("bus", "0x00"), new XAttribute("slot", slot));
     }
 
-    /// <summary>The place in the boot order; libvirt counts from 1 on.</summary>
-    /// <param name="definition">The guest.</param>
-    /// <param name="options">The options of one of its devices.</param>
+    /// <summary>The position in the boot order of the device with these options. libvirt counts from 1.</summary>
     public static XElement? Boot(VmDefinition definition, string options)
     {
         if (DeviceOptions.Value(options, "bootindex") is not { } own)
             return null;
-        var place = Order(definition).Count(other => int.Parse(other, CultureInfo.InvariantCulture) < int.Parse(own, CultureInfo.InvariantCulture)) + 1;
+        var place = Order(definition).Count(other =>
+            int.Parse(other, CultureInfo.InvariantCulture) < int.Parse(own, CultureInfo.InvariantCulture)) + 1;
         return new XElement("boot", new XAttribute("order", place.ToString(CultureInfo.InvariantCulture)));
     }
 
-    /// <summary>Whether any device has a place in the boot order.</summary>
     public static bool HasOrder(VmDefinition definition) => Order(definition).Any();
 
     private static IEnumerable<string> Order(VmDefinition definition) =>

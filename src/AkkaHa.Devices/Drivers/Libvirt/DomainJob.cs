@@ -1,15 +1,14 @@
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
-/// <summary>The long work that libvirt is doing with a domain; there is one at a time.</summary>
+/// <summary>The long-running job that libvirt runs on a domain. There is at most one at a time.</summary>
 internal enum DomainJob
 {
-    /// <summary>Libvirt does not say, as on the destination of a migration.</summary>
+    /// <summary>libvirt does not report it, as on the destination of a migration.</summary>
     Unknown,
 
-    /// <summary>It does none.</summary>
     None,
 
-    /// <summary>It migrates the guest away.</summary>
+    /// <summary>An outgoing migration.</summary>
     Sending,
 
     /// <summary>A start, a backup, a snapshot or the like.</summary>

@@ -7,17 +7,17 @@ using Microsoft.Win32.SafeHandles;
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
 /// <summary>
-/// Libvirt's log of a domain. It tells why a domain has ended if libvirt's event was missed. The reason is written
-/// before the process is ended (<c>qemuProcessStop</c>).
+/// libvirt's log of a domain. It shows why the domain stopped if libvirt's event was missed. libvirt logs the reason
+/// before it kills the process (<c>qemuProcessStop</c>).
 /// </summary>
 internal sealed partial class DomainLog : IDisposable
 {
-    /// <summary>What follows from <see cref="IsSilent"/>, for people.</summary>
+    /// <summary>The explanation for operators when <see cref="IsSilent"/> is true.</summary>
     public const string Silence = "libvirt could not log the reason, so it may have been migrated";
 
     private const int TailBytes = 16 * 1024;
 
-    // The log's folder and those above it: who cleans up may make them anew.
+    // The log directory and its parents, because a cleanup may delete and recreate them.
     private const int HeldFolders = 3;
 
     private readonly List<SafeFileHandle> _held = [];
@@ -26,13 +26,19 @@ internal sealed partial class DomainLog : IDisposable
     private readonly bool _wasThere;
     private readonly string _startedAt;
 
-    /// <summary>Finds the log while the guest lives. Libvirt may run in a container, so the folder is looked up as the guest's process sees it, and held.</summary>
+    /// <summary>
+    /// Locates the log while the guest runs. libvirt may run in a container, so the directory is resolved through the
+    /// guest's process and kept open.
+    /// </summary>
     public DomainLog(int process, string domain, string uri)
     {
-        var folder = new Uri(uri).AbsolutePath == "/session" ? Path.Combine(CacheOfUser, "libvirt/qemu/log") : "/var/log/libvirt/qemu";
+        var folder = new Uri(uri).AbsolutePath == "/session"
+            ? Path.Combine(CacheOfUser, "libvirt/qemu/log")
+            : "/var/log/libvirt/qemu";
         for (var above = folder; above is not null && _held.Count < HeldFolders; above = Path.GetDirectoryName(above))
         {
-            if (LibC.Open(FormattableString.Invariant($"/proc/{process}/root{above}"), LibC.OReadOnly | LibC.OCloseOnExec, 0) is not (>= 0 and var held))
+            var path = FormattableString.Invariant($"/proc/{process}/root{above}");
+            if (LibC.Open(path, LibC.OReadOnly | LibC.OCloseOnExec, 0) is not (>= 0 and var held))
                 continue;
             _held.Add(new SafeFileHandle(held, ownsHandle: true));
             _ways.Add(FormattableString.Invariant($"/proc/self/fd/{held}/{Path.GetRelativePath(above, folder)}"));
@@ -47,40 +53,45 @@ internal sealed partial class DomainLog : IDisposable
     }
 
     /// <summary>
-    /// Whether it tells of no end, and libvirt may be unable to write one: the disk is full, or somebody has removed the log or its folder. A log that takes lines would tell of
-    /// a migration already, so a crash does not wait for libvirt.
+    /// Whether the log shows no exit and libvirt may be unable to write one, because the disk is full or the log or its
+    /// directory was removed. A writable log would already show a migration, so a crash need not wait for libvirt.
     /// </summary>
     public bool IsSilent => _wasThere && !Reasons().Any() && !_ways.Exists(way => TakesLines(Path.Combine(way, _name)));
 
-    /// <summary>Why the newest run that a log tells of has ended; null where it does not say.</summary>
-    /// <param name="text">The end of the log.</param>
-    /// <param name="startedAt">When the run began, as the log writes times. An earlier end is that of another run.</param>
-    public static string? ReasonOfEnd(string text, string startedAt) =>
-        StartOrEnd().Matches(text) is [.., { Groups: var last }] && last["reason"].Success && string.CompareOrdinal(last["at"].Value, startedAt) >= 0 ? last["reason"].Value : null;
+    /// <summary>Why the last run in the log stopped; null if no reason is logged.</summary>
+    /// <param name="text">The tail of the log.</param>
+    /// <param name="startedAt">When the run began, in the log's format. An earlier exit is another run's.</param>
+    public static string? ReasonOfEnd(string text, string startedAt)
+    {
+        if (StartOrEnd().Matches(text) is not [.., { Groups: var last }] || !last["reason"].Success)
+            return null;
+        var belongsToRun = string.CompareOrdinal(last["at"].Value, startedAt) >= 0;
+        return belongsToRun ? last["reason"].Value : null;
+    }
 
-    /// <summary>Whether the guest has left by a migration; false also where the log cannot be read.</summary>
+    /// <summary>Whether the guest migrated away; false if the log cannot be read.</summary>
     public bool TellsOfMigration() => Reasons().Contains("migrated");
 
-    /// <summary>Whether libvirt has logged the end of this run, or there is no log to wait for.</summary>
+    /// <summary>Whether libvirt has logged the exit of this run, or there is no log to wait for.</summary>
     public bool IsComplete => !_wasThere || Reasons().Any();
 
-    /// <summary>Whether the guest powered itself off. libvirt also logs a foreign SIGTERM as a shutdown.</summary>
+    /// <summary>Whether the guest powered itself off. libvirt also logs anyone else's SIGTERM as a shutdown.</summary>
     public bool TellsOfShutdown() =>
         Tails().Any(tail => ReasonOfEnd(tail, _startedAt) == "shutdown" && IsSignalOfLibvirt(tail) != false);
 
-    /// <summary>Whether libvirt has told QEMU to exit, as it does after a shutdown.</summary>
+    /// <summary>Whether libvirt has signaled QEMU to exit, as it does after a shutdown.</summary>
     public bool WasEndedByLibvirt() => Tails().Any(tail => IsSignalOfLibvirt(tail) == true);
 
-    /// <inheritdoc />
     public void Dispose() => _held.ForEach(folder => folder.Dispose());
 
     private IEnumerable<string> Reasons() => Tails().Select(tail => ReasonOfEnd(tail, _startedAt)).OfType<string>();
 
-    // The ways may lead to different files: a folder that was renamed still has the old log, and so has one that a mount had covered.
+    // The paths may lead to different files: a directory that was renamed or mounted over still has the old log.
     private IEnumerable<string> Tails() => _ways.Select(way => Tail(Path.Combine(way, _name))).OfType<string>();
 
-    /// <summary>When the newest run began; null if the log tells of none, or of its end.</summary>
-    private static string? StartOfOpenRun(string text) => StartOrEnd().Matches(text) is [.., { Groups: var last }] && !last["reason"].Success ? last["at"].Value : null;
+    /// <summary>When the last run began; null if the log shows no run, or shows its exit.</summary>
+    private static string? StartOfOpenRun(string text) =>
+        StartOrEnd().Matches(text) is [.., { Groups: var last }] && !last["reason"].Success ? last["at"].Value : null;
 
     /// <summary>Whether libvirt has sent the signal that QEMU exited on; null if there was none.</summary>
     private static bool? IsSignalOfLibvirt(string tail)
@@ -124,7 +135,9 @@ internal sealed partial class DomainLog : IDisposable
     }
 
     private static string CacheOfUser =>
-        Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { Length: > 0 } cache ? cache : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
+        Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { Length: > 0 } cache
+            ? cache
+            : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
 
     [GeneratedRegex(@"(?<at>[0-9-]{10} [0-9:.]{12})\+0000: (starting up |shutting down, reason=(?<reason>\w+))")]
     private static partial Regex StartOrEnd();

@@ -2,7 +2,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
-/// <summary>What <c>virsh domstats --state</c> says.</summary>
+/// <summary>Parses the output of <c>virsh domstats --state</c>.</summary>
 internal static class DomainStates
 {
     private const string Domain = "Domain: '";
@@ -11,8 +11,9 @@ internal static class DomainStates
     private const string Reason = "state.reason=";
 
     /// <summary>
-    /// The states by name: a line with the domain's name, then <c>state.state</c>, a virDomainState, and <c>state.reason</c>. Of a domain that is paused for
-    /// a migration nothing more can be asked: libvirt lets no other job in.
+    /// The states by domain name. Each domain has a line with its name, then <c>state.state</c> (a virDomainState) and
+    /// <c>state.reason</c>. Nothing more can be queried while a migration has paused a domain: libvirt blocks other
+    /// jobs.
     /// </summary>
     public static Dictionary<string, RunState> Of(string output) => Read(output, skipsInactive: false);
 
@@ -30,12 +31,21 @@ internal static class DomainStates
             else if (line == ShutOff && skipsInactive)
                 continue;
             else if (line.StartsWith(State, StringComparison.Ordinal))
-                states[name] = line[State.Length..] switch { "1" or "2" => RunState.Running, "3" or "7" => RunState.Paused, "4" or "5" or "6" => RunState.Stopped, _ => RunState.Unknown };
-            // Paused for a migration, being started, or the source of a post-copy migration that goes on or has failed.
-            else if (line is Reason + "2" or Reason + "11" or Reason + "12" or Reason + "13" && states.GetValueOrDefault(name) == RunState.Paused)
+                states[name] = line[State.Length..] switch
+                {
+                    "1" or "2" => RunState.Running,
+                    "3" or "7" => RunState.Paused,
+                    "4" or "5" or "6" => RunState.Stopped,
+                    _ => RunState.Unknown,
+                };
+            else if (IsMigratingOrStarting(line) && states.GetValueOrDefault(name) == RunState.Paused)
                 states[name] = RunState.Incoming;
         }
 
         return states;
     }
+
+    // Paused for a migration, starting up, or the source of a running or failed post-copy migration.
+    private static bool IsMigratingOrStarting(string line) =>
+        line is Reason + "2" or Reason + "11" or Reason + "12" or Reason + "13";
 }

@@ -4,39 +4,46 @@ using Microsoft.Win32.SafeHandles;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
-/// <summary>The file in which libvirt keeps the state of a domain for its own next start. It tells of domains that this node has no connection for.</summary>
+/// <summary>
+/// The file in which libvirt saves a domain's state across its own restarts. It can be read without a connection.
+/// </summary>
 internal sealed partial class DomainStatus : IDisposable
 {
-    // A comment of a few lines comes first.
+    // The file starts with a comment of a few lines.
     private const int HeadLines = 16;
 
     private readonly SafeFileHandle? _folder;
     private readonly string? _file;
 
-    /// <summary>Finds the file while the guest lives. Libvirt may run in a container, so the folder is looked up as the guest's process sees it, and held.</summary>
+    /// <summary>
+    /// Locates the file while the guest runs. libvirt may run in a container, so the directory is resolved through the
+    /// guest's process and kept open.
+    /// </summary>
     public DomainStatus(int process, string domain)
     {
-        if (LibC.Open(FormattableString.Invariant($"/proc/{process}/root/run/libvirt/qemu"), LibC.OReadOnly | LibC.OCloseOnExec, 0) is >= 0 and var held)
-            (_folder, _file) = (new SafeFileHandle(held, ownsHandle: true), FormattableString.Invariant($"/proc/self/fd/{held}/{domain}.xml"));
+        var path = FormattableString.Invariant($"/proc/{process}/root/run/libvirt/qemu");
+        if (LibC.Open(path, LibC.OReadOnly | LibC.OCloseOnExec, 0) is >= 0 and var held)
+        {
+            _folder = new SafeFileHandle(held, ownsHandle: true);
+            _file = FormattableString.Invariant($"/proc/self/fd/{held}/{domain}.xml");
+        }
     }
 
-    /// <summary>Whether libvirt has taken note of the domain's end. It removes the file then.</summary>
+    /// <summary>Whether libvirt has noticed that the domain stopped, and removed the file.</summary>
     public bool IsRemoved => _file is not null && !File.Exists(_file);
 
-    /// <summary>Whether the domain is one end of a migration, and stands still for it; false also where the file cannot be read.</summary>
+    /// <summary>Whether the domain is paused on either side of a migration; false if the file is unreadable.</summary>
     public bool IsPausedByMigration() => Says(PausedByMigration().IsMatch);
 
-    /// <summary>Whether the domain is paused, and not for a failure of the guest itself.</summary>
+    /// <summary>Whether the domain is paused for a reason other than a failure of the guest itself.</summary>
     public bool IsPaused() => Says(Paused().IsMatch);
 
-    /// <summary>Whether libvirt has last written that the domain runs.</summary>
     public bool IsRunning() => Says(line => line.StartsWith("<domstatus state='running'", StringComparison.Ordinal));
 
     /// <summary>Whether QEMU has reported a shutdown, and libvirt has not finished its cleanup.</summary>
     public bool IsShuttingDown() =>
         Says(line => line.StartsWith("<domstatus state='shutdown'", StringComparison.Ordinal));
 
-    /// <inheritdoc />
     public void Dispose() => _folder?.Dispose();
 
     private bool Says(Func<string, bool> isMeant)

@@ -4,22 +4,23 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
-/// <summary>Turns a definition into libvirt's description of a domain.</summary>
+/// <summary>Generates libvirt's domain XML from a definition.</summary>
 internal static class DomainXml
 {
     private static readonly XNamespace Qemu = "http://libvirt.org/schemas/domain/qemu/1.0";
 
-    /// <summary>Null if the definition can be described, else a sentence that says why not.</summary>
+    /// <summary>Why the definition cannot be expressed as a domain; null if it can.</summary>
     public static string? Refusal(VmDefinition definition) =>
         definition.Disks.Count == 0 ? "it has no disk."
         : definition.ExtraArguments.Count > 0 ? "it has extra QEMU arguments, which require the hypervisor type qemu."
         : definition.Disks.FirstOrDefault(d => d.IsRemote && Network(d.Path) is null) is { } strange
             ? $"libvirt can reach its disk {strange.Path} only as rbd:POOL/IMAGE or nbd://HOST:PORT/EXPORT."
-        : definition.Disks.Select(d => d.Options).Concat(definition.Nics.Select(n => n.Options)).Select(DeviceDetails.Unknown).FirstOrDefault(o => o is not null) is { } option
+        : definition.Disks.Select(d => d.Options).Concat(definition.Nics.Select(n => n.Options))
+            .Select(DeviceDetails.Unknown).FirstOrDefault(o => o is not null) is { } option
             ? $"it has a device with the option {option}, which requires the hypervisor type qemu."
         : null;
 
-    /// <summary>The domain. It is transient: nothing of it is left when it ends, and libvirt never starts it by itself.</summary>
+    /// <summary>The XML of a transient domain: libvirt forgets it when it stops, and never autostarts it.</summary>
     public static string Of(VmDefinition definition, Token token, LibvirtSettings settings) => new XElement(
         "domain",
         new XAttribute("type", settings.Accelerator == "kvm" ? "kvm" : "qemu"),
@@ -28,7 +29,10 @@ internal static class DomainXml
         new XElement("uuid", definition.Uuid),
         new XElement("memory", new XAttribute("unit", "MiB"), definition.MemoryMib),
         new XElement("vcpu", definition.Cpus),
-        new XElement("os", new XElement("type", new XAttribute("machine", definition.Machine ?? settings.Machine), "hvm"), Firmware(definition),
+        new XElement(
+            "os",
+            new XElement("type", new XAttribute("machine", definition.Machine ?? settings.Machine), "hvm"),
+            Firmware(definition),
             DeviceDetails.HasOrder(definition) ? null : new XElement("boot", new XAttribute("dev", "hd"))),
         definition.GenerationId is { } generation ? new XElement("genid", generation) : null,
         definition.HasLocalTime ? new XElement("clock", new XAttribute("offset", "localtime")) : null,
@@ -40,13 +44,27 @@ internal static class DomainXml
         new XElement(
             "devices",
             definition.Disks.Select((disk, i) => Disk(definition, disk, i)),
-            definition.Disks.Any(d => d.Bus == DiskBus.Scsi) ? new XElement("controller", new XAttribute("type", "scsi"), new XAttribute("model", Controller(definition.ScsiController))) : null,
+            definition.Disks.Any(d => d.Bus == DiskBus.Scsi)
+                ? new XElement(
+                    "controller",
+                    new XAttribute("type", "scsi"),
+                    new XAttribute("model", Controller(definition.ScsiController)))
+                : null,
             definition.Nics.Select(nic => Nic(definition, nic)),
             new XElement(
                 "serial",
                 new XAttribute("type", "file"),
-                new XElement("source", new XAttribute("path", Path.Combine(settings.RunDirectory, definition.GuestName + ".serial")), new XAttribute("append", "on"))),
-            definition.HasAgent ? new XElement("channel", new XAttribute("type", "unix"), new XElement("target", new XAttribute("type", "virtio"), new XAttribute("name", "org.qemu.guest_agent.0"))) : null,
+                new XElement(
+                    "source",
+                    new XAttribute("path", Path.Combine(settings.RunDirectory, definition.GuestName + ".serial")),
+                    new XAttribute("append", "on"))),
+            definition.HasAgent
+                ? new XElement(
+                    "channel",
+                    new XAttribute("type", "unix"),
+                    new XElement(
+                        "target", new XAttribute("type", "virtio"), new XAttribute("name", "org.qemu.guest_agent.0")))
+                : null,
             new XElement("video", new XElement("model", new XAttribute("type", Video(definition.Display)))),
             new XElement("memballoon", new XAttribute("model", "none"))),
         new XElement(
@@ -54,12 +72,20 @@ internal static class DomainXml
             Argument("-fw_cfg"),
             Argument(LibvirtProcess.NodeArgument(settings.Node)),
             definition.Cpu is { } cpu ? new[] { Argument("-cpu"), Argument(CpuModel.ForQemu(cpu)) } : null,
-            new XElement(Qemu + "env", new XAttribute("name", GuestToken.Variable), new XAttribute("value", GuestToken.Format(token)))))
+            new XElement(
+                Qemu + "env",
+                new XAttribute("name", GuestToken.Variable),
+                new XAttribute("value", GuestToken.Format(token)))))
         .ToString();
 
-    // Libvirt would put each processor into a socket of its own, and Windows for desktops uses two at most.
-    private static XElement Topology(int cpus, int sockets) =>
-        new("cpu", new XElement("topology", new XAttribute("sockets", sockets), new XAttribute("cores", cpus / sockets), new XAttribute("threads", 1)));
+    // libvirt would give each CPU its own socket, and desktop editions of Windows use at most two sockets.
+    private static XElement Topology(int cpus, int sockets) => new(
+        "cpu",
+        new XElement(
+            "topology",
+            new XAttribute("sockets", sockets),
+            new XAttribute("cores", cpus / sockets),
+            new XAttribute("threads", 1)));
 
     private static XElement Argument(string value) => new(Qemu + "arg", new XAttribute("value", value));
 
@@ -72,7 +98,7 @@ internal static class DomainXml
             yield return new XElement("nvram", variables);
     }
 
-    // What Proxmox and QEMU call them, in libvirt's words.
+    // Maps the names of Proxmox and QEMU to libvirt's.
     private static string Controller(string? name) => name switch
     {
         null or "virtio-scsi-pci" => "virtio-scsi",
@@ -93,9 +119,16 @@ internal static class DomainXml
 
     private static XElement Disk(VmDefinition definition, VmDisk disk, int index)
     {
-        var (prefix, bus) = disk.Bus switch { DiskBus.Ide => ("hd", "ide"), DiskBus.Scsi => ("sd", "scsi"), DiskBus.Sata => ("sd", "sata"), _ => ("vd", "virtio") };
+        var (prefix, bus) = disk.Bus switch
+        {
+            DiskBus.Ide => ("hd", "ide"),
+            DiskBus.Scsi => ("sd", "scsi"),
+            DiskBus.Sata => ("sd", "sata"),
+            _ => ("vd", "virtio"),
+        };
         var (type, source) = disk.IsRemote ? ("network", Network(disk.Path)!)
-            : disk.Path.StartsWith("/dev/", StringComparison.Ordinal) ? ("block", new XElement("source", new XAttribute("dev", disk.Path)))
+            : disk.Path.StartsWith("/dev/", StringComparison.Ordinal)
+                ? ("block", new XElement("source", new XAttribute("dev", disk.Path)))
             : ("file", new XElement("source", new XAttribute("file", disk.Path)));
         return new XElement(
             "disk",
@@ -113,7 +146,7 @@ internal static class DomainXml
             DeviceDetails.Disk(disk.Options));
     }
 
-    /// <summary>The source of a disk that the hypervisor itself reaches over the network; null where it is written in a way that has no counterpart.</summary>
+    /// <summary>The <c>source</c> of a network disk; null if libvirt has no equivalent of the path.</summary>
     private static XElement? Network(string path)
     {
         if (path.StartsWith("rbd:", StringComparison.Ordinal))
@@ -124,7 +157,7 @@ internal static class DomainXml
                 : new XElement("source", new XAttribute("protocol", "rbd"), new XAttribute("name", path[4..]));
         }
 
-        if (!Uri.TryCreate(path, UriKind.Absolute, out var uri) || uri.Scheme is not ("nbd" or "nbd+tcp") || uri.Host.Length == 0)
+        if (!Uri.TryCreate(path, UriKind.Absolute, out var uri) || !IsNbdServer(uri))
             return null;
         const int DefaultPort = 10809;
         var port = uri.Port > 0 ? uri.Port : DefaultPort;
@@ -132,8 +165,13 @@ internal static class DomainXml
             "source",
             new XAttribute("protocol", "nbd"),
             new XAttribute("name", uri.AbsolutePath.TrimStart('/')),
-            new XElement("host", new XAttribute("name", uri.Host), new XAttribute("port", port.ToString(CultureInfo.InvariantCulture))));
+            new XElement(
+                "host",
+                new XAttribute("name", uri.Host),
+                new XAttribute("port", port.ToString(CultureInfo.InvariantCulture))));
     }
+
+    private static bool IsNbdServer(Uri uri) => uri.Scheme is "nbd" or "nbd+tcp" && uri.Host.Length > 0;
 
     private static XElement Nic(VmDefinition definition, NicDefinition nic) => new(
         "interface",

@@ -1,6 +1,6 @@
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
-/// <summary>What libvirt knows of why a domain's process has ended.</summary>
+/// <summary>Why a domain's process exited, according to libvirt.</summary>
 internal enum ExitCause
 {
     /// <summary>It crashed or was killed.</summary>
@@ -9,7 +9,7 @@ internal enum ExitCause
     /// <summary>The guest powered itself off.</summary>
     Shutdown,
 
-    /// <summary>It left by a migration.</summary>
+    /// <summary>The guest migrated away.</summary>
     Migration,
 
     /// <summary>libvirt could not record the reason.</summary>

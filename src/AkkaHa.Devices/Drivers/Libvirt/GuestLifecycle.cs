@@ -5,7 +5,7 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
-/// <summary>Starts, resets, stops and kills guests. A kill is a signal, because libvirt may hang.</summary>
+/// <summary>Starts, resets, stops and kills guests. A kill uses a signal, because libvirt may hang.</summary>
 internal sealed class GuestLifecycle(
     LibvirtSettings settings, Virsh virsh, GuestTable table, GuestMonitor monitor, MigrationMarks marks,
     UnansweredStarts starts, DomainStore store, TimeProvider time) : IDisposable
@@ -13,13 +13,13 @@ internal sealed class GuestLifecycle(
     private static readonly TimeSpan _poll = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan _killPoll = TimeSpan.FromMilliseconds(250);
 
-    // The end of a lease leaves no more time for a libvirt that hangs.
+    // When a lease expires, there is no more time than this to wait for a hung libvirt.
     private static readonly TimeSpan _lastQuery = TimeSpan.FromMilliseconds(300);
 
     private readonly SlowCalls _slow = new(virsh, settings.Timeouts, time);
     private readonly ConcurrentDictionary<ResourceId, VirshSession> _sessions = new();
 
-    /// <summary>Connects to libvirt now, so that this does not lie inside the pause of a guest that is to arrive.</summary>
+    /// <summary>Connects to libvirt in advance, so that connecting adds nothing to a migration's downtime.</summary>
     public void PrepareResume(ResourceId id)
     {
         TakeSession(id)?.Dispose();
@@ -50,7 +50,7 @@ internal sealed class GuestLifecycle(
         }
     }
 
-    /// <summary>What keeps a copy of the guest from being made here; null if nothing does.</summary>
+    /// <summary>Why no instance of the guest can be created here; null if one can.</summary>
     public async Task<StartOutcome?> ObstacleAsync(VmDefinition definition, CancellationToken cancellationToken)
     {
         StartOutcome Failed(string why) => new(StartVerdict.Failed, $"{definition.Id} was not started: {why}");
@@ -89,7 +89,11 @@ internal sealed class GuestLifecycle(
         try
         {
             if (session is not null)
-                await session.RunAsync($"resume {guest.Uuid}", settings.Timeouts.Command, time, cancellationToken).ConfigureAwait(false);
+            {
+                await session.RunAsync($"resume {guest.Uuid}", settings.Timeouts.Command, time, cancellationToken)
+                    .ConfigureAwait(false);
+            }
+
             var limit = GuestTimeouts.Start(memoryMib: 0);
             var resumed = await _slow.RunAsync(["resume", guest.Domain], "", limit, cancellationToken)
                 .ConfigureAwait(false);
@@ -97,8 +101,7 @@ internal sealed class GuestLifecycle(
                 return new StartOutcome(StartVerdict.Started, $"{id} runs (process {guest.Process.Id}).",
                     guest.Report(monitor.HasRun(guest)));
 
-            // Whether it runs is not known, and a start that failed must leave nothing: the caller may go elsewhere
-            // with it.
+            // The guest may be running, and a failed start must leave no process: the caller may start it elsewhere.
             var killed = await KillAsync(guest, CancellationToken.None).ConfigureAwait(false);
             return new StartOutcome(
                 StartVerdict.Failed, $"{id} could not be resumed: {resumed.Problem}. {killed.Detail}",
@@ -117,7 +120,7 @@ internal sealed class GuestLifecycle(
         TakeSession(id)?.Dispose();
         if (table.Find(id) is not { } guest)
             return new StopOutcome(StopVerdict.NotRunning, $"{id} is not active on this node.");
-        // A guest that does not listen is killed when its time is over.
+        // A guest that ignores the power button is killed after the timeout.
         Task Press(TimeSpan within) =>
             virsh.RunAsync(within, cancellationToken, "shutdown", guest.Domain, "--mode", "acpi");
         if (await guest.ShutDownAsync(timeout, settings.Timeouts, Press, time, cancellationToken).ConfigureAwait(false))
@@ -145,7 +148,7 @@ internal sealed class GuestLifecycle(
 
     public async Task<string?> ResetAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         table.Find(id) is not { } guest ? $"{id} is not active on this node"
-        // A reset would hide that from the next daemon.
+        // A reset would hide the migration from the next daemon.
         : await monitor.IsLeavingAsync(guest, settings.Timeouts.Command).ConfigureAwait(false)
             ? $"{id} was not reset: it is paused by a manual migration"
         : (await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "reset", guest.Domain)
@@ -154,7 +157,7 @@ internal sealed class GuestLifecycle(
 
     private VirshSession? TakeSession(ResourceId id) => _sessions.TryRemove(id, out var session) ? session : null;
 
-    // libvirt may have gone away just after it had resumed the guest.
+    // libvirt may have become unreachable just after it resumed the guest.
     private static bool IsRunning(LibvirtGuest guest)
     {
         using var status = new DomainStatus(guest.Process.Id, guest.Domain);
@@ -168,7 +171,7 @@ internal sealed class GuestLifecycle(
             return obstacle;
         try
         {
-            // Somebody may have removed it since the daemon began.
+            // The directory may have been removed since the daemon started.
             Directory.CreateDirectory(settings.RunDirectory);
             marks.ForgetArrival(definition.GuestName);
             marks.ForgetSending(definition.GuestName);
@@ -184,9 +187,9 @@ internal sealed class GuestLifecycle(
                     StartVerdict.Started, $"{definition.Id} is spawned and paused (process {guest.Process.Id}).",
                     guest.Report(RunState.Prelaunch));
             var failed = await NotSpawnedAsync(definition, created).ConfigureAwait(false);
-            return failed is { Verdict: StartVerdict.Failed, Guest: null } && created is { IsHeard: false, IsOverdue: false }
-                ? failed with { Verdict = StartVerdict.Unreachable }
-                : failed;
+            var isUnreachable = failed is { Verdict: StartVerdict.Failed, Guest: null }
+                && created is { IsHeard: false, IsOverdue: false };
+            return isUnreachable ? failed with { Verdict = StartVerdict.Unreachable } : failed;
         }
         catch (OperationCanceledException)
         {
@@ -195,7 +198,7 @@ internal sealed class GuestLifecycle(
         }
     }
 
-    /// <summary>Creates the domain. One that has just ended may still be in libvirt's books for a moment.</summary>
+    /// <summary>Creates the domain. Retries while libvirt still lists a previous run as active.</summary>
     private async Task<VirshAnswer> CreateAsync(VmDefinition definition, string xml, CancellationToken cancellationToken)
     {
         var limit = definition.StartLimit(hasHostDevices: xml.Contains("hostdev", StringComparison.Ordinal));
@@ -212,7 +215,7 @@ internal sealed class GuestLifecycle(
         }
     }
 
-    // libvirt goes on with a start whose client is gone. Killing the process is the only way to cancel one.
+    // libvirt continues a start after its client has exited. Killing the process is the only way to cancel it.
     private async Task<VirshAnswer> CreateOnceAsync(
         ResourceId id, string xml, TimeSpan limit, CancellationToken cancellationToken)
     {
@@ -241,7 +244,7 @@ internal sealed class GuestLifecycle(
     private async Task<StartOutcome> NotSpawnedAsync(VmDefinition definition, VirshAnswer created)
     {
         var problem = created.Problem ?? "its process exited immediately";
-        // An answer that did not come in time says nothing: libvirt may have spawned it all the same.
+        // A timeout proves nothing: libvirt may have spawned the guest anyway.
         var killed = await KillAsync(definition.Id, CancellationToken.None).ConfigureAwait(false);
         if (!killed.IsGone && table.Find(definition.Id) is { } left)
             return new StartOutcome(StartVerdict.Failed, killed.Detail, left.Report(RunState.Unknown));
@@ -269,7 +272,7 @@ internal sealed class GuestLifecycle(
     }
 
     /// <summary>
-    /// Whether a guest that has ended was migrated by hand, perhaps while this node waited for its end.
+    /// Whether a guest that has exited was migrated manually, perhaps while this node waited for its exit.
     /// </summary>
     private static async Task<bool> WasMovedAsync(LibvirtGuest guest) =>
         guest.Departure.IsCompleted

@@ -6,7 +6,7 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
-/// <summary>Finds out what the guests are doing, from libvirt, QEMU and libvirt's status files.</summary>
+/// <summary>Determines the guests' states from libvirt, QEMU and libvirt's status files.</summary>
 internal sealed class GuestMonitor(
     LibvirtSettings settings, Virsh virsh, GuestTable table, MigrationMarks marks, UnansweredStarts starts,
     LibvirtMigration migration)
@@ -27,7 +27,7 @@ internal sealed class GuestMonitor(
             """{"execute":"guest-ping"}""").ConfigureAwait(false);
         return answer.Problem is not { } problem ? AgentAnswer.Answers
             : problem.Contains("agent is not configured", StringComparison.Ordinal) ? AgentAnswer.NoChannel
-            // A silent agent and a silent libvirt end the call in the same way.
+            // The call fails in the same way whether the agent or libvirt does not answer.
             : (await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "domid", $"{guest.Uuid}")
                 .ConfigureAwait(false)).Problem is null ? AgentAnswer.Silent
             : AgentAnswer.NotAsked;
@@ -41,7 +41,7 @@ internal sealed class GuestMonitor(
     }
 
     /// <summary>
-    /// Whether a migration by hand has paused a guest. No event tells that, and the last look may be 10 s old.
+    /// Whether a manual migration has paused the guest. No event reports that, and the last poll may be 10 s old.
     /// </summary>
     public async Task<bool> IsLeavingAsync(LibvirtGuest guest, TimeSpan patience)
     {
@@ -72,8 +72,8 @@ internal sealed class GuestMonitor(
         var domains = table.Guests.Values.Select(guest => guest.Uuid).Union(arrived.Select(guest => guest.Uuid));
         var stats = await StatesAsync(domains, cancellationToken).ConfigureAwait(false);
         var states = DomainStates.OfActive(stats.Output);
-        // Nodes of a lab may share one table of processes: what another libvirt runs is no guest of this one. While
-        // this one is silent, all count.
+        // Lab nodes may share a process table, so guests of another libvirt are skipped. While this libvirt does not
+        // answer, all are tracked.
         foreach (var guest in arrived.Where(guest => stats.Problem is not null || states.ContainsKey(guest.Domain)))
             table.Take(guest);
         var reports = await Task.WhenAll(table.Guests.Values.Select(ReportAsync)).ConfigureAwait(false);
@@ -85,7 +85,7 @@ internal sealed class GuestMonitor(
         {
             var state = states.GetValueOrDefault(guest.Domain) switch
             {
-                // libvirt reports what it heard last, and a stopped process reports nothing.
+                // libvirt reports the last state that it knows, and a suspended process sends no updates.
                 _ when ProcessStat.IsStopped(guest.Process.Id) => RunState.Unknown,
                 RunState.Paused or RunState.Stopped =>
                     await AskQemuAsync(guest, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false),
@@ -111,7 +111,7 @@ internal sealed class GuestMonitor(
     }
 
     /// <summary>
-    /// Libvirt calls a guest paused that was never continued, and one that panicked stopped; QEMU knows better.
+    /// libvirt reports a guest that never ran as paused, and a panicked one as stopped. QEMU is more precise.
     /// </summary>
     private async Task<RunState> AskQemuAsync(
         LibvirtGuest guest, TimeSpan patience, CancellationToken cancellationToken)
@@ -123,8 +123,8 @@ internal sealed class GuestMonitor(
             var (state, standstill) = QemuStatus.Of(answer.Problem is null
                 ? (string?)JsonNode.Parse(answer.Output)?["return"]?["status"]
                 : null);
-            // Of one that was paused before its migration, libvirt keeps the earlier reason. It stays a source until
-            // it runs again, whatever is done to it.
+            // For a guest that was paused before its migration, libvirt keeps the earlier reason. The guest counts as a
+            // migration source until it runs again, whatever is done to it.
             if (guest.Standstill == Standstill.Leaving
                 || (standstill == Standstill.MovedAway && !marks.IsSending(guest.Name)))
                 (state, standstill) = (RunState.Paused, Standstill.Leaving);
@@ -138,8 +138,8 @@ internal sealed class GuestMonitor(
     }
 
     /// <summary>
-    /// A migration of HA's may have ended while libvirt was away. Its mark would have HA resume the source of the next
-    /// one, which may be anybody's.
+    /// One of HA's migrations may have ended while libvirt was unreachable. Its stale mark would make HA resume the
+    /// source of the next migration, which may be a manual one.
     /// </summary>
     private async Task<RunState> RunsAsync(LibvirtGuest guest)
     {
@@ -151,8 +151,8 @@ internal sealed class GuestMonitor(
     }
 
     /// <summary>
-    /// Libvirt calls both ends of a migration paused for it. A source whose <c>virsh</c> has died stays so without a
-    /// job, since nobody knows whether the destination runs; QEMU can be asked then.
+    /// libvirt reports the same pause reason on both sides of a migration. A source whose <c>virsh</c> has died stays
+    /// paused without a job, since nobody knows whether the destination runs. In that case QEMU can be queried.
     /// </summary>
     private async Task<RunState> AskWhichEndAsync(LibvirtGuest guest, CancellationToken cancellationToken)
     {
@@ -170,8 +170,9 @@ internal sealed class GuestMonitor(
     }
 
     /// <summary>
-    /// What a silent libvirt has written down of the source of a migration. One that stands still must not be kept in
-    /// the place of the guest that runs elsewhere, and one that somebody has resumed is a second copy.
+    /// Reads the state of a migration source from its status file while libvirt does not answer. A paused source must
+    /// not be kept instead of the guest that runs elsewhere, and a source that someone has resumed is a second
+    /// instance.
     /// </summary>
     private RunState StateByItsFile(LibvirtGuest guest)
     {

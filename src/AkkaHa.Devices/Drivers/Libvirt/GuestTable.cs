@@ -15,7 +15,7 @@ internal sealed class GuestTable(
     private static readonly TimeSpan _logDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan _reportTimeout = TimeSpan.FromSeconds(2);
 
-    // Within the time that a list waits for a report.
+    // Shorter than the time that a listing waits for an exit report.
     private static readonly TimeSpan _eventTimeout = TimeSpan.FromSeconds(1.5);
 
     private readonly ConcurrentDictionary<string, LibvirtGuest> _guests = new(StringComparer.Ordinal);
@@ -30,7 +30,6 @@ internal sealed class GuestTable(
     private LifecycleEvents Events =>
         LazyInitializer.EnsureInitialized(ref _events, () => new LifecycleEvents(settings.Uri, OnEvent, time));
 
-    /// <summary>Follows libvirt's events from now on.</summary>
     public void Listen() => Events.Start();
 
     /// <summary>Stops watching; the guests keep running.</summary>
@@ -40,7 +39,7 @@ internal sealed class GuestTable(
         Events.Dispose();
     }
 
-    /// <summary>Waits a moment for exits to be reported, so that no list shows a shutdown as a crash.</summary>
+    /// <summary>Waits briefly for exits to be reported, so that no listing shows a shutdown as a crash.</summary>
     public Task AwaitExitReportsAsync() => Task.WhenAll(
         from guest in _unreported.Keys
         where guest is { Process.HasExited: true, KillSent: false, Departure.IsCompleted: true }
@@ -51,7 +50,7 @@ internal sealed class GuestTable(
         var isFirst = _resources is null;
         _resources = resources;
         var living = isFirst ? LibvirtProcess.FindAll(resources) : null;
-        // What an earlier daemon was sending has left since. Its mark would be taken for one of the next copy here.
+        // A guest that an earlier daemon was migrating has gone since. Its mark must not apply to the next instance.
         foreach (var name in living is null ? [] : resources.Values.Except(living.Select(process => process.Name)))
             marks.ForgetSending(name);
     }
@@ -68,8 +67,8 @@ internal sealed class GuestTable(
         return guest is { Process.HasExited: false } ? guest : null;
     }
 
-    /// <summary>Takes up watching the guests that are new here.</summary>
-    /// <returns>Those that another node has started: somebody may have migrated them here.</returns>
+    /// <summary>Starts tracking the guests that are new on this host.</summary>
+    /// <returns>Those that another node started, which are not tracked yet. They may have been migrated here.</returns>
     public List<LibvirtProcess> Adopt()
     {
         var found = LibvirtProcess.FindAll(_resources)
@@ -101,9 +100,9 @@ internal sealed class GuestTable(
     }
 
     /// <summary>
-    /// Waits a moment for libvirt to take note of an end, so that the next start finds its books in order.
+    /// Waits briefly until libvirt has noticed an exit, so that the next start does not find the domain active.
     /// </summary>
-    /// <returns>Whether it has.</returns>
+    /// <returns>Whether libvirt has noticed it.</returns>
     public async Task<bool> ForgottenAsync(LibvirtGuest guest, CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
@@ -126,17 +125,17 @@ internal sealed class GuestTable(
         using var status = new DomainStatus(found.Id, found.Domain);
         var exit = await guest.Process.Exited.ConfigureAwait(false);
         _guests.TryRemove(KeyValuePair.Create(guest.Name, guest));
-        // Libvirt ends the process before it says that the guest has left.
+        // libvirt kills the source before it reports that the migration is complete.
         var hasLeft = await guest.Departure.IsCompletedWithinAsync(settings.Timeouts.Command, time)
             .ConfigureAwait(false) && await guest.Departure.ConfigureAwait(false);
         var cause = hasLeft ? ExitCause.Migration : await CauseAsync(guest, log, status).ConfigureAwait(false);
         var (reason, why) = guest switch
         {
             _ when hasLeft => (GuestExitReason.MigratedAway, "the guest migrated to another node"),
-            // A kill that nobody has ordered would be taken for the end of the node's lease.
+            // An unordered kill would be mistaken for the expiry of the node's lease.
             { IsLeftOver: true } =>
                 (GuestExitReason.Crashed, "it was left paused by a start that libvirt did not answer, and never ran"),
-            // What became of a migration of HA's own whose answer was lost, the nodes are asked.
+            // If the result of one of HA's own migrations was lost, the nodes are queried for it instead.
             _ when !marks.IsSending(guest.Name) && cause == ExitCause.Migration =>
                 (GuestExitReason.MigratedAway, "it was migrated manually"),
             { Standstill: Standstill.Leaving } =>
@@ -157,14 +156,16 @@ internal sealed class GuestTable(
 
     private void OnEvent(LifecycleEvent happened)
     {
-        // The search for its process must not lie inside its pause, and a refused one is killed before it is complete.
+        // Finds the process before the migration's downtime, and kills a refused guest before the copy completes.
         if (happened is { Kind: "Started", Detail: "Migrated" })
             Adopt();
         foreach (var guest in _unreported.Keys.Where(guest => guest.Domain == happened.Domain))
             guest.Note(happened);
     }
 
-    /// <summary>libvirt's event tells the cause. Its log and status file do if libvirt hangs or has been away.</summary>
+    /// <summary>
+    /// Takes the cause from libvirt's event, or from its log and status file if libvirt hangs or was down.
+    /// </summary>
     private async Task<ExitCause> CauseAsync(LibvirtGuest guest, DomainLog log, DomainStatus status)
     {
         var isUnexpected = guest is { KillSent: false, StopAsked: false };
@@ -174,7 +175,7 @@ internal sealed class GuestTable(
             await AwaitReasonAsync(log, status).ConfigureAwait(false);
         if (guest.Stopped.IsCompleted)
             return await guest.Stopped.ConfigureAwait(false);
-        // Of a crash libvirt writes only afterwards. One that is away has migrated nothing.
+        // libvirt logs a crash only after it has noticed it. A libvirt that is down cannot have migrated the guest.
         var isUnrecorded = isUnexpected && log.IsSilent
             && await ForgottenAsync(guest, CancellationToken.None).ConfigureAwait(false) && log.IsSilent;
         return log.TellsOfMigration() ? ExitCause.Migration

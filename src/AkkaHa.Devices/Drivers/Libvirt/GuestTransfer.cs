@@ -4,8 +4,9 @@ using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
 /// <summary>
-/// Both ends of a live migration. The destination spawns nothing: its libvirt creates the copy when the source sends
-/// it, and it stays paused until it is continued through the gate. The source's process exits at the switch-over.
+/// Both sides of a live migration. The destination spawns nothing: its libvirt creates the instance when the source
+/// sends it, and the instance stays paused until it is resumed through the gate. The source's process exits at the
+/// switch-over.
 /// </summary>
 internal sealed class GuestTransfer(
     LibvirtSettings settings, GuestTable table, GuestLifecycle lifecycle, MigrationMarks marks,
@@ -65,7 +66,7 @@ internal sealed class GuestTransfer(
             if (target.KeepsDomain)
                 await store.BeginMigrationAsync(guest.Uuid).ConfigureAwait(false);
 
-            // A later daemon must know that it may stand still with nobody left to let it go.
+            // A later daemon must know that the guest may be paused with nobody left to resume it.
             marks.NoteSending(guest.Name, address);
             var outcome = await migration.SendAsync(
                 guest, id, described.Output, target, limits, onProgress, cancellationToken).ConfigureAwait(false);
@@ -85,7 +86,7 @@ internal sealed class GuestTransfer(
         {
             store.EndMigration(guest.Uuid);
             departure.SetResult(hasLeft);
-            // Its end is told before anybody asks what became of it.
+            // The exit must be reported before anyone queries the migration's result.
             if (hasLeft && await guest.Process.KillAndWaitAsync(settings.Timeouts.Death, time).ConfigureAwait(false))
                 await guest.EndTold.Task.ConfigureAwait(false);
         }
@@ -96,8 +97,8 @@ internal sealed class GuestTransfer(
     {
         if (table.Find(id) is not { } guest)
             return await MigrationAsync(id, cancellationToken).ConfigureAwait(false);
-        // A new daemon reports nothing before this has ended, and would be fenced for a libvirt that stays away, here
-        // or on the destination. It is asked again.
+        // The timeout is short: a new daemon reports nothing until this returns, and would be fenced if libvirt stays
+        // down here or on the destination. The caller retries.
         var outcome = await migration.RunOnAsync(
             guest, id, marks.DestinationOf(guest), "it was cancelled", settings.Timeouts.Command).ConfigureAwait(false);
         if (outcome.Stage == MigrationStage.Failed)

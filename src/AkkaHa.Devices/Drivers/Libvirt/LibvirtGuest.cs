@@ -4,52 +4,51 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
-/// <summary>A guest of this node's libvirt.</summary>
 internal sealed class LibvirtGuest(string name, string domain, Guid uuid, WatchedProcess process, LibvirtFiles files)
     : ProcessGuest(name, uuid, process)
 {
     private readonly TaskCompletionSource<ExitCause> _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private string? _shutdown;
 
-    /// <summary>What libvirt calls it.</summary>
+    /// <summary>Its name in libvirt.</summary>
     public string Domain => domain;
 
     /// <summary>A generated domain has its token in the environment, a managed one in its live metadata.</summary>
     public override Token? Token => (field ??= TokenInStatusFile()) ?? base.Token;
 
-    /// <summary>Whether it is known to be no leftover of a start: it has run, or is about to be let run.</summary>
+    /// <summary>Whether it has run or is about to be resumed, and so is no leftover of a failed start.</summary>
     public bool IsClaimed { get; set; }
 
-    /// <summary>Whether this daemon knows that it has run here: a migration that pauses it is one away from here.</summary>
+    /// <summary>Whether this daemon has seen it run here. A migration that pauses it is then outgoing.</summary>
     public bool WasSeenRunning { get; set; }
 
-    /// <summary>Whether it was reported while libvirt could not tell if it had begun.</summary>
+    /// <summary>Whether it was reported while libvirt could not tell if it had ever run.</summary>
     public bool WasInDoubt { get; set; }
 
-    /// <summary>Whether it was killed because it had never begun.</summary>
+    /// <summary>Whether it was killed because it had never run.</summary>
     public bool IsLeftOver { get; set; }
 
-    /// <summary>Ends with the migration that this daemon has begun, and tells whether the guest has left by it.</summary>
+    /// <summary>The migration that this daemon started. The result is whether the guest migrated away.</summary>
     public Task<bool> Departure { get; set; } = Task.FromResult(false);
 
-    /// <summary>Ends when everybody who watches was told of its end.</summary>
-    public TaskCompletionSource<GuestExitReason> EndTold { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    /// <summary>Completes when all watchers have been notified of its exit.</summary>
+    public TaskCompletionSource<GuestExitReason> EndTold { get; } =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Completes when libvirt's events have told why its process ended.</summary>
+    /// <summary>Completes when libvirt's events have reported why its process exited.</summary>
     public Task<ExitCause> Stopped => _stopped.Task;
 
-    /// <summary>Takes an event of its domain.</summary>
     public void Note(LifecycleEvent happened)
     {
         if (happened.Kind == "Shutdown")
             _shutdown = happened.Detail;
-        // While the process lives, the event is a late one of the domain's previous run.
+        // While the process is alive, the event is a late one from the domain's previous run.
         if (happened.Kind != "Stopped" || (!Process.HasExited && ProcessStat.Read(Process.Id) is { IsDead: false }))
             return;
         _stopped.TrySetResult(happened.Detail switch
         {
             "Migrated" => ExitCause.Migration,
-            // libvirt also calls a SIGTERM from somebody else a shutdown.
+            // libvirt also reports anyone else's SIGTERM as a shutdown.
             "Shutdown" when _shutdown != "Finished after host request" => ExitCause.Shutdown,
             _ => ExitCause.Failure,
         });

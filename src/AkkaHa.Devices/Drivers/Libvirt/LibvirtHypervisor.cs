@@ -8,8 +8,8 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
 /// <summary>
-/// Runs guests through libvirt (<c>virsh</c>). A domain that was added keeps its own definition. A guest that has only
-/// a hardware record runs as a transient domain that is generated from it.
+/// Runs guests through libvirt (<c>virsh</c>). An adopted domain keeps its own definition. A guest that has only a
+/// hardware record runs as a transient domain that is generated from that record.
 /// </summary>
 public sealed class LibvirtHypervisor
     : IHypervisor, IGuestControl, ILiveMigration, ILiveMoveCheck, IGuestFinder, ICopyFinder
@@ -24,7 +24,7 @@ public sealed class LibvirtHypervisor
     private readonly AutostartGuard _autostart;
     private readonly Func<HostCheck> _newCheck;
 
-    /// <summary>Makes the driver; it finds the guests of an earlier daemon among the processes.</summary>
+    /// <summary>Creates the driver. It finds the guests of an earlier daemon in the process table.</summary>
     public LibvirtHypervisor(LibvirtSettings settings, IToolRunner tools, TimeProvider time)
     {
         _settings = settings;
@@ -67,11 +67,12 @@ public sealed class LibvirtHypervisor
         var emulator = asked.Problem is null ? XElement.Parse(asked.Output) : null;
         var running = version.Output.Split('\n')
             .FirstOrDefault(line => line.StartsWith("Running hypervisor:", StringComparison.Ordinal));
+        var qemuVersion = running?.Split(':')[1].Trim() ?? version.Problem ?? "unknown version";
         return new HypervisorCapabilities(
             LiveMigration: _settings.MigrationUri is not null, AcpiShutdown: true,
-            $"libvirt ({_settings.Uri}), {running?.Split(':')[1].Trim() ?? version.Problem ?? "unknown version"}, {_settings.Accelerator}")
+            $"libvirt ({_settings.Uri}), {qemuVersion}, {_settings.Accelerator}")
         {
-            // The versioned type behind that of the settings.
+            // The versioned machine type that the configured one resolves to.
             Machine = emulator?.Element("machine")?.Value,
             Cpu = _settings.Cpu ?? (emulator?.Element("path") is { } program
                 ? QemuDefaults.Cpu(program.Value, _settings.Accelerator, running ?? "")

@@ -6,30 +6,32 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
 /// <summary>
-/// The source's side of a live migration by libvirt. The two libvirts carry it out between themselves (<c>--p2p</c>), whatever becomes of this daemon, and
-/// the destination is left paused (<c>--suspend</c>): nobody but HA lets it run. Without that, libvirt would run both copies if the
-/// destination's last reply is lost. The source's process ends as soon as all of the guest has arrived; until then it can run on.
+/// The source side of a live migration with libvirt. The two libvirt daemons run it between themselves (<c>--p2p</c>),
+/// even if this daemon dies. The destination stays paused (<c>--suspend</c>) until HA resumes it; otherwise libvirt
+/// would run both instances if the destination's last reply is lost. The source's process exits as soon as the whole
+/// guest has arrived. Until then the source can resume.
 /// </summary>
 internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, LibvirtFiles files, TimeProvider time)
 {
     private const long BytesPerMib = 1024 * 1024;
 
-    // Of virDomainJobOperation.
+    // A value of virDomainJobOperation.
     private const int MigrationOut = 5;
 
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AbortInterval = TimeSpan.FromMilliseconds(100);
 
-    // Libvirt notices by its keepalive, after 30 s, that the other one is gone.
+    // libvirt's keepalive takes 30 s to detect that its peer is gone.
     private static readonly TimeSpan LongestEnd = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Describes a guest that can be sent. One that somebody else migrates cannot: that destination may run already, so this copy must neither be sent on nor resumed
-    /// after a failure.
+    /// Returns the guest's XML if it can be migrated. It cannot while someone else migrates it: that destination may be
+    /// running already, so this instance must be neither migrated again nor resumed after a failure.
     /// </summary>
     public async Task<VirshAnswer> PrepareAsync(LibvirtGuest guest, MigrationLimits limits)
     {
-        var described = await virsh.RunAsync(settings.Timeouts.Spawn, CancellationToken.None, "dumpxml", guest.Domain, "--migratable")
+        var described = await virsh.RunAsync(
+            settings.Timeouts.Spawn, CancellationToken.None, "dumpxml", guest.Domain, "--migratable")
             .ConfigureAwait(false);
         var downtime = Math.Max(1, (long)limits.Downtime.TotalMilliseconds).ToString(CultureInfo.InvariantCulture);
         return described with
@@ -46,7 +48,7 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
         };
     }
 
-    /// <summary>What libvirt is doing with the guest. Of a migration it tells on the source alone.</summary>
+    /// <summary>The guest's current job. libvirt reports a migration only on the source.</summary>
     public async Task<DomainJob> JobAsync(LibvirtGuest guest)
     {
         var job = await AskAsync("domjobinfo", guest.Domain, "--rawstats").ConfigureAwait(false);
@@ -56,17 +58,23 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
             : DomainJob.Other;
     }
 
-    /// <summary>Whether libvirt has no job for the guest, and it runs after that.</summary>
+    /// <summary>Whether the guest has no job, and is running when queried after that.</summary>
     public async Task<bool> HasEndedAsync(LibvirtGuest guest) =>
-        await JobAsync(guest).ConfigureAwait(false) == DomainJob.None && await StateAsync(guest).ConfigureAwait(false) == RunState.Running;
+        await JobAsync(guest).ConfigureAwait(false) == DomainJob.None
+        && await StateAsync(guest).ConfigureAwait(false) == RunState.Running;
 
-    /// <summary>Sends the guest as <see cref="PrepareAsync"/> has described it; ends when it has left or runs on here.</summary>
+    /// <summary>
+    /// Migrates the guest with the XML from <see cref="PrepareAsync"/>. Completes when the guest has migrated away or
+    /// runs here again.
+    /// </summary>
     public async Task<MigrationOutcome> SendAsync(
-        LibvirtGuest guest, ResourceId id, string described, LibvirtDestination target, MigrationLimits limits, Action<MigrationProgress> onProgress, CancellationToken cancellationToken)
+        LibvirtGuest guest, ResourceId id, string described, LibvirtDestination target, MigrationLimits limits,
+        Action<MigrationProgress> onProgress, CancellationToken cancellationToken)
     {
         using var source = new SourceWatch(files, guest.Domain, limits.OnLeft);
         var migrating = virsh.RunAsync(
-            ArrivingDomain.Of(described, target), limits.Timeout + LongestEnd, CancellationToken.None, Command(guest, target, limits));
+            ArrivingDomain.Of(described, target), limits.Timeout + LongestEnd, CancellationToken.None,
+            Command(guest, target, limits));
         var sending = Task.WhenAny(migrating, source.Left);
         var started = time.GetTimestamp();
         var tuner = new MigrationTuner(id, limits);
@@ -74,8 +82,10 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
         string? Overdue() => tuner.ReasonToGiveUp(time.GetElapsedTime(started));
         while (!sending.IsCompleted && !cancellationToken.IsCancellationRequested && Overdue() is null)
         {
-            // Cancelled, it is looked at once more above.
-            await sending.IsCompletedWithinAsync(ProgressInterval, time, cancellationToken).ContinueWith(_ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default).ConfigureAwait(false);
+            // Cancellation must not throw here. The loop condition handles it.
+            await sending.IsCompletedWithinAsync(ProgressInterval, time, cancellationToken)
+                .ContinueWith(_ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default)
+                .ConfigureAwait(false);
             if (!sending.IsCompleted
                 && await tuning.StepAsync(time.GetElapsedTime(started)).ConfigureAwait(false) is { } progress)
                 onProgress(progress);
@@ -84,7 +94,7 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
         var givenUp = sending.IsCompleted ? null
             : cancellationToken.IsCancellationRequested ? "it was cancelled"
             : Overdue();
-        // Not at every moment does libvirt let go of it.
+        // libvirt does not accept an abort in every phase, so it is repeated.
         while (!await sending.IsCompletedWithinAsync(AbortInterval, time, CancellationToken.None).ConfigureAwait(false))
             await AskAsync("domjobabort", guest.Domain).ConfigureAwait(false);
         var problem = migrating.IsCompleted ? (await migrating.ConfigureAwait(false)).Problem : null;
@@ -93,24 +103,24 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
         source.Dispose();
         if (!source.Left.IsCompletedSuccessfully)
             return await RunOnAsync(guest, id, target, givenUp ?? problem!, LongestEnd).ConfigureAwait(false);
-        // libvirt is ending the source. After a kill, Ceph would keep the source's lock on a disk for about 30 s.
+        // libvirt is stopping the source. After a kill, Ceph would keep the source's lock on a disk for about 30 s.
         await migrating.IsCompletedWithinAsync(LongestEnd, time, CancellationToken.None).ConfigureAwait(false);
         return new MigrationOutcome(MigrationStage.AtSwitchOver, $"{id} has been fully transferred to {target.Node}.");
     }
 
-    /// <summary>Ends what is left of a migration of HA's own, and sees to it that the guest runs: it may stand still with nobody left to let it go.</summary>
-    /// <param name="guest">The guest.</param>
-    /// <param name="id">The resource.</param>
-    /// <param name="target">Where it was being sent; null if that is not known.</param>
-    /// <param name="reason">Why it does not leave, without a full stop.</param>
-    /// <param name="patience">How long a job of libvirt is waited for.</param>
-    public async Task<MigrationOutcome> RunOnAsync(LibvirtGuest guest, ResourceId id, LibvirtDestination? target, string reason, TimeSpan patience)
+    /// <summary>
+    /// Aborts what remains of one of HA's migrations, and resumes the guest: it may be paused with nobody left to
+    /// resume it. <paramref name="target"/> is null if unknown, and <paramref name="reason"/> has no full stop.
+    /// </summary>
+    public async Task<MigrationOutcome> RunOnAsync(
+        LibvirtGuest guest, ResourceId id, LibvirtDestination? target, string reason, TimeSpan patience)
     {
         var started = time.GetTimestamp();
         while (!guest.Process.HasExited && time.GetElapsedTime(started) < LongestEnd)
         {
             var job = await JobAsync(guest).ConfigureAwait(false);
-            if (job != DomainJob.None && time.GetElapsedTime(started) >= (job == DomainJob.Unknown ? settings.Timeouts.Command : patience))
+            var limit = job == DomainJob.Unknown ? settings.Timeouts.Command : patience;
+            if (job != DomainJob.None && time.GetElapsedTime(started) >= limit)
                 break;
             if (job is DomainJob.Sending or DomainJob.Other)
                 await AskAsync("domjobabort", guest.Domain).ConfigureAwait(false);
@@ -119,8 +129,11 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
                 if (state != RunState.Incoming)
                     return new MigrationOutcome(
                         MigrationStage.Failed, $"{id} was not migrated: {reason}. It keeps running here.");
-                // All of it was sent. If somebody has let it run there, also only for a while, the memory of this copy is older than its disks.
-                if (target is not null && await StateAsync(guest, virsh.At(target.Uri)).ConfigureAwait(false) is RunState.Paused or RunState.Incoming)
+                // The copy is complete. If the destination ever ran, this instance's memory is older than its disks.
+                var isDestinationPaused = target is not null
+                    && await StateAsync(guest, virsh.At(target.Uri)).ConfigureAwait(false)
+                        is RunState.Paused or RunState.Incoming;
+                if (isDestinationPaused)
                 {
                     await AskAsync("resume", guest.Domain).ConfigureAwait(false);
                 }
@@ -141,7 +154,9 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
 
     private async Task<RunState?> StateAsync(LibvirtGuest guest, Virsh? libvirt = null)
     {
-        var stats = await (libvirt ?? virsh).RunAsync(settings.Timeouts.Command, CancellationToken.None, "domstats", "--state", guest.Domain).ConfigureAwait(false);
+        var stats = await (libvirt ?? virsh)
+            .RunAsync(settings.Timeouts.Command, CancellationToken.None, "domstats", "--state", guest.Domain)
+            .ConfigureAwait(false);
         return DomainStates.Of(stats.Output).TryGetValue(guest.Domain, out var state) ? state : null;
     }
 
@@ -149,18 +164,23 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
     [
         "migrate", "--live", "--p2p", "--suspend", "--abort-on-error", "--xml", "/dev/stdin",
         "--migrateuri", $"tcp://{target.Host}", "--listen-address", target.Host.Trim('[', ']'),
-        .. limits.BandwidthBytes is { } bytes ? ["--bandwidth", Math.Max(1, bytes / BytesPerMib).ToString(CultureInfo.InvariantCulture)] : Array.Empty<string>(),
+        .. limits.BandwidthBytes is { } bytes
+            ? ["--bandwidth", Math.Max(1, bytes / BytesPerMib).ToString(CultureInfo.InvariantCulture)]
+            : Array.Empty<string>(),
         .. limits.AutoConverge ? ["--auto-converge"] : Array.Empty<string>(),
         .. settings.MigratesOverTls ? ["--tls"] : Array.Empty<string>(),
         guest.Domain, target.Uri,
     ];
 
-    // What has begun here is brought to its end, whoever gives up waiting for it.
+    // These commands run to completion even if the caller cancels.
     private Task<VirshAnswer> AskAsync(params IReadOnlyList<string> arguments) =>
         virsh.RunAsync(settings.Timeouts.Command, CancellationToken.None, arguments);
 
     /// <summary>A value in the output of <c>domjobinfo --rawstats</c>.</summary>
     public static long? Number(string output, string name) =>
         output.Split('\n').FirstOrDefault(line => line.StartsWith(name + ":", StringComparison.Ordinal)) is { } line
-        && long.TryParse(line.AsSpan(name.Length + 1).Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+        && long.TryParse(
+            line.AsSpan(name.Length + 1).Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : null;
 }

@@ -3,25 +3,32 @@ using AkkaHa.Devices.Hypervisors.Qmp;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
-/// <summary>Guests that libvirt's QEMU driver runs on this node.</summary>
-/// <param name="Node">This node; told to each guest, so that a disk can say who wrote it and a later daemon finds what is its own.</param>
-/// <param name="Uri">The connection: <c>qemu:///system</c>, <c>qemu:///session</c>, <c>qemu+unix:///session?socket=PATH</c>.</param>
-/// <param name="RunDirectory">Where the serial output of the guests is kept.</param>
+/// <summary>The settings of the libvirt driver on this node.</summary>
+/// <param name="Node">
+/// This node. It is passed to each guest, so that a disk can record its writer and a later daemon finds its own guests.
+/// </param>
+/// <param name="Uri">
+/// The connection: <c>qemu:///system</c>, <c>qemu:///session</c> or <c>qemu+unix:///session?socket=PATH</c>.
+/// </param>
+/// <param name="RunDirectory">The directory for the guests' serial logs.</param>
 public sealed record LibvirtSettings(NodeName Node, string Uri, string RunDirectory)
 {
-    /// <summary>How instructions are run: <c>tcg</c> works everywhere, <c>kvm</c> is for hosts known to have it.</summary>
+    /// <summary>The accelerator: <c>tcg</c> works everywhere, <c>kvm</c> only on hosts that support it.</summary>
     public string Accelerator { get; init; } = "tcg";
 
     /// <summary>The machine type.</summary>
     public string Machine { get; init; } = "pc";
 
-    /// <summary>The processor model of new guests (<see cref="CpuModel"/>); null for the highest level that the host has.</summary>
+    /// <summary>The <see cref="CpuModel"/> of new guests; null for the highest level that the host supports.</summary>
     public string? Cpu { get; init; }
 
-    /// <summary>How the libvirt of another node reaches this one's, for guests that move while they run; <c>{host}</c> in it is the address for migrations. Null where none does.</summary>
+    /// <summary>
+    /// The URI at which other nodes reach this libvirt for live migration; null disables live migration. <c>{host}</c>
+    /// stands for the migration address.
+    /// </summary>
     public string? MigrationUri { get; init; }
 
-    /// <summary>Whether a guest's memory travels encrypted, with libvirt's own certificates.</summary>
+    /// <summary>Whether migrations are encrypted, with libvirt's own certificates.</summary>
     public bool MigratesOverTls { get; init; }
 
     /// <summary>A directory that survives a reboot, for the XML of domains that were undefined here.</summary>
@@ -34,8 +41,8 @@ public sealed record LibvirtSettings(NodeName Node, string Uri, string RunDirect
     public QmpTimeouts Timeouts { get; init; } = new();
 
     /// <summary>
-    /// Null if this connection can be used. Only QEMU's processes on this very host can be killed at the end of a lease while libvirt hangs, so
-    /// other drivers and other hosts are refused.
+    /// Why a connection URI cannot be used; null if it can. Other drivers and remote hosts are refused, because only
+    /// local QEMU processes can be killed at lease expiry while libvirt hangs.
     /// </summary>
     public static string? Problem(string uri) =>
         !System.Uri.TryCreate(uri, UriKind.Absolute, out var parsed)
@@ -46,10 +53,14 @@ public sealed record LibvirtSettings(NodeName Node, string Uri, string RunDirect
         : parsed.Host.Length > 0 ? $"points to the host {parsed.Host}; expected a local URI such as qemu:///system"
         : null;
 
-    /// <summary>Null if other nodes can reach a libvirt by this.</summary>
+    /// <summary>Why other nodes cannot reach libvirt at this URI; null if they can.</summary>
     public static string? MigrationProblem(string uri) =>
-        System.Uri.TryCreate(uri.Replace("{host}", "host", StringComparison.Ordinal), UriKind.Absolute, out var parsed) && parsed.Scheme.StartsWith("qemu+", StringComparison.Ordinal) && parsed.Host.Length > 0
+        System.Uri.TryCreate(uri.Replace("{host}", "host", StringComparison.Ordinal), UriKind.Absolute, out var parsed)
+        && IsRemote(parsed)
             ? null
             : "is not a remote URI for this node's libvirt; expected one such as qemu+ssh://root@{host}/system or "
                 + "qemu+tls://{host}/system";
+
+    private static bool IsRemote(Uri uri) =>
+        uri.Scheme.StartsWith("qemu+", StringComparison.Ordinal) && uri.Host.Length > 0;
 }

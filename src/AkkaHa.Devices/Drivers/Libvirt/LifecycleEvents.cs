@@ -3,16 +3,13 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
-/// <summary>A lifecycle event of libvirt.</summary>
-/// <param name="Domain">The domain's name.</param>
-/// <param name="Kind">The event, such as <c>Stopped</c>.</param>
-/// <param name="Detail">Its detail, such as <c>Migrated</c>.</param>
+/// <summary>A libvirt lifecycle event, such as <c>Stopped</c> with the detail <c>Migrated</c>.</summary>
 internal sealed record LifecycleEvent(string Domain, string Kind, string Detail)
 {
     private const string Prefix = "event 'lifecycle' for domain '";
     private const string Separator = "': ";
 
-    /// <summary>Reads a line of <c>virsh event</c>; null if it is no lifecycle event.</summary>
+    /// <summary>Parses a line of <c>virsh event</c>; null if it is not a lifecycle event.</summary>
     public static LifecycleEvent? Parse(string line)
     {
         var end = line.LastIndexOf(Separator, StringComparison.Ordinal);
@@ -23,10 +20,10 @@ internal sealed record LifecycleEvent(string Domain, string Kind, string Detail)
     }
 }
 
-/// <summary>Follows libvirt's lifecycle events. Those that occur while libvirt is away or restarts are lost.</summary>
+/// <summary>Follows libvirt's lifecycle events. Events are lost while libvirt is down or restarts.</summary>
 internal sealed class LifecycleEvents(string uri, Action<LifecycleEvent> onEvent, TimeProvider time) : IDisposable
 {
-    // virsh would outlive a daemon that is killed, so the end of its input ends it.
+    // virsh would outlive a killed daemon, so the script kills it when its input closes.
     private const string Script =
         """exec 3<&0; (read -r _ <&3; kill 0) >/dev/null & exec virsh --connect "$1" event --loop --event lifecycle""";
 
@@ -45,7 +42,7 @@ internal sealed class LifecycleEvents(string uri, Action<LifecycleEvent> onEvent
 
     public bool IsListening => _isListening;
 
-    /// <summary>Begins to listen, unless it does already.</summary>
+    /// <summary>Starts listening. Further calls do nothing.</summary>
     public void Start()
     {
         if (Interlocked.Exchange(ref _isStarted, 1) == 0)
@@ -64,7 +61,7 @@ internal sealed class LifecycleEvents(string uri, Action<LifecycleEvent> onEvent
             }
             catch (Exception e) when (e is IOException or ToolMissingException or Win32Exception or OperationCanceledException)
             {
-                // libvirt's files and log tell why a guest ends meanwhile.
+                // Meanwhile, libvirt's files and log show why a guest exits.
             }
 
             _isListening = false;

@@ -4,13 +4,13 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
 /// <summary>
-/// Which guests AkkaHa is sending or expects. The marks are files, so that the next daemon finds them.
+/// Marks AkkaHa's outgoing and incoming migrations. The marks are files, so that the next daemon finds them.
 /// </summary>
 internal sealed class MigrationMarks(string runDirectory)
 {
     private readonly ConcurrentDictionary<string, Token> _refused = new(StringComparer.Ordinal);
 
-    /// <summary>The guests that this daemon has handed over.</summary>
+    /// <summary>The guests that this daemon has migrated away.</summary>
     public ConcurrentDictionary<string, bool> Departed { get; } = new(StringComparer.Ordinal);
 
     public void NoteSending(string name, string address) => File.WriteAllText(SendingOf(name), address);
@@ -23,16 +23,16 @@ internal sealed class MigrationMarks(string runDirectory)
 
     public void ForgetArrival(string name) => Forget(ArrivalOf(name));
 
-    /// <summary>Whether a paused guest has come by a migration and has never run here.</summary>
+    /// <summary>Whether a paused guest arrived by migration and has never run here.</summary>
     public bool IsArrival(LibvirtGuest guest) => AwaitedAs(guest.Name) is { } token && guest.Token == token;
 
-    /// <summary>Whether it has come by a migration that was called off.</summary>
+    /// <summary>Whether it arrived by a migration that was cancelled.</summary>
     public bool IsRefused(LibvirtGuest guest) =>
         _refused.TryGetValue(guest.Name, out var token) && guest.Token == token;
 
     /// <summary>
-    /// What is awaited is not wanted any more. The source's libvirt may send it all the same; it is ended then as soon
-    /// as it is seen.
+    /// Cancels an incoming migration. The source's libvirt may send the guest anyway, which is then killed as soon as
+    /// it is found.
     /// </summary>
     public void RefuseArrival(ResourceId id)
     {
@@ -79,7 +79,7 @@ internal sealed class MigrationMarks(string runDirectory)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The next look tries it again.
+            // The next poll retries.
         }
     }
 }

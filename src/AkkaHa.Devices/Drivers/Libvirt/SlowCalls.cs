@@ -4,8 +4,8 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
 /// <summary>
-/// Runs commands that take as long as the guest needs. libvirt reports no progress for them, so a command counts as
-/// under way while libvirt answers another one.
+/// Runs commands whose duration depends on the guest. libvirt reports no progress for them, so a command counts as in
+/// progress while libvirt answers a probe.
 /// </summary>
 internal sealed class SlowCalls(Virsh virsh, QmpTimeouts timeouts, TimeProvider time)
 {

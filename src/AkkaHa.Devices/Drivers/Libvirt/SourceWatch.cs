@@ -3,9 +3,9 @@ using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
 /// <summary>
-/// Notices the moment from which libvirt never resumes the source of a migration: it records the phase
-/// <c>confirm3</c> in the domain's status file, and ends the source even if it is restarted then. Its events and
-/// <c>virsh migrate</c> tell of that only after QEMU has exited, which takes seconds for a large guest.
+/// Detects the point after which libvirt never resumes a migration's source. libvirt records the phase <c>confirm3</c>
+/// in the domain's status file, and from then on stops the source even if libvirt restarts. Its events and <c>virsh
+/// migrate</c> report that only after QEMU has exited, which takes seconds for a large guest.
 /// </summary>
 internal sealed class SourceWatch : IDisposable
 {
@@ -14,9 +14,7 @@ internal sealed class SourceWatch : IDisposable
     private readonly Action? _onLeft;
     private readonly FileSystemWatcher? _watcher;
 
-    /// <param name="files">Where libvirt keeps the file.</param>
-    /// <param name="domain">The domain's name.</param>
-    /// <param name="onLeft">Called once, on any thread.</param>
+    /// <summary>Starts watching. <paramref name="onLeft"/> is called once, on any thread.</summary>
     public SourceWatch(LibvirtFiles files, string domain, Action? onLeft)
     {
         _onLeft = onLeft;
@@ -30,20 +28,20 @@ internal sealed class SourceWatch : IDisposable
         }
         catch (Exception e) when (e is IOException or ArgumentException or UnauthorizedAccessException)
         {
-            // The end of 'virsh migrate' tells the same, only later.
+            // The exit of 'virsh migrate' reports the same, only later.
         }
     }
 
-    /// <summary>Completes when the source has left.</summary>
+    /// <summary>Completes when the guest has migrated away.</summary>
     public Task Left => _left.Task;
 
-    /// <summary>Whether the lines of a status file show that phase. The domain's own XML, which follows, is not read.</summary>
+    /// <summary>Whether a status file shows that phase. The domain XML that follows is not read.</summary>
     public static bool IsConfirmed(IEnumerable<string> lines) => lines
         .TakeWhile(line => !line.StartsWith("  <domain ", StringComparison.Ordinal))
         .Any(line => line.StartsWith("  <job ", StringComparison.Ordinal)
             && line.Contains(" async='migration out' phase='confirm3'", StringComparison.Ordinal));
 
-    /// <summary>The source has left.</summary>
+    /// <summary>Records that the guest has migrated away.</summary>
     public void Confirm()
     {
         lock (_confirming)
@@ -55,7 +53,7 @@ internal sealed class SourceWatch : IDisposable
         }
     }
 
-    /// <summary>After this no confirmation comes from the file, and <see cref="Left"/> is final.</summary>
+    /// <summary>Stops watching the file. <see cref="Left"/> is final afterwards.</summary>
     public void Dispose()
     {
         _watcher?.Dispose();
@@ -72,7 +70,7 @@ internal sealed class SourceWatch : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // libvirt has finished and removed it.
+            // libvirt has finished and removed the file.
         }
     }
 }

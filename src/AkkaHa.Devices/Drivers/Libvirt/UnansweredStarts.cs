@@ -4,8 +4,8 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
 /// <summary>
-/// Recognizes copies that a start has left paused while libvirt did not answer. Only QEMU can show that one has never
-/// run, since somebody may have resumed it. Nothing is stored: a stale file would condemn a running guest.
+/// Detects instances that a start left paused while libvirt did not answer. Only QEMU can show that an instance never
+/// ran, since someone may have resumed it. Nothing is persisted: a stale file could get a running guest killed.
 /// </summary>
 internal sealed class UnansweredStarts(MigrationMarks marks)
 {
@@ -16,13 +16,13 @@ internal sealed class UnansweredStarts(MigrationMarks marks)
 
     public void End(string name) => _spawning.TryRemove(name, out _);
 
-    /// <summary>libvirt did not answer this start, and may carry it out at any time.</summary>
+    /// <summary>Records a start that libvirt did not answer, and may still carry out at any time.</summary>
     public void GiveUp(string name, Token token) => _givenUp[(name, token)] = true;
 
-    /// <summary>What is told of a guest, given what libvirt and QEMU say.</summary>
+    /// <summary>The state to report for a guest, given the one from libvirt and QEMU. Kills a leftover.</summary>
     public RunState Judge(LibvirtGuest guest, RunState said)
     {
-        // The start is asked for first: it claims its guest before it ends.
+        // Read this first: a start claims its guest before it ends.
         var isSpawning = _spawning.ContainsKey(guest.Name);
         if (guest.IsClaimed || guest.Token is not { } token)
             return said;
@@ -30,11 +30,11 @@ internal sealed class UnansweredStarts(MigrationMarks marks)
         {
             case RunState.Unknown or RunState.Incoming:
                 guest.WasInDoubt = true;
-                // A copy that waits binds its resource and is looked at again soon, but is no second guest beside the
-                // one that was started elsewhere.
+                // An incoming instance binds its resource and is polled again soon, but does not count as a second
+                // instance next to the one that was started elsewhere.
                 return _givenUp.ContainsKey((guest.Name, token)) ? RunState.Incoming : said;
             case RunState.Prelaunch when guest.WasInDoubt && !isSpawning && !marks.IsArrival(guest):
-                // It was adopted meanwhile, so nobody else would end it, and nobody lets it run.
+                // It was reported as present meanwhile, so nothing else would kill it, and nothing will resume it.
                 (guest.IsLeftOver, guest.KillSent) = (true, true);
                 guest.Process.Kill();
                 return said;

@@ -5,8 +5,8 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
 /// <summary>
-/// A <c>virsh</c> that is connected in advance and waits for one command. Starting one takes tens of milliseconds, and
-/// far more on a busy host. It does not tell whether the command succeeded.
+/// A <c>virsh</c> that is connected in advance and waits for one command, because starting one takes tens of
+/// milliseconds, and far more on a busy host. It does not report whether the command succeeded.
 /// </summary>
 internal sealed class VirshSession : IDisposable
 {
@@ -14,10 +14,10 @@ internal sealed class VirshSession : IDisposable
 
     private VirshSession(ChildProcess virsh) => _virsh = virsh;
 
-    /// <summary>Connects; null if virsh cannot be started. It exits with the daemon, when its input ends.</summary>
+    /// <summary>Connects; null if virsh cannot start. virsh exits with the daemon, when its input closes.</summary>
     public static VirshSession? Open(LibvirtSettings settings)
     {
-        // virsh saves its history there. A session's libvirt may be found by the same variable.
+        // virsh saves its history in this directory. A session connection may need the variable to find libvirt.
         var isSystem = new Uri(settings.Uri).AbsolutePath == "/system";
         Dictionary<string, string?> cache = isSystem ? new() { ["XDG_CACHE_HOME"] = settings.RunDirectory } : [];
         try
@@ -34,7 +34,7 @@ internal sealed class VirshSession : IDisposable
         }
     }
 
-    /// <summary>Sends the command, and waits for its end or the timeout.</summary>
+    /// <summary>Sends the command, and waits until it finishes or times out.</summary>
     public async Task RunAsync(string command, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
         try
@@ -45,7 +45,7 @@ internal sealed class VirshSession : IDisposable
         }
         catch (IOException)
         {
-            // It has exited, as when libvirt was away.
+            // virsh has exited, for example because libvirt was down.
         }
     }
 

@@ -5,10 +5,10 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
-/// <summary>Brings the configuration of a guest that runs nowhere to this node.</summary>
+/// <summary>Moves the configuration of a guest that runs nowhere to this node.</summary>
 internal sealed class ConfigMover(ProxmoxCluster cluster)
 {
-    // The exit code of ssh's own failures. The script keeps qm from using it, too.
+    // ssh's exit code for its own failures. The script maps qm's failures to 1 to avoid confusion.
     private const int SshFailed = 255;
 
     private static readonly TimeSpan TransferTimeout = TimeSpan.FromHours(12);
@@ -23,9 +23,9 @@ internal sealed class ConfigMover(ProxmoxCluster cluster)
     public FenceEvidence? Evidence { get; set; }
 
     /// <summary>
-    /// For a start order. Returns null once the configuration is here, without a lock of another node.
+    /// Fetches the configuration for a start. Returns null once it is here, without another node's lock.
     /// </summary>
-    /// <exception cref="IOException">It has to be tried again.</exception>
+    /// <exception cref="IOException">The attempt must be repeated.</exception>
     public async Task<StartOutcome?> TakeAsync(ProxmoxConfig config, ProxmoxView view, CancellationToken stop)
     {
         var (node, held) = (config.Node, config.IsLocked ? $" with the lock '{config.Lock}'" : "");
@@ -42,14 +42,14 @@ internal sealed class ConfigMover(ProxmoxCluster cluster)
                 return ProxmoxOutcomes.Incomplete(config);
         }
 
-        // In this order, since a lock that arrived here would count as this boot's.
+        // Unlock first: a lock that is moved here would count as one from this boot.
         if (config.IsLocked)
             await cluster.UnlockAsync(config).WaitAsync(stop).ConfigureAwait(false);
         await cluster.MoveAsync(config, view.Self).WaitAsync(stop).ConfigureAwait(false);
         return null;
     }
 
-    /// <summary>Has the guest's node migrate it offline, over Proxmox's SSH trust. Returns null on success.</summary>
+    /// <summary>Asks the guest's node, over Proxmox's SSH trust, to migrate it offline. Null on success.</summary>
     public async Task<StartOutcome?> MigrateAsync(ProxmoxConfig config, ProxmoxView view, CancellationToken stop)
     {
         if (_refused.TryGetValue(config.Id, out var last) && cluster.Time.GetElapsedTime(last.At) < RetryPause)
@@ -103,7 +103,7 @@ internal sealed class ConfigMover(ProxmoxCluster cluster)
     }
 }
 
-/// <summary>Reaches another Proxmox node as Proxmox does.</summary>
+/// <summary>Connects to another Proxmox node over SSH, as Proxmox does.</summary>
 internal static class ProxmoxSsh
 {
     /// <summary>The command that runs a script as root on a node that is online.</summary>

@@ -11,20 +11,19 @@ internal enum ConfigRoute
     /// <summary>Its lock is removed, and the file is renamed.</summary>
     Take,
 
-    /// <summary>Not before the other node is back or proven off.</summary>
+    /// <summary>The start waits until the other node is back or proven off.</summary>
     AwaitProof,
 }
 
-/// <summary>Chooses the <see cref="ConfigRoute"/>.</summary>
 internal static class ConfigRoutes
 {
     public static ConfigRoute Choose(ProxmoxConfig config, ProxmoxView view, FenceEvidence? evidence)
     {
         var host = StateOf(config.Node, evidence);
-        // The mounts of these operations outlive the guest, so a proof that covers only guests says nothing of them.
+        // The mounts of these operations outlive the guest, so a proof that covers only guests does not cover them.
         var mayBeMounted = config.Lock is "mounted" or "fstrim" or "disk";
-        // A guest fails over from an unproven host only once Ceph has blocklisted it. It may still have a process
-        // there, and then Proxmox would not migrate it.
+        // A guest fails over from an unproven host only once Ceph has blocklisted that host. The guest may still have a
+        // process there, and then Proxmox would not migrate it.
         var isBlocklisted = host == HostState.Unproven && evidence?.Failed.Contains(config.Id) == true
             && new GuestSummary(config, view).IsOnCeph;
         if (isBlocklisted && !mayBeMounted)
@@ -42,7 +41,7 @@ internal static class ConfigRoutes
         return mayTake ? ConfigRoute.Take : ConfigRoute.AwaitProof;
     }
 
-    /// <summary>An older CRM names no hosts. Its start order still proves that the guest runs nowhere.</summary>
+    /// <summary>An older CRM sends no host states. Its start order still proves that the guest runs nowhere.</summary>
     public static HostState StateOf(string node, FenceEvidence? evidence) => evidence switch
     {
         null => HostState.Unproven,

@@ -4,15 +4,17 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
-/// <summary>A guest's stay on this node. It spans several processes if a reboot, backup or rollback replaces them.</summary>
-/// <param name="firstPid">The node knows the guest by this process for the whole stay.</param>
+/// <summary>
+/// One run of a guest on this node. It spans several processes if a reboot, backup or rollback replaces them.
+/// </summary>
+/// <param name="firstPid">The process id that identifies the guest to the node for the whole run.</param>
 internal sealed class GuestRun(int firstPid)
 {
     private const long RecentSeconds = 5;
 
     private static readonly TimeSpan Spawning = TimeSpan.FromSeconds(10);
 
-    // A power-off looks like a crash. Later than this, a guest has more likely ignored the request and failed.
+    // A power-off looks like a crash. After this long, the guest has more likely ignored the request and then failed.
     private static readonly TimeSpan LateShutdown = TimeSpan.FromMinutes(15);
 
     private ProcessStat? _last;
@@ -32,7 +34,7 @@ internal sealed class GuestRun(int firstPid)
     /// <summary>Set when this node stops, kills or migrates it.</summary>
     public GuestExitReason? OrderedEnd { get; set; }
 
-    /// <summary>The backup that has worked on it since its process ended.</summary>
+    /// <summary>The backup task that has held the guest since its process exited.</summary>
     public ProxmoxTask? Backup { get; set; }
 
     private long StartTicks => _last?.StartTicks ?? 0;
@@ -63,7 +65,7 @@ internal sealed class GuestRun(int firstPid)
     {
         _ when IsWaiting && !IsIncoming && isBackedUp => (RunState.Prelaunch, Standstill.PlatformTask),
         _ when IsWaiting => (IsIncoming ? RunState.Incoming : RunState.Prelaunch, Standstill.Unsaid),
-        // The target resumes before the source ends, which must not look like a second copy.
+        // The target resumes before the source exits, which must not look like a second instance.
         _ when Process is null || isMigrating => (RunState.Paused, Standstill.PlatformTask),
         // Proxmox keeps the process of a guest that has shut down until its backup is complete.
         "shutdown" or "prelaunch" or "save-vm" or "finish-migrate" => (RunState.Paused, Standstill.PlatformTask),
@@ -72,7 +74,7 @@ internal sealed class GuestRun(int firstPid)
         _ => QemuStatus.Of(Status),
     };
 
-    /// <summary>Whether a user's shutdown of this process has timed out lately. The guest may still obey it.</summary>
+    /// <summary>Whether a user's shutdown of this process timed out recently. The guest may still obey it.</summary>
     public bool HasOpenShutdown(ResourceId id, List<ProxmoxTask> history, DateTimeOffset now)
     {
         // The history spans boots, whose ticks cannot be compared.
@@ -88,7 +90,9 @@ internal sealed class GuestRun(int firstPid)
             && (backup.IsRunning || backup.EndedAt >= task.EndedAt);
     }
 
-    /// <summary>Why it has ended, by the tasks that began during its last process and ran until just now.</summary>
+    /// <summary>
+    /// Why the run ended, judged by the tasks that began during its last process and are still recent.
+    /// </summary>
     public (GuestExitReason Reason, string Text) Ending(List<ProxmoxTask> tasks, bool isElsewhere, DateTimeOffset now)
     {
         if (OrderedEnd is { } ordered)

@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
-/// <summary>What the cluster needs to know about a Proxmox guest: its size, its disks, and what binds it to a node.</summary>
+/// <summary>What the cluster needs to know about a Proxmox guest: size, disks, and what ties it to a node.</summary>
 internal sealed class GuestSummary
 {
     private const int DefaultMemoryMib = 512;
@@ -40,7 +40,6 @@ internal sealed class GuestSummary
     /// <summary>Its replicated ZFS datasets.</summary>
     public List<string> Datasets { get; } = [];
 
-    /// <summary>The storages of its volumes.</summary>
     public List<ProxmoxStorage> Storages { get; } = [];
 
     /// <summary>The local files that a node must have.</summary>

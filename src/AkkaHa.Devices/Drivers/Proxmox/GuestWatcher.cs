@@ -5,7 +5,7 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
-/// <summary>Follows one managed guest on this node. Listing and killing it never wait for pmxcfs.</summary>
+/// <summary>Tracks one managed guest on this node. Listing and killing it never wait for pmxcfs.</summary>
 internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action<GuestExit> onExit)
 {
     public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
@@ -29,13 +29,13 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
 
     public ResourceId Id => id;
 
-    /// <summary>Completes once it is known whether an existing process runs or only waits.</summary>
+    /// <summary>Completes once it is known whether an existing process is running or waiting paused.</summary>
     public Task Polled => _polled.Task;
 
     /// <summary>Whether the cluster is migrating it here, and has not handed it over yet.</summary>
     public bool IsExpected { get; set; }
 
-    /// <summary>Whether it has just begun to run. The guard misses a start that resumes a backup's process.</summary>
+    /// <summary>Whether it has just started. The guard misses a start that resumes a backup's process.</summary>
     public bool IsNewlyStarted => IsWithin(_startedAt, FollowTimeout);
 
     public bool HasProcess => Refresh()?.Process is not null;
@@ -60,7 +60,7 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
             return guest with
             {
                 ProcessId = run.FirstPid,
-                // A guest that ran before its requested state has followed would be stopped.
+                // A guest that is reported as running before its requested state is updated would be stopped.
                 State = IsExpected && !run.IsWaiting ? RunState.Arrived : IsNewlyStarted ? RunState.Prelaunch : state,
                 Standstill = standstill,
                 Uptime = run.Process?.Uptime() ?? TimeSpan.Zero,
@@ -70,10 +70,10 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
 
     public void ExpectEnd(GuestExitReason? reason) => Refresh()?.OrderedEnd = reason;
 
-    /// <summary>Reports the end of a guest that this node has stopped. False while it has a process.</summary>
+    /// <summary>Reports the exit of a guest that this node has stopped. False while it still has a process.</summary>
     public bool TryFinish() => Refresh() is not { } run || TryFinish(run, run.Ending([], false, default));
 
-    /// <summary>The guest belongs to Proxmox alone from now on, and no longer depends on this node's lease.</summary>
+    /// <summary>Returns the guest to Proxmox. It no longer depends on this node's lease.</summary>
     public void Release()
     {
         GuestRun? run;
@@ -88,14 +88,14 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         while (!_isReleased && !stop.IsCancellationRequested)
         {
-            // A poll that fails leaves the guest as it was last seen.
+            // A failed poll leaves the guest's last known state.
             await PollAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _polled.TrySetResult();
             await Task.Delay(PollInterval, cluster.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    /// <summary>Sends one command. The socket takes one client at a time, and Proxmox needs it too.</summary>
+    /// <summary>Connects for one command only: the socket serves one client, and Proxmox needs it too.</summary>
     /// <returns>The status in the answer, if any.</returns>
     public async Task<string?> AskQemuAsync(string command, CancellationToken stop)
     {
@@ -103,7 +103,8 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
         {
             using var qemu = await QmpClient.ConnectAsync(
                 cluster.Host.RunFile(id, "qmp"), MonitorTimeout, cluster.Time, _ => { }, stop).ConfigureAwait(false);
-            return (string?)(await qemu.ExecuteAsync(command, null, MonitorTimeout, stop).ConfigureAwait(false))?["status"];
+            var answer = await qemu.ExecuteAsync(command, null, MonitorTimeout, stop).ConfigureAwait(false);
+            return (string?)answer?["status"];
         }
         catch (Exception e) when (e is SocketException or QmpException)
         {
@@ -134,7 +135,7 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
                 return;
             _statusAt = cluster.Time.GetTimestamp();
             run.Note(status, view?.IsElsewhere(id) == true);
-            // The source of its migration has failed. Nobody will resume this copy, and it would block the failover.
+            // The migration's source has failed. Nothing will resume this instance, and it would block the failover.
             if (run.IsWaiting && view is { IsQuorate: true } && view.IsElsewhere(id)
                 && !view.Online.ContainsKey(view.Guests[id].Node))
                 _processes.Kill(id, sparesMonitor: false);

@@ -4,7 +4,7 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
-/// <summary>The driver's access to Proxmox. Calls into pmxcfs can block, so they run on threads of their own.</summary>
+/// <summary>The driver's access to Proxmox. Calls into pmxcfs can block, so they run on dedicated threads.</summary>
 internal sealed class ProxmoxCluster(ProxmoxHost host, IToolRunner tools, TimeProvider time)
 {
     public static readonly TimeSpan ToolTimeout = TimeSpan.FromMinutes(10);
@@ -121,7 +121,7 @@ internal sealed class ProxmoxCluster(ProxmoxHost host, IToolRunner tools, TimePr
         }
         catch (IOException)
         {
-            // A configuration has moved during the read, or pmxcfs restarts and counts its versions anew.
+            // A configuration moved during the read, or pmxcfs is restarting and resets its version numbers.
             _last = null;
             return _last = ProxmoxView.Read(host);
         }

@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
-/// <summary>Offers Proxmox's guests to <c>akkaha add</c>, keeps their hookscripts set, and reads their changes.</summary>
+/// <summary>Offers Proxmox guests to <c>akkaha add</c>, maintains their hookscripts and reads their changes.</summary>
 internal sealed class ProxmoxDefinitions(
     NodeName node, ProxmoxCluster cluster, ConfigMover mover, ProxmoxHook hook, Func<ResourceId, GuestWatcher?> watcher)
     : ISharedDefinitions, IGuestFinder
@@ -97,7 +97,7 @@ internal sealed class ProxmoxDefinitions(
             .Where(config => config.Node == view.Self && ProxmoxHook.Unwrap(config.Hookscript) != config.Hookscript)
             .Where(config => !IsManaged(config.Id) && !IsWithin(_unreleased, config.Id, ReleaseRetry));
         List<string> done = [];
-        // This is polled, so a busy guest gets its turn later.
+        // This is polled, so a busy guest is handled later.
         foreach (var config in unmanaged.Where(config => IsIdle(config, view)))
         {
             try

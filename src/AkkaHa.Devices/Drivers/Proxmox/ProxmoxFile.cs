@@ -3,12 +3,11 @@ using System.Text.RegularExpressions;
 
 namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
-/// <summary>A value of a Proxmox file with options: <c>nfs:100/vm-100-disk-0.qcow2,cache=none,size=8G</c>.</summary>
-/// <param name="Main">What stands there without a name; empty if nothing does.</param>
-/// <param name="Options">The rest by name.</param>
+/// <summary>A value with options in a Proxmox file: <c>nfs:100/vm-100-disk-0.qcow2,cache=none,size=8G</c>.</summary>
+/// <param name="Main">The unnamed part; empty if there is none.</param>
+/// <param name="Options">The named parts.</param>
 internal sealed record ProxmoxValue(string Main, ImmutableSortedDictionary<string, string> Options)
 {
-    /// <summary>Splits a value.</summary>
     public static ProxmoxValue Parse(string text)
     {
         var parts = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
@@ -19,33 +18,31 @@ internal sealed record ProxmoxValue(string Main, ImmutableSortedDictionary<strin
                 options[name] = value;
         }
 
-        return new ProxmoxValue(parts.FirstOrDefault(part => !part.Contains('=', StringComparison.Ordinal)) ?? "", options.ToImmutable());
+        var main = parts.FirstOrDefault(part => !part.Contains('=', StringComparison.Ordinal)) ?? "";
+        return new ProxmoxValue(main, options.ToImmutable());
     }
 
-    /// <summary>An option; null if it is not set.</summary>
     public string? Option(string name) => Options.GetValueOrDefault(name);
 
-    /// <summary>Whether an option is on, in any of the words that Proxmox takes for it.</summary>
+    /// <summary>Whether an option is on, in any spelling that Proxmox accepts.</summary>
     public bool Has(string name) => ProxmoxFile.IsOn(Option(name));
 }
 
-/// <summary>A section of a file such as <c>storage.cfg</c>: <c>TYPE: NAME</c>, and the properties in the indented lines below.</summary>
+/// <summary>A section of a file such as <c>storage.cfg</c>: <c>TYPE: NAME</c>, then indented properties.</summary>
 internal sealed record ProxmoxSection(string Type, string Name, ImmutableSortedDictionary<string, string> Properties)
 {
-    /// <summary>A property; null if it is not set.</summary>
     public string? Property(string name) => Properties.GetValueOrDefault(name);
 
-    /// <summary>The parts of a property that is a list.</summary>
     public IEnumerable<string> List(string name) => ProxmoxFile.List(Property(name) ?? "");
 }
 
-/// <summary>Reads the kinds of files that a Proxmox host keeps its guests, storages and HA settings in.</summary>
+/// <summary>Parses Proxmox's configuration files for guests, storages and HA.</summary>
 internal static partial class ProxmoxFile
 {
     private const string Pending = "[PENDING]";
 
     /// <summary>
-    /// What the guest is from its next start on: the first part of the file, with the changes that wait for that start. What follows another
+    /// The guest's settings at its next start: the first part of the file with the pending changes applied. Any other
     /// <c>[section]</c> is a snapshot.
     /// </summary>
     public static ImmutableSortedDictionary<string, string> Guest(IEnumerable<string> lines)
@@ -73,12 +70,11 @@ internal static partial class ProxmoxFile
         return keys.ToImmutable();
     }
 
-    /// <summary>The storages by name.</summary>
     public static ImmutableSortedDictionary<string, ProxmoxStorage> Storages(IEnumerable<string> lines) =>
         Sections(lines).GroupBy(s => s.Name, StringComparer.Ordinal)
-            .ToImmutableSortedDictionary(s => s.Key, s => new ProxmoxStorage(s.Key, s.Last().Type, s.Last().Properties), StringComparer.Ordinal);
+            .ToImmutableSortedDictionary(
+                s => s.Key, s => new ProxmoxStorage(s.Key, s.Last().Type, s.Last().Properties), StringComparer.Ordinal);
 
-    /// <summary>The sections of a file that consists of such.</summary>
     public static ImmutableList<ProxmoxSection> Sections(IEnumerable<string> lines)
     {
         var sections = ImmutableList.CreateBuilder<ProxmoxSection>();
@@ -88,20 +84,26 @@ internal static partial class ProxmoxFile
                 continue;
             if (!char.IsWhiteSpace(line[0]) && line.Split(':', 2) is [var type, var title])
             {
-                sections.Add(new ProxmoxSection(type.Trim().ToLowerInvariant(), title.Trim(), ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal)));
+                sections.Add(new ProxmoxSection(
+                    type.Trim().ToLowerInvariant(), title.Trim(),
+                    ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal)));
             }
             else if (sections.Count > 0)
             {
-                var words = line.Split((char[]?)null, 2, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-                sections[^1] = sections[^1] with { Properties = sections[^1].Properties.SetItem(words[0], words.Length > 1 ? words[1] : "1") };
+                var words = line.Split(
+                    (char[]?)null, 2, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+                sections[^1] = sections[^1] with
+                {
+                    Properties = sections[^1].Properties.SetItem(words[0], words.Length > 1 ? words[1] : "1"),
+                };
             }
         }
 
         return sections.ToImmutable();
     }
 
-    /// <summary>The parts of a list, whatever separates them.</summary>
-    public static string[] List(string text) => text.Split([',', ';', ' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+    public static string[] List(string text) =>
+        text.Split([',', ';', ' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>Whether Proxmox reads the text as true.</summary>
     public static bool IsOn(string? text) => text?.ToLowerInvariant() is "1" or "on" or "yes" or "true";

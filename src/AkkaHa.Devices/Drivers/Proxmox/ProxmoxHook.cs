@@ -5,13 +5,10 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
 /// <summary>
-/// The start guard as a hookscript. A guest has one slot, so the script's name includes the user's own hookscript,
-/// which it calls. That way snapshots, backups and clones keep both.
+/// The start guard as a hookscript, which runs <c>akkaha</c> (<paramref name="program"/>). A guest can have only one,
+/// so the guard calls the user's hookscript and includes that script's name in its own. Snapshots, backups and clones
+/// thus keep both.
 /// </summary>
-/// <param name="host">This host.</param>
-/// <param name="files">The node's files.</param>
-/// <param name="program">The path of <c>akkaha</c>.</param>
-/// <param name="tools">Runs the script for a test.</param>
 internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string program, IToolRunner tools) : IGuardHook
 {
     private const string Snippets = ":snippets/";
@@ -21,18 +18,15 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(30);
     private static readonly Lock _writing = new();
 
-    /// <summary>False if the settings leave it out. Otherwise the driver writes the scripts and sets them.</summary>
+    /// <summary>False if the settings disable the guard. Otherwise the driver writes and assigns the scripts.</summary>
     public bool IsInstalled { get; init; } = true;
 
-    /// <inheritdoc />
     public bool StartsPaused => false;
 
-    /// <summary>The <c>pre-start</c> phase. Returns why the guest must not start, or null if it may.</summary>
-    /// <param name="host">This host.</param>
-    /// <param name="files">The node's files.</param>
-    /// <param name="vmid">The guest's number.</param>
-    /// <param name="worker">The process that runs the hookscript.</param>
-    /// <param name="variable">Reads the environment.</param>
+    /// <summary>
+    /// The <c>pre-start</c> phase, run by the process <paramref name="worker"/>. Returns why the guest must not start,
+    /// or null if it may. <paramref name="variable"/> reads the environment.
+    /// </summary>
     public static Task<string?> CheckAsync(
         ProxmoxHost host, GuardFiles files, string vmid, int worker, Func<string, string?> variable)
     {
@@ -51,7 +45,6 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
         });
     }
 
-    /// <inheritdoc />
     public async Task<string> FireAsync(CancellationToken cancellationToken)
     {
         string[] arguments = ["guard", "proxmox-hook", files.DataDirectory, files.RunDirectory, GuardSocket.Probe, "0"];
@@ -59,7 +52,7 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
             .LastWords;
     }
 
-    /// <summary>The user's own hookscript behind a guest's setting.</summary>
+    /// <summary>Extracts the user's own hookscript from a guest's setting.</summary>
     internal static string? Unwrap(string? hookscript) => hookscript?.Split('+', 3) switch
     {
         [Plain] => null,
@@ -67,15 +60,13 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
         _ => hookscript,
     };
 
-    /// <summary>
-    /// Writes the script that guards a guest with this setting, and returns the setting that it needs.
-    /// </summary>
+    /// <summary>Writes the script that guards a guest with this setting, and returns the guest's new setting.</summary>
     internal string? Provide(string? hookscript, ProxmoxView view)
     {
         var own = Unwrap(hookscript);
         if (!IsInstalled && own == hookscript)
             return own;
-        // Proxmox refuses a start whose script is missing, so one that guards nothing stays until the setting is gone.
+        // Proxmox refuses a start whose script is missing, so a pass-through script stays until the setting is removed.
         var last = own is null ? "exit 0" : $"exec {Quoted(PathOf(host, own, view))} \"$@\"";
         var script = IsInstalled ? Script(last) : $"#!/bin/sh\n{last}\n";
         var volume = own is null ? Plain : $"{Plain}+{own.Replace(Snippets, "+", StringComparison.Ordinal)}";

@@ -10,16 +10,14 @@ internal sealed record ProxmoxHost(string Root = "")
     /// <summary>The mount point of pmxcfs. Calls there block while corosync's membership changes.</summary>
     public string Etc => Root + "/etc/pve";
 
-    /// <summary>Whether this is a Proxmox node.</summary>
     public bool IsPresent => File.Exists(Tool("qm")) && Directory.Exists(Etc);
 
-    /// <summary>The path of one of Proxmox's programs.</summary>
     public string Tool(string name) => $"{Root}/usr/sbin/{name}";
 
     /// <summary>The guest's number, as Proxmox's tools take it.</summary>
     public static string Vmid(ResourceId id) => id.Number.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>Proxmox identifies a guest by its number: containers have no UUID, and that of a VM can change.</summary>
+    /// <summary>Proxmox identifies a guest by number: containers have no UUID, and a VM's can change.</summary>
     internal static Guid UuidOf(ResourceId id) => new(id.Number, (short)id.Kind, 0x5056, "proxmox\0"u8.ToArray());
 
     internal static string ToolName(ResourceId id) => id.Kind == ResourceKind.Vm ? "qm" : "pct";

@@ -11,7 +11,7 @@ namespace AkkaHa.Devices.Hypervisors.Proxmox;
 internal sealed class ProxmoxHypervisor
     : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, ICopyFinder
 {
-    /// <summary>A file in the run directory with the node's name, from which a canary learns where it runs.</summary>
+    /// <summary>A file in the run directory that holds the node's name, so that a canary knows where it runs.</summary>
     public const string NodeNameFile = "node-name";
 
     private static readonly TimeSpan PollTimeout = TimeSpan.FromMilliseconds(500);
@@ -25,7 +25,6 @@ internal sealed class ProxmoxHypervisor
     private readonly ProxmoxMigration _migration;
     private readonly ProxmoxDefinitions _definitions;
 
-    /// <summary>Creates the driver of a node.</summary>
     public ProxmoxHypervisor(
         NodeName node, string runDirectory, ProxmoxHost host, ProxmoxHook hook, IToolRunner tools, TimeProvider time)
     {
@@ -36,16 +35,14 @@ internal sealed class ProxmoxHypervisor
         _migration = new(_cluster, _lifecycle, runDirectory);
         _definitions = new(node, _cluster, mover, hook, id => _guests.GetValueOrDefault(id));
         Directory.CreateDirectory(runDirectory);
-        WholeFile.Write(Path.Combine(runDirectory, NodeNameFile), string.Concat(node.Value.Take(Canary.CanaryState.WriterLength)));
+        WholeFile.Write(
+            Path.Combine(runDirectory, NodeNameFile), string.Concat(node.Value.Take(Canary.CanaryState.WriterLength)));
     }
 
-    /// <inheritdoc />
     public string Kind => DriverDefinition.Proxmox;
 
-    /// <inheritdoc />
     public IDefinitionStore Definitions => _definitions;
 
-    /// <inheritdoc />
     public bool HidesStrangers => false;
 
     /// <summary>The address or network for live migrations; null for the one in Proxmox's datacenter.cfg.</summary>
@@ -54,11 +51,9 @@ internal sealed class ProxmoxHypervisor
     /// <inheritdoc cref="NodeReport.Replicas" />
     public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Replicas => _readiness.Replicas;
 
-    /// <inheritdoc />
     public Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default) =>
         Task.FromResult(new HypervisorCapabilities(LiveMigration: true, AcpiShutdown: true, "Proxmox VE"));
 
-    /// <inheritdoc />
     public void Know(IEnumerable<GuestTraits> guests)
     {
         var managed = guests.Where(guest => guest.Uuid == ProxmoxHost.UuidOf(guest.Id)).Select(g => g.Id).ToList();
@@ -76,7 +71,6 @@ internal sealed class ProxmoxHypervisor
         }
     }
 
-    /// <inheritdoc />
     public async Task<IReadOnlyDictionary<ResourceId, string>> CheckAsync(
         IReadOnlyList<VmDefinition> guests, CancellationToken cancellationToken = default)
     {
@@ -94,7 +88,7 @@ internal sealed class ProxmoxHypervisor
         return problems;
     }
 
-    /// <summary>Starts the guest. Proxmox cannot start one paused, so the start guard checks the gate instead.</summary>
+    /// <summary>Proxmox cannot start a guest paused, so the start guard checks the gate instead.</summary>
     public Task<StartOutcome> SpawnPausedAsync(
         VmDefinition definition, Token token, CancellationToken cancellationToken = default) =>
         definition.Uuid != ProxmoxHost.UuidOf(definition.Id)
@@ -105,21 +99,17 @@ internal sealed class ProxmoxHypervisor
                 ? _lifecycle.StartAsync(guest, definition.StartTimeout, cancellationToken)
                 : Task.FromResult(NotManagedStart(definition.Id));
 
-    /// <inheritdoc />
     public Task<StartOutcome> ContinueAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         Task.FromResult(_guests.TryGetValue(id, out var guest) ? ProxmoxLifecycle.Confirm(guest) : NotManagedStart(id));
 
-    /// <inheritdoc />
     public Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         _guests.TryGetValue(id, out var guest)
             ? _lifecycle.StopAsync(guest, timeout, cancellationToken)
             : Task.FromResult(new StopOutcome(StopVerdict.NotRunning, $"{id} does not run on this node."));
 
-    /// <inheritdoc />
     public Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         StopAsync(id, TimeSpan.Zero, cancellationToken);
 
-    /// <inheritdoc />
     public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default)
     {
         await Task.WhenAll(_guests.Values.Select(guest => guest.Polled))
@@ -127,7 +117,7 @@ internal sealed class ProxmoxHypervisor
         return [.. _guests.Values.Select(guest => guest.Describe()).OfType<RunningGuest>()];
     }
 
-    /// <summary>Reports what Proxmox does with a stopped guest, such as a clone, as a writer of its disks.</summary>
+    /// <summary>Reports a Proxmox operation on a stopped guest, such as a clone, as a writer of its disks.</summary>
     public async Task<RunningGuest?> SearchAsync(
         VmDefinition definition, bool isPlaced, CancellationToken cancellationToken = default)
     {
@@ -141,10 +131,8 @@ internal sealed class ProxmoxHypervisor
             : null;
     }
 
-    /// <inheritdoc />
     public IDisposable Watch(Action<GuestExit> onExit) => _exits.Add(onExit);
 
-    /// <inheritdoc />
     public async Task<IncomingOutcome> PrepareIncomingAsync(
         VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default)
     {
@@ -158,7 +146,6 @@ internal sealed class ProxmoxHypervisor
         return new(new(StartVerdict.Started, $"{guest.Id} is expected.", guest.Describe()), view.Self);
     }
 
-    /// <inheritdoc />
     public Task<MigrationOutcome> CopyToSwitchOverAsync(
         ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress,
         CancellationToken cancellationToken = default) =>
@@ -166,27 +153,22 @@ internal sealed class ProxmoxHypervisor
             ? _migration.SendAsync(guest, address, limits, cancellationToken)
             : Task.FromResult(new MigrationOutcome(MigrationStage.Failed, NotManaged(id)));
 
-    /// <inheritdoc />
     public Task<MigrationOutcome> CompleteAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         MigrationAsync(id, cancellationToken);
 
-    /// <inheritdoc />
     public Task<MigrationOutcome> CancelMigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         _guests.TryGetValue(id, out var guest)
             ? _migration.CancelAsync(guest, cancellationToken)
             : MigrationAsync(id, cancellationToken);
 
-    /// <inheritdoc />
     public Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         Task.FromResult(_guests.TryGetValue(id, out var guest)
             ? _migration.StageOf(guest)
             : new(MigrationStage.None, NotManaged(id)));
 
-    /// <inheritdoc />
     public Task<string?> ResetAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         _cluster.RunAsync(id, id.Kind == ResourceKind.Vm ? "reset" : "reboot", [], cancellationToken);
 
-    /// <inheritdoc />
     public Task<AgentAnswer> PingAgentAsync(
         ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         // A backup occupies the agent's socket while it freezes the file systems.
@@ -194,17 +176,14 @@ internal sealed class ProxmoxHypervisor
             ? GuestAgent.PingAsync(_cluster.Host.RunFile(id, "qga"), timeout, _cluster.Time, cancellationToken)
             : Task.FromResult(AgentAnswer.NotAsked);
 
-    /// <inheritdoc />
     public Task<IReadOnlyList<FoundGuest>> FindAsync(
         IReadOnlySet<Guid> known, CancellationToken cancellationToken = default) =>
         _definitions.FindAsync(known, cancellationToken);
 
-    /// <inheritdoc />
     public Task<HandOverOutcome> HandOverAsync(
         Guid guest, HandOverStep step, CancellationToken cancellationToken = default) =>
         _definitions.HandOverAsync(guest, step, cancellationToken);
 
-    /// <inheritdoc />
     public async ValueTask DisposeAsync()
     {
         _exits.Clear();
@@ -213,7 +192,7 @@ internal sealed class ProxmoxHypervisor
         _stop.Dispose();
     }
 
-    // A late order must not watch a removed guest again: this node would kill it when its lease ends.
+    // A late order must not make this node track a removed guest again, which it would kill at lease expiry.
     private static StartOutcome NotManagedStart(ResourceId id) => new(StartVerdict.Waiting, NotManaged(id));
 
     private static string NotManaged(ResourceId id) => $"{id} is not managed.";

@@ -4,11 +4,10 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
-/// <summary>Starts, stops and kills guests.</summary>
 internal sealed class ProxmoxLifecycle(
     ProxmoxCluster cluster, ProxmoxReadiness readiness, ConfigMover mover, ProxmoxHook hook)
 {
-    /// <summary>A stop waits this many stop timeouts for a task. A hung one would block all later orders.</summary>
+    /// <summary>A stop waits this many stop timeouts for a task. A hung task would block all later orders.</summary>
     private const int TaskTimeoutFactor = 10;
 
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(5);
@@ -149,7 +148,7 @@ internal sealed class ProxmoxLifecycle(
             host.Tool(ProxmoxHost.ToolName(guest.Id)), ["shutdown", vmid, "--timeout", seconds], timeout + ToolMargin);
         if (await cluster.RunAsync(shutdown, cancellationToken).ConfigureAwait(false) is null)
             return;
-        // Proxmox refuses with a leftover lock and without pmxcfs. The guest still gets a clean shutdown.
+        // Proxmox refuses if there is a leftover lock or pmxcfs is down. The guest still gets a clean shutdown.
         var signal = new ToolCommand(host.Root + "/usr/bin/lxc-stop", ["-n", vmid, "--nokill", "--nowait"], ToolMargin);
         await (guest.Id.Kind == ResourceKind.Vm
             ? guest.AskQemuAsync("system_powerdown", cancellationToken)

@@ -77,7 +77,7 @@ internal sealed class ProxmoxMigration(ProxmoxCluster cluster, ProxmoxLifecycle 
     {
         if (guest.Migration is not { } task)
             return StageOf(guest);
-        // The worker cleans up on SIGTERM. Once the configuration has moved, it must finish instead.
+        // The worker cleans up on SIGTERM. Once the configuration has moved, the migration must finish instead.
         if ((await cluster.TryReadAsync().ConfigureAwait(false))?.IsElsewhere(guest.Id) != true && task.IsRunning)
             LibC.Kill(task.Pid, LibC.SigTerm);
         while (task.IsRunning)
@@ -94,7 +94,7 @@ internal sealed class ProxmoxMigration(ProxmoxCluster cluster, ProxmoxLifecycle 
         : guest.Describe() is null ? new(MigrationStage.Unknown, $"{guest.Id} does not run on this node.")
         : new(MigrationStage.None, $"{guest.Id} is not being migrated.");
 
-    // Proxmox takes a network, and looks for the target's address in it.
+    // Proxmox expects a network, and picks the target's address from it.
     private static string CidrOf(string setting) => NetworkInterface.GetAllNetworkInterfaces()
         .SelectMany(nic => nic.GetIPProperties().UnicastAddresses)
         .Where(own => IPAddress.TryParse(setting, out var address) && own.Address.Equals(address))

@@ -6,18 +6,18 @@ using AkkaHa.Devices.Storage;
 namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
 /// <summary>
-/// Proxmox's work on a guest on this node. No single sign covers it: a clone sets no <c>lock:</c>, a mount has no
-/// task, and <c>pct fsck</c> has neither.
+/// A Proxmox operation on a guest on this node. No single indicator covers all operations: a clone sets no
+/// <c>lock:</c>, a mount has no task, and <c>pct fsck</c> has neither.
 /// </summary>
-/// <param name="Text">Names it, with the command that ends it if it does not end by itself.</param>
-/// <param name="IsActive">Whether a process works on it. Otherwise it lasts until a person ends it.</param>
+/// <param name="Text">Its description, with the command that ends it if it does not end by itself.</param>
+/// <param name="IsActive">Whether a process is working on it. Otherwise it lasts until an operator ends it.</param>
 internal sealed record ProxmoxOperation(string Text, bool IsActive)
 {
     private const int LockExclusive = 2;
     private const int LockNonBlocking = 4;
     private const int LockRelease = 8;
 
-    // Two probes at once would take each other for Proxmox.
+    // Two concurrent probes would mistake each other for Proxmox.
     private static readonly Lock _probing = new();
 
     /// <summary>What holds the guest on this node; null if nothing does.</summary>
@@ -40,7 +40,7 @@ internal sealed record ProxmoxOperation(string Text, bool IsActive)
             : null;
     }
 
-    /// <summary>Whether the lock is on this node and its holder has ended with an earlier boot.</summary>
+    /// <summary>Whether the guest is on this node and has a lock left over from an earlier boot.</summary>
     public static bool HasDeadLock(ProxmoxCluster cluster, ResourceId id, ProxmoxView view) =>
         view.Local(id) is { IsLocked: true } && Find(cluster, id, view) is null;
 

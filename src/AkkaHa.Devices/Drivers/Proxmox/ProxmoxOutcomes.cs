@@ -5,7 +5,7 @@ namespace AkkaHa.Devices.Hypervisors.Proxmox;
 /// <summary>The outcomes of starts that Proxmox does not carry out.</summary>
 internal static class ProxmoxOutcomes
 {
-    /// <summary>Uses up no restart.</summary>
+    /// <summary>Does not count as a restart attempt.</summary>
     public static StartOutcome Wait(string reason) => new(StartVerdict.Waiting, $"waits for Proxmox: {reason}");
 
     public static StartOutcome Incomplete(ProxmoxConfig config) => new(
@@ -13,7 +13,7 @@ internal static class ProxmoxOutcomes
         $"{config.Id} has the lock '{config.Lock}', so its disks may be incomplete. Run "
         + $"'{ProxmoxHost.ToolName(config.Id)} unlock {ProxmoxHost.Vmid(config.Id)}' and repeat that operation.");
 
-    /// <summary>Whether qm or pct gave way to another operation, which may have ended since.</summary>
+    /// <summary>Whether qm or pct was blocked by another operation, which may have ended since.</summary>
     public static bool IsBusy(string error) => Has(error, "can't lock file") || Has(error, " is locked (");
 
     public static StartOutcome Failed(ResourceId id, string error) => IsBusy(error)

@@ -2,7 +2,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
-/// <summary>The states of Proxmox on one node in which guests are not protected.</summary>
+/// <summary>Reports the Proxmox conditions on one node that leave guests unprotected.</summary>
 internal static class ProxmoxProblems
 {
     public static List<PlatformProblem> Of(
@@ -23,7 +23,7 @@ internal static class ProxmoxProblems
         ];
     }
 
-    // qm and pct hand the starts and stops of such a guest to the daemons, and report success.
+    // qm and pct pass the starts and stops of such a guest to the masked HA daemons, and report success.
     private static PlatformProblem Unmanaged(ResourceId id, bool isKnown) => new(
         id,
         $"{id} has no HA manager, and Proxmox ignores its Start and Stop: it was added to Proxmox's HA, whose daemons "

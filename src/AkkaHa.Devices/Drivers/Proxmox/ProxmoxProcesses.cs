@@ -28,8 +28,7 @@ internal sealed class ProxmoxProcesses(ProxmoxHost host)
         ? Alive(host.RunFile(id, "pid")).Concat(Members(Cgroup(id))).FirstOrDefault(process => IsQemuOf(process, id))
         : Members(MonitorCgroup(id)).Concat(Members(Cgroup(id))).MinBy(process => process.StartTicks);
 
-    /// <param name="id">The guest.</param>
-    /// <param name="sparesMonitor">Whether a container's monitor may still unmount its volumes.</param>
+    /// <summary>With <paramref name="sparesMonitor"/>, a container's monitor survives to unmount its volumes.</summary>
     public void Kill(ResourceId id, bool sparesMonitor)
     {
         if (id.Kind == ResourceKind.Vm && Find(id) is { } qemu)

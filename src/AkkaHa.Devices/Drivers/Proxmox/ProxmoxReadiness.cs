@@ -41,7 +41,8 @@ internal sealed partial class ProxmoxReadiness(ProxmoxCluster cluster)
             ?? await HookscriptProblemAsync(config, view).ConfigureAwait(false);
     }
 
-    // Proxmox refuses a start whose hookscript is missing, and a snippet on a local storage is easily on one node only.
+    // Proxmox refuses a start whose hookscript is missing, and a snippet on local storage often exists on one node
+    // only.
     private async Task<string?> HookscriptProblemAsync(ProxmoxConfig config, ProxmoxView view)
     {
         if (ProxmoxHook.Unwrap(config.Hookscript) is not { } own)
@@ -65,7 +66,7 @@ internal sealed partial class ProxmoxReadiness(ProxmoxCluster cluster)
         }
     }
 
-    // The snapshots are asked, and not the job's state: that is on the guest's node, and fails with it.
+    // Reads the snapshots instead of the job's state, which is kept on the guest's node and is lost with that node.
     private async Task<DateTimeOffset?> SyncedAtAsync(List<string> datasets, CancellationToken cancellationToken)
     {
         if (ToolPath.Find(cluster.Host.Root + "/sbin/zfs") is not { } zfs)

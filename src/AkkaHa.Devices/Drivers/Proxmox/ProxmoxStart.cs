@@ -4,12 +4,10 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
-/// <summary>The command that starts a guest. Proxmox's own time limit always ends before ours.</summary>
+/// <summary>The command that starts a guest. Proxmox's own timeout always expires before AkkaHa's.</summary>
 internal static class ProxmoxStart
 {
-    /// <param name="host">This host.</param>
-    /// <param name="config">The guest.</param>
-    /// <param name="timeout">Its start timeout, if it has one. It can only extend Proxmox's limit.</param>
+    /// <summary>The guest's start <paramref name="timeout"/>, if any, can only extend Proxmox's limit.</summary>
     public static ToolCommand Command(ProxmoxHost host, ProxmoxConfig config, TimeSpan? timeout)
     {
         var own = OwnLimit(config);
@@ -17,7 +15,7 @@ internal static class ProxmoxStart
         string[] options = config.Id.Kind == ResourceKind.Vm && limit > own
             ? ["--timeout", Math.Ceiling(limit.TotalSeconds).ToString(CultureInfo.InvariantCulture)]
             : [];
-        // That limit covers QEMU alone. Storages, hugepages and hookscripts take their time before it.
+        // That limit covers only QEMU. Storages, hugepages and hookscripts need time before it starts.
         return new(
             host.Tool(ProxmoxHost.ToolName(config.Id)),
             ["start", ProxmoxHost.Vmid(config.Id), .. options],

@@ -3,32 +3,32 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
-/// <summary>A storage as Proxmox knows it.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Type">Its type: <c>nfs</c>, <c>rbd</c>, <c>lvmthin</c>.</param>
-/// <param name="Properties">What else is said of it.</param>
+/// <summary>A storage in Proxmox, with a type such as <c>nfs</c>, <c>rbd</c> or <c>lvmthin</c>.</summary>
 internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedDictionary<string, string> Properties)
 {
     private const string Images = "images";
 
     /// <summary>Whether every node sees the same content.</summary>
-    public bool IsShared => (Type is "nfs" or "cifs" or "cephfs" or "glusterfs" or "rbd" or "iscsi" or "iscsidirect" or "zfs"
-        || (Type is "dir" or "lvm" or "btrfs" && ProxmoxFile.IsOn(Property("shared")))) && ProxmoxFile.List(Property("nodes") ?? "").Length != 1;
+    public bool IsShared => HasSharedBackend && ProxmoxFile.List(Property("nodes") ?? "").Length != 1;
 
-    /// <summary>The layout of a volume, as its name tells.</summary>
-    public DiskFormat FormatOf(string volume) => Type is "rbd" or "iscsi" or "iscsidirect" ? DiskFormat.Raw : DiskDefinition.FormatOfName(volume);
+    /// <summary>The format of a volume, derived from its name.</summary>
+    public DiskFormat FormatOf(string volume) =>
+        Type is "rbd" or "iscsi" or "iscsidirect" ? DiskFormat.Raw : DiskDefinition.FormatOfName(volume);
 
-    /// <summary>Where QEMU finds a volume of it.</summary>
-    /// <exception cref="FormatException">That cannot be told from the storage alone.</exception>
+    /// <summary>The path or URL at which QEMU opens a volume.</summary>
+    /// <exception cref="FormatException">The storage's settings do not determine it.</exception>
     public string PathOf(string volume) => Type switch
     {
         "nfs" or "cifs" or "dir" or "cephfs" or "glusterfs" => $"{Folder}/{ImageOf(volume)}",
-        "btrfs" => FormatOf(volume) == DiskFormat.Raw ? $"{Folder}/{Path.ChangeExtension(ImageOf(volume), null)}/disk.raw" : $"{Folder}/{ImageOf(volume)}",
+        "btrfs" => FormatOf(volume) == DiskFormat.Raw
+            ? $"{Folder}/{Path.ChangeExtension(ImageOf(volume), null)}/disk.raw"
+            : $"{Folder}/{ImageOf(volume)}",
         "rbd" => Rbd(Own(volume)),
         "lvm" => $"/dev/{Required("vgname")}/{volume}",
-        // CHANNEL.ID.LUN.NAME, of which only the name leads to the device.
+        // The volume is CHANNEL.ID.LUN.NAME, and only NAME identifies the device.
         "iscsi" => $"/dev/disk/by-id/{(volume.Split('.', 4) is [_, _, _, var device] ? device : volume)}",
-        "iscsidirect" => $"iscsi://{Required("portal")}/{Required("target")}/{volume.Replace("lun", "", StringComparison.Ordinal)}",
+        "iscsidirect" =>
+            $"iscsi://{Required("portal")}/{Required("target")}/{volume.Replace("lun", "", StringComparison.Ordinal)}",
         _ => throw new FormatException(
             $"The storage '{Name}' is of type {Type}: where its volumes lie is not in its settings. Ask 'pvesm path {Name}:{volume}' on the Proxmox host, and add the guest with 'akkaha add --disk {Name}:PATH'."),
     };
@@ -36,8 +36,12 @@ internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedD
     /// <summary>Whether AkkaHa probes it. Shared storages of other types are left to Proxmox.</summary>
     public bool IsProbed => IsShared && Type is not ("iscsi" or "iscsidirect" or "zfs");
 
-    /// <summary>The directory of a storage with files.</summary>
+    /// <summary>The root directory of a file-based storage.</summary>
     public string Root => (Property("path") ?? $"/mnt/pve/{Name}").TrimEnd('/');
+
+    private bool HasSharedBackend =>
+        Type is "nfs" or "cifs" or "cephfs" or "glusterfs" or "rbd" or "iscsi" or "iscsidirect" or "zfs"
+        || (Type is "dir" or "lvm" or "btrfs" && ProxmoxFile.IsOn(Property("shared")));
 
     private string Folder => DirectoryOf(Images, Images);
 
@@ -48,11 +52,12 @@ internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedD
         $"{Root}/{ProxmoxValue.Parse(Property("content-dirs") ?? "").Option(content)?.Trim('/') ?? usual}";
 
     // A linked clone is called BASEID/BASE/ID/NAME; its own image is the second half.
-    private static string ImageOf(string volume) => volume.Split('/') is [_, _, var id, var name] ? $"{id}/{name}" : volume;
+    private static string ImageOf(string volume) =>
+        volume.Split('/') is [_, _, var id, var name] ? $"{id}/{name}" : volume;
 
     private static string Own(string volume) => volume[(volume.LastIndexOf('/') + 1)..];
 
-    // What a cluster of Proxmox's own needs beside the name stands in the hosts' ceph.conf.
+    // For a Ceph cluster that Proxmox manages, the hosts' ceph.conf supplies everything but the name.
     private string Rbd(string image)
     {
         var space = Property("namespace") is { } name ? name + "/" : "";
@@ -60,17 +65,21 @@ internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedD
         var user = Property("username");
         if (Property("monhost") is not { } monitors)
             return user is null ? path : $"{path}:id={user}";
-        return $"{path}:mon_host={string.Join(';', ProxmoxFile.List(monitors).Select(Host)).Replace(":", "\\:", StringComparison.Ordinal)}:auth_supported=cephx:id={user ?? "admin"}:keyring={Keyring}";
+        var hosts = string.Join(';', ProxmoxFile.List(monitors).Select(Host))
+            .Replace(":", "\\:", StringComparison.Ordinal);
+        return $"{path}:mon_host={hosts}:auth_supported=cephx:id={user ?? "admin"}:keyring={Keyring}";
     }
 
-    // An IPv6 address without a port needs its brackets, since colons are between host and port.
-    private static string Host(string monitor) => monitor.StartsWith('[') || monitor.Count(c => c == ':') < 2 ? monitor : $"[{monitor}]";
+    // An IPv6 address without a port needs brackets, since a colon also separates host and port.
+    private static string Host(string monitor) =>
+        monitor.StartsWith('[') || monitor.Count(c => c == ':') < 2 ? monitor : $"[{monitor}]";
 
-    /// <summary>Where the key of a Ceph cluster that is not Proxmox's own lies on each host; null for other storages.</summary>
-    public string? Keyring => Type == "rbd" && Property("monhost") is not null ? $"/etc/pve/priv/ceph/{Name}.keyring" : null;
+    /// <summary>The path of an external Ceph cluster's keyring on each host; null for other storages.</summary>
+    public string? Keyring =>
+        Type == "rbd" && Property("monhost") is not null ? $"/etc/pve/priv/ceph/{Name}.keyring" : null;
 
-    /// <summary>A property; null if it is not set.</summary>
     public string? Property(string name) => Properties.GetValueOrDefault(name);
 
-    private string Required(string property) => Property(property) ?? throw new FormatException($"The storage '{Name}' has no {property}.");
+    private string Required(string property) =>
+        Property(property) ?? throw new FormatException($"The storage '{Name}' has no {property}.");
 }

@@ -4,13 +4,10 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
-/// <summary>An entry in a node's list of running and recent tasks.</summary>
-/// <param name="Pid">Its worker.</param>
-/// <param name="StartTicks">When that process began.</param>
-/// <param name="Type">Such as <c>qmstart</c>.</param>
-/// <param name="Vmid">Its guest; empty for a backup of several.</param>
-/// <param name="EndedAt">Unix time; null until Proxmox has recorded the end.</param>
-/// <param name="IsOk">Whether it has succeeded.</param>
+/// <summary>
+/// A running or recent task of a node, such as <c>qmstart</c>, and its worker process. <c>Vmid</c> is empty for a
+/// backup of several guests. <c>EndedAt</c> is a Unix time, and null until Proxmox has recorded the end.
+/// </summary>
 internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string Vmid, long? EndedAt, bool IsOk)
 {
     public bool IsRunning =>
@@ -28,7 +25,7 @@ internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string
 
     public bool IsBackup => Type == "vzdump";
 
-    /// <summary>Whether it may start the guest again, here or elsewhere, after the guest's process has ended.</summary>
+    /// <summary>Whether it may start the guest again, here or elsewhere, after the guest's process exits.</summary>
     public bool MayRestart => IsStart || IsMigration || IsRollback || IsBackup || Type is "qmreboot" or "vzreboot";
 
     public bool MayBackUp(ResourceId id) => IsBackup && (Vmid.Length == 0 || Vmid == ProxmoxHost.Vmid(id));
@@ -67,7 +64,7 @@ internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string
         return new((int)worker, start, type, vmid, Hex(fields.ElementAtOrDefault(2)), isOk);
     }
 
-    // Its lines lack the field that says whether a task is archived.
+    // Archive lines lack the field that marks a task as archived.
     private static IEnumerable<ProxmoxTask> Archive(ProxmoxHost host, string file) =>
         ProxmoxHost.Lines($"{host.Root}/var/log/pve/tasks/{file}")
             .Select(line => Parse(string.Join(" 1 ", line.Split(' ', 2)))).OfType<ProxmoxTask>();

@@ -4,11 +4,10 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors.Proxmox;
 
-/// <summary>A guest's configuration file.</summary>
-/// <param name="Id">The guest.</param>
-/// <param name="Node">The node in whose directory it is. Only that node can start the guest.</param>
-/// <param name="Version">Changes with each write.</param>
-/// <param name="Keys">Its settings, without snapshots and pending changes.</param>
+/// <summary>
+/// A guest's configuration file, without snapshots and pending changes. Only the node in whose directory it is can
+/// start the guest. The version changes with each write.
+/// </summary>
 internal sealed record ProxmoxConfig(
     ResourceId Id, string Node, long Version, ImmutableSortedDictionary<string, string> Keys)
 {
@@ -18,7 +17,7 @@ internal sealed record ProxmoxConfig(
     /// <summary>When a configuration with a lock was last written.</summary>
     internal DateTimeOffset? WrittenAt { get; init; }
 
-    /// <summary>A hibernated guest has a lock, too, but nothing works on it, and it starts with that lock.</summary>
+    /// <summary>Ignores the lock of a hibernated guest: no operation holds it, and the guest starts with it.</summary>
     internal bool IsLocked => Lock is not (null or "suspended");
 
     /// <summary>Whether the operation that set its lock leaves the disks unusable if it is interrupted.</summary>
@@ -29,14 +28,10 @@ internal sealed record ProxmoxConfig(
     internal string? Hookscript => Keys.GetValueOrDefault("hookscript");
 }
 
-/// <summary>What pmxcfs showed at one moment.</summary>
-/// <param name="Self">This node's name in Proxmox.</param>
-/// <param name="IsQuorate">Whether corosync has quorum here.</param>
-/// <param name="Online">The addresses of corosync's members, by name.</param>
-/// <param name="Guests">All guests of the cluster.</param>
-/// <param name="Storages">Its storages.</param>
-/// <param name="Replications">Its replication jobs.</param>
-/// <param name="HaResources">The resources of ha-manager.</param>
+/// <summary>
+/// A snapshot of pmxcfs. <c>Self</c> is this node's name in Proxmox, <c>Online</c> has the addresses of corosync's
+/// members by name, and <c>HaResources</c> are those of ha-manager.
+/// </summary>
 internal sealed record ProxmoxView(
     string Self,
     bool IsQuorate,
@@ -46,7 +41,7 @@ internal sealed record ProxmoxView(
     ImmutableList<ProxmoxSection> Replications,
     ImmutableList<ProxmoxSection> HaResources)
 {
-    /// <summary>Reads pmxcfs, and takes unchanged configurations from an earlier view.</summary>
+    /// <summary>Reads pmxcfs, and reuses unchanged configurations from an earlier view.</summary>
     /// <exception cref="IOException">It is not mounted.</exception>
     public static ProxmoxView Read(ProxmoxHost host, ProxmoxView? earlier = null)
     {

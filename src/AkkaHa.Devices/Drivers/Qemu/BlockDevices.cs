@@ -9,8 +9,8 @@ internal static class BlockDevices
     private const string Described = "json:";
 
     /// <summary>
-    /// A file that a guest writes and that its command line does not name; null if there is none. A destination would open the files that it was started with, and
-    /// the guest would go on over disks that lack its last writes.
+    /// A file that the guest writes but that its command line does not name; null if there is none. A migration's
+    /// destination would open the original files, and the guest would continue on disks that lack its latest writes.
     /// </summary>
     public static string? WrittenSinceStart(JsonNode? devices, IReadOnlyList<string> arguments) => (
         from device in devices as JsonArray ?? []
@@ -20,16 +20,25 @@ internal static class BlockDevices
         let file = FileOf(name)
         where file is not null && (file.StartsWith('/') || !file.Contains(':', StringComparison.Ordinal))
             ? !arguments.Any(argument => Names(argument, file))
-            // QEMU spells disks on the network in its own way: only one that was a file before is known to be another.
-            : arguments.Any(argument => argument.StartsWith("file=/", StringComparison.Ordinal) && argument.Split(',').Contains($"id={(string?)device["device"]}"))
+            // QEMU respells network disks, so such a disk is known to have changed only if it was a file before.
+            : arguments.Any(argument => IsFileDrive(argument, device))
         select file ?? name).FirstOrDefault();
 
-    // As a whole value: disk.qcow2.snap1 does not name its base disk.qcow2.
+    private static bool IsFileDrive(string argument, JsonNode device) =>
+        argument.StartsWith("file=/", StringComparison.Ordinal)
+        && argument.Split(',').Contains($"id={(string?)device["device"]}");
+
+    // Matches whole values only: disk.qcow2.snap1 does not name its base disk.qcow2.
     private static bool Names(string argument, string file) =>
-        Regex.IsMatch(argument.Replace(",,", ",", StringComparison.Ordinal), $"(^|[=:\"]){Regex.Escape(file)}($|[,\"])", RegexOptions.None, TimeSpan.FromSeconds(5));
+        Regex.IsMatch(
+            argument.Replace(",,", ",", StringComparison.Ordinal), $"(^|[=:\"]){Regex.Escape(file)}($|[,\"])",
+            RegexOptions.None, TimeSpan.FromSeconds(5));
 
-    // QEMU describes an image whose options no file name can express.
-    private static string? FileOf(string? name) => name?.StartsWith(Described, StringComparison.Ordinal) == true ? FileOf(JsonNode.Parse(name[Described.Length..])) : name;
+    // QEMU uses JSON for an image whose options a file name cannot express.
+    private static string? FileOf(string? name) => name?.StartsWith(Described, StringComparison.Ordinal) == true
+        ? FileOf(JsonNode.Parse(name[Described.Length..]))
+        : name;
 
-    private static string? FileOf(JsonNode? image) => image is JsonObject ? (string?)image["filename"] ?? FileOf(image["file"]) : null;
+    private static string? FileOf(JsonNode? image) =>
+        image is JsonObject ? (string?)image["filename"] ?? FileOf(image["file"]) : null;
 }

@@ -1,11 +1,9 @@
 namespace AkkaHa.Devices.Hypervisors.Qemu;
 
 /// <summary>
-/// Whether a guest's NIC may join a bridge of this host. Where <c>qemu-bridge-helper</c> has rules, they apply. Only an
-/// unprivileged daemon, which uses that helper, needs them.
+/// Checks whether a guest's NIC may join a bridge on this host. If <c>qemu-bridge-helper</c> has a rules file, it
+/// applies. Only an unprivileged daemon, which uses that helper, needs the file.
 /// </summary>
-/// <param name="rulesFile">The helper's rules.</param>
-/// <param name="interfaces">The folder with the host's network interfaces.</param>
 internal sealed class BridgeAccess(string rulesFile = BridgeAccess.RulesFile, string interfaces = "/sys/class/net")
 {
     /// <summary>Where the helper of a packaged QEMU reads its rules.</summary>
@@ -13,7 +11,7 @@ internal sealed class BridgeAccess(string rulesFile = BridgeAccess.RulesFile, st
 
     private const int MaxIncludes = 16;
 
-    /// <summary>Why no card can be plugged into the bridge, and what to type; null where one can be.</summary>
+    /// <summary>Why no NIC can join the bridge, with the remedy; null if one can.</summary>
     public string? Problem(string bridge)
     {
         if (!Directory.Exists(Path.Combine(interfaces, bridge)))
@@ -35,7 +33,11 @@ internal sealed class BridgeAccess(string rulesFile = BridgeAccess.RulesFile, st
             yield break;
         foreach (var line in File.ReadLines(file))
         {
-            if (line.TrimStart().StartsWith('#') || line.Split((char[]?)null, 2, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) is not [var verb, var value])
+            if (line.TrimStart().StartsWith('#'))
+                continue;
+            var words = line.Split(
+                (char[]?)null, 2, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+            if (words is not [var verb, var value])
                 continue;
             if (verb != "include")
             {

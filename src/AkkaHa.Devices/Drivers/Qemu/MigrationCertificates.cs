@@ -3,7 +3,7 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Qemu;
 
-/// <summary>Lends the migration certificates to a QEMU that runs as another user, while it loads them.</summary>
+/// <summary>Temporarily exposes the migration certificates to a QEMU that runs as another user.</summary>
 internal sealed class MigrationCertificates : IDisposable
 {
     private readonly bool _isCopy;
@@ -36,7 +36,7 @@ internal sealed class MigrationCertificates : IDisposable
                     throw new IOException($"The owner of {to} cannot be changed.");
             }
 
-            // The directory stays the daemon's, so that QEMU cannot plant links in it.
+            // The daemon keeps ownership of the directory, so that QEMU cannot plant links in it.
             var search = UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
             File.SetUnixFileMode(copy.Path, File.GetUnixFileMode(copy.Path) | search);
             return copy;

@@ -12,7 +12,7 @@ internal sealed class QemuConfinement(QemuSettings settings, IToolRunner tools)
 
     private volatile Options? _options;
 
-    /// <summary>Why no guest can start; null if they can. Only a user who was named explicitly is required.</summary>
+    /// <summary>Why no guest can start; null if they can. Only an explicitly named user must be usable.</summary>
     public string? Refusal =>
         settings.User is { } user and not QemuUser.Auto && QemuUser.Problem(user) is { } problem ? problem + "." : null;
 

@@ -6,15 +6,15 @@ namespace AkkaHa.Devices.Hypervisors.Qemu;
 
 /// <summary>Runs guests with QEMU and migrates them live.</summary>
 internal sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, TimeProvider time)
-    : QmpHypervisor(new QemuProgram(settings, tools), settings.RunDirectory, settings.Timeouts, time, settings.Cgroup), ILiveMigration
+    : QmpHypervisor(new QemuProgram(settings, tools), settings.RunDirectory, settings.Timeouts, time, settings.Cgroup),
+        ILiveMigration
 {
     private readonly QemuMigration _migration = new(settings, time);
 
-    /// <inheritdoc />
     public async Task<IncomingOutcome> PrepareIncomingAsync(
         VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default)
     {
-        // What it wrote is in a file of the source's; here it would go on over a disk that has none of it.
+        // Its writes are in a temporary file on the source, so it would continue here on a disk that lacks them.
         if (definition.Disks.FirstOrDefault(disk => DeviceOptions.Value(disk.Options, "snapshot") == "on") is { } temporary)
             return new IncomingOutcome(new StartOutcome(
                 StartVerdict.Failed,
@@ -37,13 +37,16 @@ internal sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, T
         catch (Exception e) when (e is QmpException or IOException or UnauthorizedAccessException)
         {
             var killed = await KillAsync(definition.Id, CancellationToken.None).ConfigureAwait(false);
-            return new IncomingOutcome(new StartOutcome(StartVerdict.Failed, $"{definition.Id} cannot be received on {listen}: {e.Message} {killed.Detail}", killed.IsGone ? null : spawned.Guest));
+            return new IncomingOutcome(new StartOutcome(
+                StartVerdict.Failed,
+                $"{definition.Id} cannot be received on {listen}: {e.Message} {killed.Detail}",
+                killed.IsGone ? null : spawned.Guest));
         }
     }
 
-    /// <inheritdoc />
     public Task<MigrationOutcome> CopyToSwitchOverAsync(
-        ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress, CancellationToken cancellationToken = default) =>
+        ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress,
+        CancellationToken cancellationToken = default) =>
         WithAsync(id, guest => limits.Disks is { } disks && OtherDisks(guest, disks) is { } own
             ? Task.FromResult(new MigrationOutcome(
                 MigrationStage.Failed,
@@ -52,28 +55,27 @@ internal sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, T
                 + $"then restart it on another node: akkaha relocate {id} NODE"))
             : _migration.CopyAsync(guest, id, address, limits, onProgress, cancellationToken));
 
-    /// <inheritdoc />
     public Task<MigrationOutcome> CompleteAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         WithAsync(id, guest => _migration.CompleteAsync(guest, id, cancellationToken));
 
-    /// <inheritdoc />
     public Task<MigrationOutcome> CancelMigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         WithAsync(id, guest => _migration.GiveUpAsync(guest, id, "it was cancelled"));
 
-    /// <inheritdoc />
     public Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         WithAsync(id, guest => _migration.StageAsync(guest, id, cancellationToken));
 
-    // One that has arrived tells of its migrations already.
+    // A guest that arrived by migration has migration events enabled already.
     private protected override Task BeforeRunAsync(LiveGuest guest, CancellationToken cancellationToken) =>
         File.Exists(guest.Files.Arrival) ? Task.CompletedTask : _migration.WatchAsync(guest, cancellationToken);
 
-    // QEMU sends no names of disks: the guest would go on with whatever the destination has opened.
+    // QEMU does not send disk names: the guest would continue on whatever the destination has opened.
     private static string? OtherDisks(LiveGuest guest, IReadOnlyList<DiskDefinition> opened)
     {
         var arguments = ProcessStat.Read(guest.Process.Id)?.Arguments() ?? [];
         var own = DiskUse.WrittenBy(arguments).ToList();
-        return opened.SelectMany(disk => DiskUse.Of(disk with { Storage = "" })).All(use => use.Identity.IsBelow || own.Exists(use.Identity.ClashesWith)) ? null : string.Join(", ", DiskUse.WrittenNames([.. arguments.Skip(1)]));
+        var hasSameDisks = opened.SelectMany(disk => DiskUse.Of(disk with { Storage = "" }))
+            .All(use => use.Identity.IsBelow || own.Exists(use.Identity.ClashesWith));
+        return hasSameDisks ? null : string.Join(", ", DiskUse.WrittenNames([.. arguments.Skip(1)]));
     }
 
     private Task<MigrationOutcome> WithAsync(ResourceId id, Func<LiveGuest, Task<MigrationOutcome>> work) =>

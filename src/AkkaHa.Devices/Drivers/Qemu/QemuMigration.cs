@@ -5,7 +5,7 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Qemu;
 
-/// <summary>QEMU's side of a live migration, spoken over the guests' QMP connections.</summary>
+/// <summary>Drives a live migration over the guests' QMP connections.</summary>
 internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
 {
     private const string TlsObject = "akkaha-tls";
@@ -13,24 +13,32 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan SettleInterval = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>Lets a destination listen; returns the address for the source.</summary>
+    /// <summary>Makes a destination listen, and returns the address for the source.</summary>
     /// <exception cref="QmpException">QEMU refused.</exception>
     public async Task<string> ListenAsync(LiveGuest guest, string listen, CancellationToken cancellationToken)
     {
-        // Late activation: the disks stay closed to this copy until it is continued, so that until then the source can take them back.
-        await SetCapabilitiesAsync(guest, ["events", "late-block-activate", "pause-before-switchover"], cancellationToken).ConfigureAwait(false);
+        // Late activation: the destination opens the disks only when it resumes, so the source can reclaim them until
+        // then.
+        await SetCapabilitiesAsync(
+            guest, ["events", "late-block-activate", "pause-before-switchover"], cancellationToken)
+            .ConfigureAwait(false);
         await SetUpTlsAsync(guest, "server", cancellationToken).ConfigureAwait(false);
-        await guest.ExecuteAsync("migrate-incoming", new JsonObject { ["uri"] = listen }, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
+        await guest.ExecuteAsync(
+            "migrate-incoming", new JsonObject { ["uri"] = listen }, settings.Timeouts.Command, cancellationToken)
+            .ConfigureAwait(false);
         if (!listen.StartsWith("tcp:", StringComparison.Ordinal))
             return listen;
-        var info = await guest.ExecuteAsync("query-migrate", null, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
-        return info?["socket-address"] is JsonArray { Count: > 0 } addresses && addresses[0]?["port"]?.GetValue<string>() is { } port
-            ? $"{listen[..listen.LastIndexOf(':')]}:{port}"
-            : listen;
+        var info = await guest.ExecuteAsync("query-migrate", null, settings.Timeouts.Command, cancellationToken)
+            .ConfigureAwait(false);
+        var port = info?["socket-address"] is JsonArray { Count: > 0 } addresses
+            ? addresses[0]?["port"]?.GetValue<string>()
+            : null;
+        return port is null ? listen : $"{listen[..listen.LastIndexOf(':')]}:{port}";
     }
 
     public async Task<MigrationOutcome> CopyAsync(
-        LiveGuest guest, ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress, CancellationToken cancellationToken)
+        LiveGuest guest, ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress,
+        CancellationToken cancellationToken)
     {
         if (guest.HasLostMonitor)
         {
@@ -52,8 +60,10 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         var moved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         void OnEvent(QmpEvent happening)
         {
-            if (happening.Name is "MIGRATION" or "STOP")
-                Interlocked.Exchange(ref moved, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).TrySetResult();
+            if (happening.Name is not ("MIGRATION" or "STOP"))
+                return;
+            var fresh = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            Interlocked.Exchange(ref moved, fresh).TrySetResult();
         }
 
         guest.Happened += OnEvent;
@@ -69,27 +79,37 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
                     + $"'akkaha set {id} --disk', then restart it on another node: akkaha relocate {id} NODE");
             }
 
-            await SetCapabilitiesAsync(guest, ["events", "pause-before-switchover"], cancellationToken).ConfigureAwait(false);
+            await SetCapabilitiesAsync(guest, ["events", "pause-before-switchover"], cancellationToken)
+                .ConfigureAwait(false);
             await SetCapabilitiesAsync(guest, ["auto-converge"], limits.AutoConverge, cancellationToken)
                 .ConfigureAwait(false);
             await SetUpTlsAsync(guest, "client", cancellationToken).ConfigureAwait(false);
-            var parameters = new JsonObject { ["downtime-limit"] = (long)limits.Downtime.TotalMilliseconds, ["max-bandwidth"] = limits.BandwidthBytes ?? long.MaxValue };
-            await guest.ExecuteAsync("migrate-set-parameters", parameters, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
+            var parameters = new JsonObject
+            {
+                ["downtime-limit"] = (long)limits.Downtime.TotalMilliseconds,
+                ["max-bandwidth"] = limits.BandwidthBytes ?? long.MaxValue,
+            };
+            await guest.ExecuteAsync("migrate-set-parameters", parameters, settings.Timeouts.Command, cancellationToken)
+                .ConfigureAwait(false);
             isOrdered = true;
-            await guest.ExecuteAsync("migrate", new JsonObject { ["uri"] = uri }, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
+            await guest.ExecuteAsync(
+                "migrate", new JsonObject { ["uri"] = uri }, settings.Timeouts.Command, cancellationToken)
+                .ConfigureAwait(false);
             isBegun = true;
             var tuner = new MigrationTuner(id, limits);
             var started = time.GetTimestamp();
             while (true)
             {
-                // Taken before the look, so that what happens during it is not missed.
+                // Read before the poll, so that an event during the poll is not missed.
                 var next = Volatile.Read(ref moved).Task;
-                // QEMU's monitor waits while it collects the dirty pages of a large guest.
-                var (outcome, progress) = await ReadAsync(guest, id, settings.Timeouts.Spawn, cancellationToken).ConfigureAwait(false);
+                // QEMU's monitor blocks while it collects the dirty pages of a large guest.
+                var (outcome, progress) = await ReadAsync(guest, id, settings.Timeouts.Spawn, cancellationToken)
+                    .ConfigureAwait(false);
                 var (elapsed, downtime) = (time.GetElapsedTime(started), tuner.Downtime);
                 if (progress is not null)
                     onProgress(tuner.Observe(progress, elapsed));
-                if (outcome.Stage is MigrationStage.AtSwitchOver && await WrittenSinceStartAsync(guest, cancellationToken).ConfigureAwait(false) is { } since)
+                if (outcome.Stage is MigrationStage.AtSwitchOver
+                    && await WrittenSinceStartAsync(guest, cancellationToken).ConfigureAwait(false) is { } since)
                     return await GiveUpAsync(
                         guest, id, $"it started writing to {since} during the migration").ConfigureAwait(false);
                 if (outcome.Stage is not MigrationStage.Copying)
@@ -107,7 +127,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
                 await GiveUpAsync(guest, id, "it was cancelled").ConfigureAwait(false);
             throw;
         }
-        // QEMU has begun nothing for HA. Any migration that it reports now is somebody else's.
+        // QEMU has not started HA's migration. Any migration that it reports now is someone else's.
         catch (QmpException e) when (!isOrdered || (!isBegun && e.IsRefusal))
         {
             return new MigrationOutcome(MigrationStage.Failed, $"The migration of {id} failed before it began: {e.Message}");
@@ -129,15 +149,21 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
             .ConfigureAwait(false);
     }
 
-    private async Task<string?> WrittenSinceStartAsync(LiveGuest guest, CancellationToken cancellationToken) => BlockDevices.WrittenSinceStart(
-        await guest.ExecuteAsync("query-block", null, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false), ProcessStat.Read(guest.Process.Id)?.Arguments() ?? []);
+    private async Task<string?> WrittenSinceStartAsync(LiveGuest guest, CancellationToken cancellationToken)
+    {
+        var devices = await guest.ExecuteAsync("query-block", null, settings.Timeouts.Command, cancellationToken)
+            .ConfigureAwait(false);
+        return BlockDevices.WrittenSinceStart(devices, ProcessStat.Read(guest.Process.Id)?.Arguments() ?? []);
+    }
 
     public async Task<MigrationOutcome> CompleteAsync(LiveGuest guest, ResourceId id, CancellationToken cancellationToken)
     {
         try
         {
             guest.HandOver();
-            await guest.ExecuteAsync("migrate-continue", new JsonObject { ["state"] = "pre-switchover" }, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
+            var arguments = new JsonObject { ["state"] = "pre-switchover" };
+            await guest.ExecuteAsync("migrate-continue", arguments, settings.Timeouts.Command, cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (QmpException e)
         {
@@ -153,11 +179,13 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
             return before;
         try
         {
-            await guest.ExecuteAsync("migrate_cancel", null, settings.Timeouts.Command, CancellationToken.None).ConfigureAwait(false);
+            await guest.ExecuteAsync("migrate_cancel", null, settings.Timeouts.Command, CancellationToken.None)
+                .ConfigureAwait(false);
         }
         catch (QmpException e)
         {
-            return await AfterErrorAsync(guest, id, $"{reason}, and could not be cancelled ({e.Message})").ConfigureAwait(false);
+            return await AfterErrorAsync(guest, id, $"{reason}, and could not be cancelled ({e.Message})")
+                .ConfigureAwait(false);
         }
         var outcome = await SettledAsync(guest, id).ConfigureAwait(false);
         return outcome.Stage == MigrationStage.Failed
@@ -180,7 +208,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         }
     }
 
-    // What an error left behind: the state counts, not the error.
+    // After an error, the migration's actual state determines the outcome.
     private async Task<MigrationOutcome> AfterErrorAsync(LiveGuest guest, ResourceId id, string error)
     {
         var outcome = await StageAsync(guest, id, CancellationToken.None).ConfigureAwait(false);
@@ -190,7 +218,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
             : outcome with { Detail = $"{outcome.Detail} ({error})" };
     }
 
-    // After an order to complete or to cancel: until the migration has ended one way or the other.
+    // Waits until the migration has ended, after an order to complete or cancel it.
     private async Task<MigrationOutcome> SettledAsync(LiveGuest guest, ResourceId id)
     {
         var started = time.GetTimestamp();
@@ -199,7 +227,8 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
             var outcome = await StageAsync(guest, id, CancellationToken.None).ConfigureAwait(false);
             if (outcome.Stage == MigrationStage.Completed)
                 guest.MovedAway = true;
-            if (outcome.Stage is MigrationStage.Completed or MigrationStage.Failed or MigrationStage.None || guest.Process.HasExited)
+            var hasEnded = outcome.Stage is MigrationStage.Completed or MigrationStage.Failed or MigrationStage.None;
+            if (hasEnded || guest.Process.HasExited)
                 return outcome;
             if (time.GetElapsedTime(started) > settings.Timeouts.Spawn)
                 return new MigrationOutcome(
@@ -220,7 +249,8 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
                 new MigrationOutcome(MigrationStage.AtSwitchOver, $"{id} is paused at the switch-over."),
             "completed" => new MigrationOutcome(MigrationStage.Completed, $"{id} was handed over."),
             "failed" or "cancelled" => await FailedAsync().ConfigureAwait(false),
-            // Begun by hand: the guest runs on the other node already, and QEMU before 10.0 lets it go on here as well where that is cancelled.
+            // A manual migration. The guest already runs on the other node, and if the migration is cancelled, QEMU
+            // before 10.0 resumes it here as well.
             { } post when post.StartsWith("postcopy-", StringComparison.Ordinal) =>
                 new MigrationOutcome(
                     MigrationStage.Unknown,
@@ -238,7 +268,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
 
         async Task<MigrationOutcome> FailedAsync()
         {
-            // QEMU lets a source run on by itself after a failure; a moment later than it says so.
+            // QEMU resumes the source by itself after a failure, shortly after it reports the failure.
             var state = await guest.StateAsync(settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
             return state == RunState.Running
                 ? new MigrationOutcome(
@@ -249,12 +279,14 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         }
     }
 
-    private static string Cause(JsonNode? info) => info?["error-desc"]?.GetValue<string>() is { Length: > 0 } cause ? $" ({cause})" : "";
+    private static string Cause(JsonNode? info) =>
+        info?["error-desc"]?.GetValue<string>() is { Length: > 0 } cause ? $" ({cause})" : "";
 
     private static long Number(JsonObject json, string name) => json[name]?.GetValue<long>() ?? 0;
 
-    /// <summary>Has QEMU tell of every migration, also of one that somebody orders on another monitor.</summary>
-    public Task WatchAsync(LiveGuest guest, CancellationToken cancellationToken) => SetCapabilitiesAsync(guest, ["events"], cancellationToken);
+    /// <summary>Makes QEMU report every migration, including one that is started on another monitor.</summary>
+    public Task WatchAsync(LiveGuest guest, CancellationToken cancellationToken) =>
+        SetCapabilitiesAsync(guest, ["events"], cancellationToken);
 
     private Task SetCapabilitiesAsync(LiveGuest guest, string[] capabilities, CancellationToken cancellationToken) =>
         SetCapabilitiesAsync(guest, capabilities, isOn: true, cancellationToken);
@@ -262,18 +294,27 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
     private Task SetCapabilitiesAsync(
         LiveGuest guest, string[] capabilities, bool isOn, CancellationToken cancellationToken)
     {
-        var list = new JsonArray([.. capabilities.Select(name => new JsonObject { ["capability"] = name, ["state"] = isOn })]);
-        return guest.ExecuteAsync("migrate-set-capabilities", new JsonObject { ["capabilities"] = list }, settings.Timeouts.Command, cancellationToken);
+        var list = new JsonArray(
+            [.. capabilities.Select(name => new JsonObject { ["capability"] = name, ["state"] = isOn })]);
+        var arguments = new JsonObject { ["capabilities"] = list };
+        return guest.ExecuteAsync("migrate-set-capabilities", arguments, settings.Timeouts.Command, cancellationToken);
     }
 
     private async Task SetUpTlsAsync(LiveGuest guest, string endpoint, CancellationToken cancellationToken)
     {
         if (settings.MigrationTlsFolder is not { } folder)
             return;
-        // A guest that came by a migration still has the object of its own arrival.
-        var known = await guest.ExecuteAsync("qom-list", new JsonObject { ["path"] = "/objects" }, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
+        // A guest that arrived by migration still has the TLS object from that migration.
+        var known = await guest.ExecuteAsync(
+            "qom-list", new JsonObject { ["path"] = "/objects" }, settings.Timeouts.Command, cancellationToken)
+            .ConfigureAwait(false);
         if (known is JsonArray objects && objects.Any(entry => entry?["name"]?.GetValue<string>() == TlsObject))
-            await guest.ExecuteAsync("object-del", new JsonObject { ["id"] = TlsObject }, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
+        {
+            await guest.ExecuteAsync(
+                "object-del", new JsonObject { ["id"] = TlsObject }, settings.Timeouts.Command, cancellationToken)
+                .ConfigureAwait(false);
+        }
+
         using var certificates = Certificates(guest, folder, endpoint);
         var credentials = new JsonObject
         {
@@ -284,8 +325,11 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
             ["verify-peer"] = true,
         };
         // Without a file of Diffie-Hellman parameters QEMU computes them here, which takes seconds.
-        await guest.ExecuteAsync("object-add", credentials, settings.Timeouts.Spawn, cancellationToken).ConfigureAwait(false);
-        await guest.ExecuteAsync("migrate-set-parameters", new JsonObject { ["tls-creds"] = TlsObject }, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
+        await guest.ExecuteAsync("object-add", credentials, settings.Timeouts.Spawn, cancellationToken)
+            .ConfigureAwait(false);
+        var parameters = new JsonObject { ["tls-creds"] = TlsObject };
+        await guest.ExecuteAsync("migrate-set-parameters", parameters, settings.Timeouts.Command, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     private static MigrationCertificates Certificates(LiveGuest guest, string directory, string endpoint)

@@ -14,7 +14,7 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
     /// <summary>The agent's device in <see cref="AgentChannel.SpareSlot"/>, which is free on both chipsets.</summary>
     public const string SpareAgentDevice = "virtio-serial,addr=0x19";
 
-    // Where Proxmox has a bus pci.0 behind bridges on Q35: guests name their network cards after the way there (enp6s18).
+    // Replicates Proxmox's bus pci.0 behind bridges on Q35, because guests name their NICs by PCI path (enp6s18).
     private static readonly string[] _conventionalBus =
     [
         "-device", "pcie-root-port,id=port1,bus=pcie.0,addr=1c.0,multifunction=on,port=1,chassis=1",
@@ -63,7 +63,9 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
             "-accel", settings.Accelerator,
             "-M", definition.Machine ?? settings.Machine,
             "-m", Number(definition.MemoryMib),
-            "-smp", Number(definition.Cpus) + (definition.Sockets is { } sockets ? $",sockets={Number(sockets)},cores={Number(definition.Cpus / sockets)}" : ""),
+            "-smp", Number(definition.Cpus) + (definition.Sockets is { } sockets
+                ? $",sockets={Number(sockets)},cores={Number(definition.Cpus / sockets)}"
+                : ""),
             "-no-user-config", "-nodefaults", "-display", "none",
             "-S",
             "-name", "guest=" + Escape(definition.GuestName),
@@ -131,37 +133,51 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
         await DetectAsync(cancellationToken).ConfigureAwait(false);
         var result = await AskAsync("--version").ConfigureAwait(false);
         var version = result.Split('\n')[0].Trim();
-        return new HypervisorCapabilities(true, true, $"{(version.Length > 0 ? version : settings.Program)}, {settings.Accelerator}")
+        return new HypervisorCapabilities(
+            true, true, $"{(version.Length > 0 ? version : settings.Program)}, {settings.Accelerator}")
         {
             Machine = QemuDefaults.Machine(settings.Machine, await AskAsync("-M", "help").ConfigureAwait(false)),
             Cpu = settings.Cpu ?? QemuDefaults.Cpu(settings.Program, settings.Accelerator, version),
         };
 
         async Task<string> AskAsync(params string[] arguments) =>
-            (await tools.RunAsync(new ToolCommand(settings.Program, arguments, TimeSpan.FromSeconds(5)), cancellationToken).ConfigureAwait(false)).Output;
+            (await tools.RunAsync(
+                new ToolCommand(settings.Program, arguments, TimeSpan.FromSeconds(5)), cancellationToken)
+                .ConfigureAwait(false)).Output;
     }
 
     private static string Number(int value) => value.ToString(CultureInfo.InvariantCulture);
 
-    // In QEMU's option strings a comma stands for itself when doubled.
+    // In QEMU's option strings, a literal comma is doubled.
     private static string Escape(string value) => value.Replace(",", ",,", StringComparison.Ordinal);
 
-    // A processor that is emulated has no host to be like.
-    private string Processor(string model) => settings.Accelerator != "kvm" && model.Split(',')[0] == "host" ? "max" + model["host".Length..] : CpuModel.ForQemu(model);
+    // The model "host" needs KVM. Under emulation, "max" replaces it.
+    private string Processor(string model) => settings.Accelerator != "kvm" && model.Split(',')[0] == "host"
+        ? "max" + model["host".Length..]
+        : CpuModel.ForQemu(model);
 
-    // A program of another name, or of another place, may plug cards in otherwise.
-    private string? BridgeRefusal(VmDefinition definition) =>
-        Path.GetFileName(settings.Program).StartsWith("qemu-system-", StringComparison.Ordinal) && Path.GetDirectoryName(settings.Program) is "" or "/usr/bin"
-            ? definition.Nics.Where(nic => nic.Bridge != NicDefinition.UserNetwork).Select(nic => settings.Bridges.Problem(nic.Bridge)).FirstOrDefault(problem => problem is not null)
-            : null;
+    // A program with another name or location may connect NICs differently.
+    private bool IsPackagedQemu =>
+        Path.GetFileName(settings.Program).StartsWith("qemu-system-", StringComparison.Ordinal)
+        && Path.GetDirectoryName(settings.Program) is "" or "/usr/bin";
+
+    private string? BridgeRefusal(VmDefinition definition) => IsPackagedQemu
+        ? definition.Nics.Where(nic => nic.Bridge != NicDefinition.UserNetwork)
+            .Select(nic => settings.Bridges.Problem(nic.Bridge)).FirstOrDefault(problem => problem is not null)
+        : null;
 
     private void AddFirmware(List<string> arguments, VmDefinition definition)
     {
         if (definition.Firmware is not { } firmware)
             return;
         arguments.AddRange(["-drive", $"if=pflash,unit=0,format=raw,readonly=on,file={Escape(firmware.Code)}"]);
-        if (firmware.Variables is { } variables)
-            arguments.AddRange(["-drive", $"if=pflash,unit=1,format={Format(definition.VariablesLayout.Format)},cache={(settings.AllowHostCache ? "writethrough" : "none")},{_logins.FileOptions(new VmDisk(variables), arguments)}{Locking(variables)}{DeviceOptions.OfImage(definition.VariablesLayout.Options)}"]);
+        if (firmware.Variables is not { } variables)
+            return;
+        var format = Format(definition.VariablesLayout.Format);
+        var cache = settings.AllowHostCache ? "writethrough" : "none";
+        var file = _logins.FileOptions(new VmDisk(variables), arguments) + Locking(variables);
+        var options = DeviceOptions.OfImage(definition.VariablesLayout.Options);
+        arguments.AddRange(["-drive", $"if=pflash,unit=1,format={format},cache={cache},{file}{options}"]);
     }
 
     private string Backend(NicDefinition nic, bool isIncoming, List<SafeFileHandle> inherited)
@@ -184,7 +200,9 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
 
     private void AddNics(List<string> arguments, VmDefinition definition, Func<NicDefinition, string> backend)
     {
-        if (MachineType.IsQ35(definition.Machine ?? settings.Machine) && definition.Nics.Any(nic => DeviceOptions.Value(nic.Options, "bus") == "pci.0"))
+        var needsConventionalBus = MachineType.IsQ35(definition.Machine ?? settings.Machine)
+            && definition.Nics.Any(nic => DeviceOptions.Value(nic.Options, "bus") == "pci.0");
+        if (needsConventionalBus)
             arguments.AddRange(_conventionalBus);
         for (var i = 0; i < definition.Nics.Count; i++)
         {
@@ -192,7 +210,8 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
             arguments.AddRange(
             [
                 "-netdev", $"{backend(nic)},id=net{Number(i)}",
-                "-device", $"{Escape(nic.Model)},netdev=net{Number(i)},mac={Escape(nic.Mac)}{DeviceOptions.OfDevice(nic.Options)}",
+                "-device",
+                $"{Escape(nic.Model)},netdev=net{Number(i)},mac={Escape(nic.Mac)}{DeviceOptions.OfDevice(nic.Options)}",
             ]);
         }
     }
@@ -202,7 +221,8 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
         ? ""
         : $",file.locking={(ImageLocks.AreUsed(path, settings.Storages) ? "on" : "off")},auto-read-only=off";
 
-    private static string Format(DiskFormat format) => format switch { DiskFormat.Qcow2 => "qcow2", DiskFormat.Vmdk => "vmdk", _ => "raw" };
+    private static string Format(DiskFormat format) =>
+        format switch { DiskFormat.Qcow2 => "qcow2", DiskFormat.Vmdk => "vmdk", _ => "raw" };
 
     private void AddDisks(List<string> arguments, VmDefinition definition)
     {
@@ -210,16 +230,27 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
         for (var i = 0; i < definition.Disks.Count; i++)
         {
             var disk = definition.Disks[i];
-            var cache = settings.AllowHostCache ? "writethrough" : disk.Cache == DiskCache.DirectSync ? "directsync" : "none";
-            // QEMU makes the device itself where nothing is to be said of it.
-            var interfaceName = (disk.Options.Length, disk.Bus) switch { (0, DiskBus.Ide) => "ide", (0, DiskBus.Virtio) => "virtio", _ => "none" };
+            var cache = settings.AllowHostCache ? "writethrough"
+                : disk.Cache == DiskCache.DirectSync ? "directsync"
+                : "none";
+            // QEMU creates the device itself for a disk without options.
+            var interfaceName = (disk.Options.Length, disk.Bus) switch
+            {
+                (0, DiskBus.Ide) => "ide",
+                (0, DiskBus.Virtio) => "virtio",
+                _ => "none",
+            };
+            var file = _logins.FileOptions(disk, arguments);
+            var (format, locking) = (Format(disk.Format), Locking(disk.Path));
+            var options = DeviceOptions.OfImage(disk.Options);
             arguments.AddRange(["-drive",
-                $"{_logins.FileOptions(disk, arguments)},format={Format(disk.Format)},if={interfaceName},cache={cache}{Locking(disk.Path)},id=disk{Number(i)}{DeviceOptions.OfImage(disk.Options)}"]);
+                $"{file},format={format},if={interfaceName},cache={cache}{locking},id=disk{Number(i)}{options}"]);
             if (interfaceName != "none")
                 continue;
             if (controllers.Add(disk.Bus) && Controller(disk.Bus, definition) is { } controller)
                 arguments.AddRange(["-device", controller]);
-            arguments.AddRange(["-device", $"{Device(disk, definition.Disks.Take(i).Count(d => d.Bus == DiskBus.Sata))},drive=disk{Number(i)}{DeviceOptions.OfDevice(disk.Options)}"]);
+            var device = Device(disk, definition.Disks.Take(i).Count(d => d.Bus == DiskBus.Sata));
+            arguments.AddRange(["-device", $"{device},drive=disk{Number(i)}{DeviceOptions.OfDevice(disk.Options)}"]);
         }
     }
 

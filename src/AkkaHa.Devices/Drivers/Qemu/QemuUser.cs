@@ -5,7 +5,7 @@ namespace AkkaHa.Devices.Hypervisors.Qemu;
 /// <summary>The account that QEMU switches to once it has opened a guest's disks and sockets.</summary>
 public static class QemuUser
 {
-    /// <summary>The package's account, or <c>nobody</c> on a host without it.</summary>
+    /// <summary>Selects the package's account, or <c>nobody</c> on a host without it.</summary>
     public const string Auto = "auto";
 
     // These open what they need at the start. Any other option may open files or run programs later.
@@ -29,7 +29,7 @@ public static class QemuUser
         _ => null,
     };
 
-    /// <summary>The disk or extra argument for which a guest keeps the daemon's privileges; null for none.</summary>
+    /// <summary>The disk or extra argument that makes a guest keep the daemon's privileges; null for none.</summary>
     public static string? Exemption(IEnumerable<string> disks, IEnumerable<string> extraArguments) =>
         disks.FirstOrDefault(disk => _privilegedProtocols.Any(p => disk.StartsWith(p, StringComparison.Ordinal)))
         ?? extraArguments.FirstOrDefault(argument => argument.StartsWith('-')

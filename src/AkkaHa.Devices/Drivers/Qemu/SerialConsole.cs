@@ -9,11 +9,11 @@ internal static partial class SerialConsole
 {
     private const byte Escape = 0x1D; // Ctrl+]
 
-    // More than struct termios takes in any C library.
+    // Larger than struct termios in any C library.
     private const int TerminalStateLength = 256;
 
     /// <summary>Attaches standard input and output. A terminal is put into raw mode meanwhile.</summary>
-    /// <returns>True if the user left, false if QEMU closed the console.</returns>
+    /// <returns>True if the user detached, false if QEMU closed the console.</returns>
     public static async Task<bool> AttachAsync(Socket console, CancellationToken cancellationToken)
     {
         // System.Console would edit lines and change the terminal's mode by itself.
@@ -58,7 +58,7 @@ internal static partial class SerialConsole
                 return;
         }
 
-        // QEMU discards unread input when its client hangs up, so piped input must not end the session.
+        // QEMU discards unread input when its client disconnects, so the end of piped input must not end the session.
         await new TaskCompletionSource().Task.WaitAsync(stop).ConfigureAwait(false);
     }
 

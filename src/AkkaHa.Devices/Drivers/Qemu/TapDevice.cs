@@ -80,8 +80,8 @@ internal static unsafe class TapDevice
 
     /// <summary>Opens the kernel's virtio-net backend; null if QEMU must handle the packets itself.</summary>
     /// <param name="isIncoming">
-    /// Whether the guest arrives by migration. It may use ring resets, which QEMU's own backend offers and older
-    /// kernels do not. Its state would then fail to load after the source has let go.
+    /// Whether the guest arrives by migration. It may use ring resets, which QEMU's own backend supports and older
+    /// kernels do not. Its state would then fail to load after the source has handed it over.
     /// </param>
     public static SafeFileHandle? OpenVhost(bool isIncoming)
     {

@@ -8,19 +8,16 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Qmp;
 
 /// <summary>
-/// The QEMU guest agent behind a Unix socket. Answers to earlier questions may still be in the channel: <c>guest-sync</c> with a number that was
-/// never used tells where the present ones begin.
+/// The QEMU guest agent behind a Unix socket. Replies to earlier requests may still be in the channel, so
+/// <c>guest-sync</c> with a fresh number marks where the current ones begin.
 /// </summary>
 internal static class GuestAgent
 {
     private static long _lastSync = 1_000_000;
 
-    /// <summary>Pings it.</summary>
-    /// <param name="path">The socket; a channel that is not there is no agent's silence.</param>
-    /// <param name="timeout">For the whole exchange.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="cancellationToken">Ends the attempt.</param>
-    public static async Task<AgentAnswer> PingAsync(string path, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
+    /// <summary>The timeout covers the whole exchange. A missing socket does not count as a silent agent.</summary>
+    public static async Task<AgentAnswer> PingAsync(
+        string path, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
         if (!File.Exists(path))
             return AgentAnswer.NoChannel;
@@ -40,7 +37,8 @@ internal static class GuestAgent
             using var stream = new NetworkStream(socket);
             var sync = Interlocked.Increment(ref _lastSync);
             var text = string.Create(CultureInfo.InvariantCulture,
-                $$$"""{"execute":"guest-sync","arguments":{"id":{{{sync}}}}}""") + "\n" + """{"execute":"guest-ping"}""" + "\n";
+                $$$"""{"execute":"guest-sync","arguments":{"id":{{{sync}}}}}""")
+                + "\n" + """{"execute":"guest-ping"}""" + "\n";
             await stream.WriteAsync(Encoding.ASCII.GetBytes(text), cancellationToken).ConfigureAwait(false);
             using var reader = new StreamReader(stream, Encoding.UTF8);
             var isSynchronized = false;
@@ -50,12 +48,14 @@ internal static class GuestAgent
                     continue;
                 if (isSynchronized)
                     return answer.ContainsKey("return");
-                isSynchronized = answer["return"] is JsonValue value && value.TryGetValue<long>(out var number) && number == sync;
+                isSynchronized = answer["return"] is JsonValue value
+                    && value.TryGetValue<long>(out var number) && number == sync;
             }
 
             return false;
         }
-        catch (Exception e) when (e is IOException or SocketException or JsonException or OperationCanceledException && !FileShortage.IsBehind(e))
+        catch (Exception e) when (e is IOException or SocketException or JsonException or OperationCanceledException
+            && !FileShortage.IsBehind(e))
         {
             return false;
         }

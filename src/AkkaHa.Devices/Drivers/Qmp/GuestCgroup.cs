@@ -3,29 +3,30 @@ using System.Globalization;
 namespace AkkaHa.Devices.Hypervisors.Qmp;
 
 /// <summary>
-/// Bounds each guest's memory and processor time by a control group, so that none takes what the node or the others need. Where the host
-/// has no controllers that can be written, guests run without.
+/// Limits each guest's memory and CPU time with a cgroup, so that it cannot starve the node or other guests. On a host
+/// without writable controllers, guests run without limits.
 /// </summary>
-/// <param name="root">Where control groups are mounted.</param>
+/// <param name="root">The cgroup mount point.</param>
 /// <param name="name">The group of this node's guests, below the root of each hierarchy.</param>
-/// <param name="memoryOverheadBytes">What the hypervisor may take beside the guest's memory.</param>
+/// <param name="memoryOverheadBytes">What the hypervisor may use in addition to the guest's memory.</param>
 internal sealed class GuestCgroup(string root, string name, long memoryOverheadBytes)
 {
     private const long BytesPerMib = 1024 * 1024;
     private const int PeriodMicroseconds = 100_000;
 
-    /// <summary>Where Linux has them.</summary>
     public const string DefaultRoot = "/sys/fs/cgroup";
 
     private bool IsUnified => File.Exists(Path.Combine(root, "cgroup.controllers"));
 
-    private IEnumerable<string> Hierarchies => IsUnified ? [root] : new[] { "memory", "cpu" }.Select(controller => Path.Combine(root, controller)).Where(Directory.Exists);
+    private IEnumerable<string> Hierarchies => IsUnified
+        ? [root]
+        : new[] { "memory", "cpu" }.Select(controller => Path.Combine(root, controller)).Where(Directory.Exists);
 
-    /// <summary>Puts a guest's process into a group of its own with the bounds of its definition.</summary>
-    /// <returns>Null if it is bound; else a sentence that says why not: it runs all the same.</returns>
+    /// <summary>Moves a guest's process into its own group, with the limits of its definition.</summary>
+    /// <returns>Null on success. Otherwise the reason why the guest runs without limits.</returns>
     public string? Bound(VmDefinition definition, int processId)
     {
-        // One more than the guest has: for what the hypervisor itself does.
+        // One extra CPU for the hypervisor's own work.
         var quota = (long)(definition.Cpus + 1) * PeriodMicroseconds;
         var memory = (definition.MemoryMib * BytesPerMib) + memoryOverheadBytes;
         try
@@ -57,19 +58,19 @@ internal sealed class GuestCgroup(string root, string name, long memoryOverheadB
         }
     }
 
-    /// <summary>Removes the group of a guest that has ended.</summary>
+    /// <summary>Removes the group of a guest that has exited.</summary>
     public void Remove(string guestName)
     {
         foreach (var hierarchy in Hierarchies)
         {
             try
             {
-                // Removing the folder is the way; its files cannot be deleted.
+                // A cgroup is removed with rmdir. Its files cannot be deleted.
                 Directory.Delete(Path.Combine(hierarchy, name, guestName), recursive: false);
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                // There was none, or something still dies in it: the next guest of that name takes it over.
+                // The group does not exist, or a process in it is still exiting. The next guest of that name reuses it.
             }
         }
     }
@@ -89,7 +90,7 @@ internal sealed class GuestCgroup(string root, string name, long memoryOverheadB
         }
     }
 
-    // A control file takes one write of the whole value.
+    // A control file needs the whole value in one write.
     private static void Write(string file, string value)
     {
         using var stream = new FileStream(file, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);

@@ -6,9 +6,10 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Qmp;
 
 /// <summary>A guest that speaks QMP: its process and its connection.</summary>
-internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess process, TimeProvider time) : ProcessGuest(files.Name, uuid, process), IDisposable
+internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess process, TimeProvider time)
+    : ProcessGuest(files.Name, uuid, process), IDisposable
 {
-    // Gone in a few milliseconds after the guest's end; a pidfd tells of that.
+    // Between connection attempts. If the guest exits meanwhile, its pidfd reports that within milliseconds.
     private static readonly TimeSpan ConnectPause = TimeSpan.FromMilliseconds(10);
 
     private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(5);
@@ -29,13 +30,16 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
 
     public GuestFiles Files => files;
 
-    /// <summary>Whether anybody was told that it lives; the end of a start that failed is no end of a guest.</summary>
+    /// <summary>Whether it has been reported as alive. The exit after a failed start is not reported.</summary>
     public bool IsAnnounced { get; set; }
 
-    /// <summary>Ends with the connection, if there is one.</summary>
+    /// <summary>Completes when the connection closes, or at once if there is none.</summary>
     public Task ConnectionClosed => _qmp?.Closed ?? Task.CompletedTask;
 
-    /// <summary>Whether nobody can speak to it any more: there is no connection, and its socket was removed and cannot be had from its process.</summary>
+    /// <summary>
+    /// Whether QMP is unreachable for good: there is no connection, and the socket was removed and cannot be reached
+    /// through the process.
+    /// </summary>
     public bool HasLostMonitor
     {
         get
@@ -47,39 +51,41 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
         }
     }
 
-    /// <summary>Whether it was to be sent away and could not be told so: no migration of this daemon is under way.</summary>
+    /// <summary>Whether a migration could not be ordered for lack of a monitor, so that none is in progress.</summary>
     public bool IsUnsendable { get; set; }
 
-    /// <summary>Its content runs elsewhere now.</summary>
+    /// <summary>Whether this daemon has seen its migration complete, so that the guest runs elsewhere.</summary>
     public bool MovedAway { get; set; }
 
-    /// <summary>Whether it is only the source of a migration, whoever has begun that: the guest runs on the other host, or may.</summary>
+    /// <summary>
+    /// Whether it is only the source of a migration, HA's or anyone else's. The guest may be running on the other host.
+    /// </summary>
     public bool HasLeft => _wasSent || (_wasStopped && _isSending);
 
     /// <summary>Whether it is the stopped source of a completed migration.</summary>
     public bool IsSent => _wasSent || (MovedAway && _wasStopped);
 
-    /// <summary>Why the process ended, told by what was seen before.</summary>
+    /// <summary>Why the process exited, derived from the preceding events.</summary>
     public GuestExitReason ExitReason =>
         MovedAway || HasLeft ? GuestExitReason.MigratedAway
         : KillSent ? GuestExitReason.Killed
         : StopAsked ? GuestExitReason.Stopped
         : _guestPanicked ? GuestExitReason.Panicked
         : _guestShutDown ? GuestExitReason.GuestShutdown
-        // It ended before it could say why it had stopped, and a migration is one of the reasons.
+        // It exited before it could report why it had paused, and a migration is one possible reason.
         : _isStopUnexplained ? GuestExitReason.MigratedAway
         : GuestExitReason.Crashed;
 
     protected override TimeSpan? SinceReboot => Volatile.Read(ref _rebootedAt) is not 0 and var at ? time.GetElapsedTime(at) : null;
 
-    /// <summary>Raised for each event that has no meaning here, for migration to follow.</summary>
+    /// <summary>Raised for each QMP event, so that a migration can follow them.</summary>
     public event Action<QmpEvent>? Happened;
 
-    /// <summary>The connection, made if there is none; the other end must be the guest's own process.</summary>
-    /// <exception cref="QmpException">There is no answer, or the process has ended.</exception>
+    /// <summary>Returns the connection, and connects if necessary. The peer must be the guest's own process.</summary>
+    /// <exception cref="QmpException">There is no answer, or the process has exited.</exception>
     public async Task<QmpClient> QmpAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
-        // A start may wait minutes for the monitor, and must not hold up the list of all guests.
+        // A start may wait minutes for the monitor, and must not block the listing of all guests.
         if (!await _connecting.WaitAsync(timeout, cancellationToken).ConfigureAwait(false))
             throw new QmpException($"{files.Name} has not opened its monitor yet.");
         try
@@ -96,15 +102,15 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
         }
     }
 
-    /// <summary>Gives a command.</summary>
-    /// <exception cref="QmpException">It was refused, or there was no answer.</exception>
-    public async Task<JsonNode?> ExecuteAsync(string command, JsonObject? arguments, TimeSpan timeout, CancellationToken cancellationToken)
+    /// <exception cref="QmpException">The command was refused, or there was no answer.</exception>
+    public async Task<JsonNode?> ExecuteAsync(
+        string command, JsonObject? arguments, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var qmp = await QmpAsync(timeout, cancellationToken).ConfigureAwait(false);
         return await qmp.ExecuteAsync(command, arguments, timeout, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>What it does now; unknown if it does not answer.</summary>
+    /// <summary>The current run state; unknown if QEMU does not answer.</summary>
     public async Task<RunState> StateAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         try
@@ -112,7 +118,7 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
             var told = _stopsAndResumes;
             var status = await ExecuteAsync("query-status", null, timeout, cancellationToken).ConfigureAwait(false);
             (var state, Standstill) = QemuStatus.Of(status?["status"]?.GetValue<string>());
-            // No event tells of what began while no daemon listened.
+            // No event reports a pause that began while no daemon was listening.
             lock (_stopping)
             {
                 if (state is not (RunState.Incoming or RunState.Unknown) && told == _stopsAndResumes)
@@ -121,7 +127,11 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
 
             var isInMigration = (state, Standstill) is (RunState.Paused, Standstill.Unsaid);
             if (!HasLeft && (isInMigration || Standstill == Standstill.MovedAway))
-                NoteMigration((await ExecuteAsync("query-migrate", null, timeout, cancellationToken).ConfigureAwait(false))?["status"]?.GetValue<string>());
+            {
+                var info = await ExecuteAsync("query-migrate", null, timeout, cancellationToken).ConfigureAwait(false);
+                NoteMigration(info?["status"]?.GetValue<string>());
+            }
+
             lock (_stopping)
                 _isStopUnexplained &= told != _stopsAndResumes;
             Standstill = isInMigration && HasLeft ? Standstill.Leaving : Standstill;
@@ -138,7 +148,7 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
         }
     }
 
-    /// <summary>Whatever came before, from here on a pause is one of a guest that runs here.</summary>
+    /// <summary>Records that the guest has run here, so that a later pause is not taken for an arrival.</summary>
     public RunState HasRun()
     {
         try
@@ -147,13 +157,16 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The next look tries it again.
+            // The next poll retries.
         }
 
         return RunState.Running;
     }
 
-    /// <summary>HA lets its own migration pass the switch-over. That destination waits to be let run, so this source has left only when QEMU says so.</summary>
+    /// <summary>
+    /// Records that HA lets its own migration pass the switch-over. That destination waits to be resumed, so the guest
+    /// counts as migrated away only once QEMU reports it.
+    /// </summary>
     public void HandOver() => _isHandedOver = true;
 
     public void Dispose()
@@ -170,18 +183,21 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
                 throw new QmpException($"The process of {files.Name} ended.", isClosed: true);
             try
             {
-                // One that is being spawned has not made its socket yet.
+                // A guest that is being spawned has not created its socket yet.
                 using var socket = IsAnnounced ? SocketName.Find(Process, files.Socket) : null;
-                var qmp = await QmpClient.ConnectAsync(socket?.Path ?? files.Socket, timeout, time, Take, cancellationToken).ConfigureAwait(false);
+                var qmp = await QmpClient.ConnectAsync(
+                    socket?.Path ?? files.Socket, timeout, time, Take, cancellationToken).ConfigureAwait(false);
                 if (qmp.PeerId == Process.Id)
                     return qmp;
                 qmp.Dispose();
-                throw new QmpException($"The socket {files.Socket} belongs to process {qmp.PeerId}, not to {files.Name} (process {Process.Id}).");
+                throw new QmpException(
+                    $"The socket {files.Socket} belongs to process {qmp.PeerId}, not to {files.Name} (process {Process.Id}).");
             }
             catch (Exception e) when (e is SocketException or QmpException { IsClosed: true })
             {
                 if (time.GetElapsedTime(started) >= timeout)
-                    throw new QmpException(FormattableString.Invariant($"{files.Name} did not open its socket within {timeout.TotalSeconds:0.#} s."));
+                    throw new QmpException(FormattableString.Invariant(
+                        $"{files.Name} did not open its socket within {timeout.TotalSeconds:0.#} s."));
             }
             await Task.Delay(ConnectPause, time, cancellationToken).ConfigureAwait(false);
         }
@@ -191,12 +207,12 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     {
         if (happening.Name == "SHUTDOWN" && happening.Data["guest"]?.GetValue<bool>() == true)
             _guestShutDown = true;
-        // It may go on after that, where it was told to: only a shutdown for it is an end.
+        // A guest may be configured to keep running after a panic, so only the resulting shutdown counts.
         if (happening.Name == "SHUTDOWN" && happening.Data["reason"]?.GetValue<string>() == "guest-panic")
             _guestPanicked = true;
         if (happening.Name == "RESET")
             Volatile.Write(ref _rebootedAt, time.GetTimestamp());
-        // A migration also completes where a guest arrives, but only its source stops for it.
+        // A migration also completes on its destination, but only the source pauses for it.
         if (happening.Name is "STOP" or "RESUME")
         {
             lock (_stopping)
@@ -213,17 +229,18 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
             NoteMigration(status);
         }
 
-        // Whoever migrates the guest by hand may have switched these events off, and ends the source before the next look.
+        // A manual migration may have disabled these events, and may kill the source before the next poll.
         if (happening.Name == "STOP" && _isStopUnexplained)
             _ = StateAsync(StopPatience, CancellationToken.None);
         Happened?.Invoke(happening);
     }
 
-    // The destination may run before the source knows that the migration is complete; with post-copy long before.
+    // The destination may run before the source knows that the migration is complete, with post-copy long before.
     private void NoteMigration(string? status)
     {
         _isHandedOver &= status is "pre-switchover" or "device" or "active";
-        _isSending = (status is "active" or "device" && !_isHandedOver) || status?.StartsWith("postcopy", StringComparison.Ordinal) == true;
+        _isSending = (status is "active" or "device" && !_isHandedOver)
+            || status?.StartsWith("postcopy", StringComparison.Ordinal) == true;
         if (status == "completed")
             _wasSent = _wasStopped;
     }

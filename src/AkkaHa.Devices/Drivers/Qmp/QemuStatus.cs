@@ -2,10 +2,10 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors.Qmp;
 
-/// <summary>What QEMU's <c>query-status</c> means (its enum RunState).</summary>
+/// <summary>Interprets QEMU's <c>query-status</c> (its enum RunState).</summary>
 internal static class QemuStatus
 {
-    /// <summary>What the guest does, and why it stands still if it does.</summary>
+    /// <summary>The guest's run state and pause reason.</summary>
     public static (RunState State, Standstill Standstill) Of(string? status) => status switch
     {
         "running" => (RunState.Running, Standstill.None),

@@ -9,24 +9,22 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Qmp;
 
-/// <summary>The other side refused a command, closed the connection or did not answer in time.</summary>
+/// <summary>QEMU refused a command, closed the connection or did not answer in time.</summary>
 public sealed class QmpException(string message, bool isClosed = false) : Exception(message)
 {
-    /// <summary>Whether the connection is gone, and most likely the guest with it.</summary>
+    /// <summary>Whether the connection is closed, most likely because the guest has exited.</summary>
     public bool IsClosed { get; } = isClosed;
 
     /// <summary>Whether QEMU has refused the command. A command without an answer may have been carried out.</summary>
     public bool IsRefusal { get; init; }
 }
 
-/// <summary>Something a guest's process told without being asked.</summary>
-/// <param name="Name">For example <c>SHUTDOWN</c>.</param>
-/// <param name="Data">What came with it.</param>
+/// <summary>An asynchronous QMP event, such as <c>SHUTDOWN</c>.</summary>
 internal sealed record QmpEvent(string Name, JsonObject Data);
 
 /// <summary>
-/// A connection in the QEMU Machine Protocol over a Unix socket. Commands may overlap; replies are matched by id, events come between
-/// them. The end of the connection is told at once.
+/// A QEMU Machine Protocol connection over a Unix socket. Commands may overlap: replies are matched by id, and events
+/// arrive between them. A closed connection is reported at once.
 /// </summary>
 internal sealed class QmpClient : IDisposable
 {
@@ -52,22 +50,21 @@ internal sealed class QmpClient : IDisposable
         PeerId = peerId;
     }
 
-    /// <summary>The process at the other end, as the kernel says (<c>SO_PEERCRED</c>).</summary>
+    /// <summary>The peer's process id, from the kernel (<c>SO_PEERCRED</c>).</summary>
     public int PeerId { get; }
 
-    /// <summary>Ends with the connection.</summary>
+    /// <summary>Completes when the connection closes.</summary>
     public Task Closed => _closed.Task;
 
-    /// <summary>Connects and negotiates.</summary>
-    /// <param name="path">The Unix socket.</param>
-    /// <param name="timeout">For the whole negotiation.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="onEvent">Called for each event on the connection's own task; must only pass it on.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="SocketException">Nobody listens there (yet).</exception>
-    /// <exception cref="QmpException">The other side hung up or did not answer in time.</exception>
+    /// <summary>
+    /// Connects and negotiates. <paramref name="onEvent"/> runs on the connection's reader task, and must only pass the
+    /// event on.
+    /// </summary>
+    /// <exception cref="SocketException">Nothing listens on the socket yet.</exception>
+    /// <exception cref="QmpException">The peer disconnected or did not answer in time.</exception>
     public static async Task<QmpClient> ConnectAsync(
-        string path, TimeSpan timeout, TimeProvider time, Action<QmpEvent> onEvent, CancellationToken cancellationToken = default)
+        string path, TimeSpan timeout, TimeProvider time, Action<QmpEvent> onEvent,
+        CancellationToken cancellationToken = default)
     {
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         QmpClient client;
@@ -99,8 +96,8 @@ internal sealed class QmpClient : IDisposable
         }
     }
 
-    /// <summary>Gives a command and waits for its answer.</summary>
-    /// <exception cref="QmpException">It was refused, the connection ended, or no answer came in time.</exception>
+    /// <summary>Sends a command and waits for its reply.</summary>
+    /// <exception cref="QmpException">It was refused, the connection closed, or the reply timed out.</exception>
     public async Task<JsonNode?> ExecuteAsync(
         string command, JsonObject? arguments, TimeSpan timeout, CancellationToken cancellationToken = default)
     {
@@ -116,7 +113,8 @@ internal sealed class QmpClient : IDisposable
                 request["arguments"] = arguments.DeepClone();
             await WriteAsync(request.ToJsonString() + "\n", cancellationToken).ConfigureAwait(false);
             if (!await answer.Task.IsCompletedWithinAsync(timeout, _time, cancellationToken).ConfigureAwait(false))
-                throw new QmpException(FormattableString.Invariant($"'{command}' got no answer within {timeout.TotalSeconds:0.###} s."));
+                throw new QmpException(
+                    FormattableString.Invariant($"'{command}' got no answer within {timeout.TotalSeconds:0.###} s."));
             return await answer.Task.ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
@@ -129,7 +127,6 @@ internal sealed class QmpClient : IDisposable
         }
     }
 
-    /// <summary>Hangs up.</summary>
     public void Dispose()
     {
         _stream.Dispose();
@@ -164,7 +161,7 @@ internal sealed class QmpClient : IDisposable
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException or JsonException)
         {
-            // The end of the connection; what waits for an answer is told below.
+            // The connection has closed. Pending commands fail below.
         }
         finally
         {
@@ -185,7 +182,8 @@ internal sealed class QmpClient : IDisposable
         else if (message["id"] is { } id && _pending.TryGetValue(id.GetValue<string>(), out var waiting))
         {
             if (message["error"] is JsonObject error)
-                waiting.TrySetException(new QmpException(error["desc"]?.GetValue<string>() ?? error.ToJsonString()) { IsRefusal = true });
+                waiting.TrySetException(
+                    new QmpException(error["desc"]?.GetValue<string>() ?? error.ToJsonString()) { IsRefusal = true });
             else
                 waiting.TrySetResult(message["return"]?.DeepClone());
         }

@@ -7,8 +7,8 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Qmp;
 
 /// <summary>
-/// Runs guests that are processes and speak QMP. Death is learnt from the kernel (pidfd), events and commands go over the guest's socket,
-/// and guests of an earlier daemon are found in the process table.
+/// Runs guests as processes that speak QMP. The kernel reports their exits (pidfd), events and commands use each
+/// guest's socket, and guests of an earlier daemon are found in the process table.
 /// </summary>
 internal abstract class QmpHypervisor : IHypervisor, IGuestControl
 {
@@ -24,7 +24,8 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
 
     private readonly GuestCgroup? _cgroup;
 
-    private protected QmpHypervisor(IGuestProgram program, string runDirectory, QmpTimeouts timeouts, TimeProvider time, GuestCgroup? cgroup = null)
+    private protected QmpHypervisor(
+        IGuestProgram program, string runDirectory, QmpTimeouts timeouts, TimeProvider time, GuestCgroup? cgroup = null)
     {
         _cgroup = cgroup;
         _program = program;
@@ -34,15 +35,13 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         MakeRunDirectory();
     }
 
-    /// <inheritdoc />
     public string Kind => _program.Kind;
 
-    /// <inheritdoc />
     public Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default) =>
         _program.CapabilitiesAsync(cancellationToken);
 
-    /// <inheritdoc />
-    public Task<StartOutcome> SpawnPausedAsync(VmDefinition definition, Token token, CancellationToken cancellationToken = default) =>
+    public Task<StartOutcome> SpawnPausedAsync(
+        VmDefinition definition, Token token, CancellationToken cancellationToken = default) =>
         SpawnAsync(definition, token, isIncoming: false, cancellationToken);
 
     private protected async Task<StartOutcome> SpawnAsync(
@@ -68,7 +67,7 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         {
             MakeRunDirectory();
             var logged = File.Exists(files.Log) ? new FileInfo(files.Log).Length : 0;
-            // One that is left of an earlier guest would pass for an agent that is silent.
+            // A socket left by an earlier guest would look like an unresponsive agent.
             File.Delete(files.Agent);
             File.Delete(files.Arrival);
             command = isIncoming ? _program.IncomingCommand(definition, files) : _program.Command(definition, files);
@@ -76,10 +75,14 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
             {
                 Output = ChildStream.AppendTo(files.Log),
                 Error = ChildStream.AppendTo(files.Log),
-                Environment = new Dictionary<string, string?>(command.Environment) { [GuestToken.Variable] = GuestToken.Format(token) },
+                Environment = new Dictionary<string, string?>(command.Environment)
+                {
+                    [GuestToken.Variable] = GuestToken.Format(token),
+                },
             });
             GuestGroup.Enter("guests", child.Process.Id);
-            // While it is paused, so that the guest never runs without; what cannot be bound is told where the guest's own words go.
+            // The limits are set while the guest is paused, so that it never runs without them. A failure goes to its
+            // log.
             if (_cgroup?.Bound(definition, child.Process.Id) is { } unbound)
                 File.AppendAllText(files.Log, unbound + "\n");
             var guest = new LiveGuest(files, definition.Uuid, child.Process, _time);
@@ -96,7 +99,6 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         }
     }
 
-    /// <inheritdoc />
     public async Task<StartOutcome> ContinueAsync(ResourceId id, CancellationToken cancellationToken = default)
     {
         if (Find(id) is not { } guest)
@@ -104,9 +106,11 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         try
         {
             await BeforeRunAsync(guest, cancellationToken).ConfigureAwait(false);
-            // One that has arrived by a migration opens its disks only now.
-            await guest.ExecuteAsync("cont", null, GuestTimeouts.Start(memoryMib: 0), cancellationToken).ConfigureAwait(false);
-            return new StartOutcome(StartVerdict.Started, $"{id} runs (process {guest.Process.Id}).", guest.Report(guest.HasRun()));
+            // A guest that arrived by migration opens its disks only now.
+            await guest.ExecuteAsync("cont", null, GuestTimeouts.Start(memoryMib: 0), cancellationToken)
+                .ConfigureAwait(false);
+            return new StartOutcome(
+                StartVerdict.Started, $"{id} runs (process {guest.Process.Id}).", guest.Report(guest.HasRun()));
         }
         catch (OperationCanceledException)
         {
@@ -115,7 +119,7 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         }
         catch (QmpException e)
         {
-            // Whether it runs is not known, and a start that failed must leave nothing: the caller may go elsewhere with it.
+            // The guest may be running, and a failed start must leave no process: the caller may start it elsewhere.
             var killed = await KillAsync(guest, CancellationToken.None).ConfigureAwait(false);
             return new StartOutcome(
                 StartVerdict.Failed,
@@ -124,10 +128,10 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         }
     }
 
-    /// <summary>What a guest is told before it is let run.</summary>
-    private protected virtual Task BeforeRunAsync(LiveGuest guest, CancellationToken cancellationToken) => Task.CompletedTask;
+    /// <summary>Sends any commands that a guest needs before it is resumed.</summary>
+    private protected virtual Task BeforeRunAsync(LiveGuest guest, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
 
-    /// <inheritdoc />
     public async Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default)
     {
         if (Find(id) is not { } guest)
@@ -145,23 +149,21 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
             }
             catch (QmpException)
             {
-                // A guest that does not listen is killed when its time is over.
+                // A guest that ignores the power button is killed after the timeout.
             }
         }
     }
 
-    /// <inheritdoc />
     public async Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         Find(id) is { } guest
             ? await KillAsync(guest, cancellationToken).ConfigureAwait(false)
             : new StopOutcome(StopVerdict.NotRunning, $"{id} is not active on this node.");
 
-    /// <inheritdoc />
     public async Task<string?> ResetAsync(ResourceId id, CancellationToken cancellationToken = default)
     {
         if (Find(id) is not { } guest)
             return $"{id} is not active on this node";
-        // A reset would hide that from the next daemon.
+        // A reset would hide the migration from the next daemon.
         if (guest.HasLeft)
             return $"{id} was not reset: it was migrated away manually";
         try
@@ -175,29 +177,30 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         }
     }
 
-    /// <inheritdoc />
-    public async Task<AgentAnswer> PingAgentAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default)
+    public async Task<AgentAnswer> PingAgentAsync(
+        ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default)
     {
         using var channel = Find(id) is { } guest ? SocketName.Find(guest.Process, guest.Files.Agent) : null;
-        return channel is null ? AgentAnswer.NoChannel : await GuestAgent.PingAsync(channel.Path, timeout, _time, cancellationToken).ConfigureAwait(false);
+        return channel is null
+            ? AgentAnswer.NoChannel
+            : await GuestAgent.PingAsync(channel.Path, timeout, _time, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <inheritdoc />
     public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default)
     {
         Adopt();
         foreach (var guest in _guests.Values)
             guest.Files.KeepShort();
         var reports = await Task.WhenAll(_guests.Values.Select(async guest =>
-            guest.Report(await guest.StateAsync(_timeouts.Command, cancellationToken).ConfigureAwait(false)))).ConfigureAwait(false);
+            guest.Report(await guest.StateAsync(_timeouts.Command, cancellationToken).ConfigureAwait(false))))
+            .ConfigureAwait(false);
         return [.. reports.Where(report => _guests.TryGetValue(report.Name, out var guest) && !guest.Process.HasExited)
             .OrderBy(report => report.Name, StringComparer.Ordinal)];
     }
 
-    /// <inheritdoc />
     public IDisposable Watch(Action<GuestExit> onExit) => _watchers.Add(onExit);
 
-    /// <summary>Hangs up; the guests live on.</summary>
+    /// <summary>Disconnects; the guests keep running.</summary>
     public ValueTask DisposeAsync()
     {
         _watchers.Clear();
@@ -220,18 +223,20 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         return guest.Report(RunState.Unknown);
     }
 
-    // Somebody may have removed it since the daemon began.
+    // The directory may have been removed since the daemon started.
     private void MakeRunDirectory()
     {
         if (!OperatingSystem.IsWindows())
-            Directory.CreateDirectory(_runDirectory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            Directory.CreateDirectory(
+                _runDirectory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
     }
 
     private GuestFiles FilesOf(ResourceId id) => new(_runDirectory, VmDefinition.NameOf(id));
 
-    private async Task<StartOutcome> SpawnedAsync(VmDefinition definition, LiveGuest guest, long logged, CancellationToken cancellationToken)
+    private async Task<StartOutcome> SpawnedAsync(
+        VmDefinition definition, LiveGuest guest, long logged, CancellationToken cancellationToken)
     {
-        // In the table before the first await: a kill that comes meanwhile finds it.
+        // Added before the first await, so that a concurrent kill finds the guest.
         _guests[guest.Files.Name] = guest;
         _ = ReportExitAsync(guest, logged);
         var limit = definition.StartLimit(definition.Hardware.ExtraArguments.Any(IsHostDevice));
@@ -246,7 +251,9 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
             }
 
             if (guest is { IsAnnounced: true, Process.HasExited: false })
-                return new StartOutcome(StartVerdict.Started, $"{definition.Id} is spawned and paused (process {guest.Process.Id}).", guest.Report(state));
+                return new StartOutcome(
+                    StartVerdict.Started, $"{definition.Id} is spawned and paused (process {guest.Process.Id}).",
+                    guest.Report(state));
         }
         catch (OperationCanceledException)
         {
@@ -256,14 +263,18 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         catch (QmpException e) when (!guest.Process.HasExited)
         {
             var ended = await KillAsync(guest, CancellationToken.None).ConfigureAwait(false);
-            return new StartOutcome(StartVerdict.Failed, $"{definition.Id} was not started: {e.Message} {ended.Detail}", LeftBehind(guest, ended));
+            return new StartOutcome(
+                StartVerdict.Failed, $"{definition.Id} was not started: {e.Message} {ended.Detail}",
+                LeftBehind(guest, ended));
         }
         catch (QmpException)
         {
-            // It has ended, and its last words say why.
+            // The process has exited, and its last output gives the reason.
         }
         var endedByItself = guest.Process.HasExited
-            || await guest.Process.Exited.IsCompletedWithinAsync(TimeSpan.FromMilliseconds(200), _time, CancellationToken.None).ConfigureAwait(false);
+            || await guest.Process.Exited
+                .IsCompletedWithinAsync(TimeSpan.FromMilliseconds(200), _time, CancellationToken.None)
+                .ConfigureAwait(false);
         var killed = await KillAsync(guest, CancellationToken.None).ConfigureAwait(false);
         if (!killed.IsGone)
             return new StartOutcome(StartVerdict.Failed, killed.Detail, LeftBehind(guest, killed));
@@ -291,8 +302,13 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         if (guest.IsSent)
             await QuitAsync(guest).ConfigureAwait(false);
         guest.Process.Kill();
-        return await guest.Process.Exited.IsCompletedWithinAsync(_timeouts.Death, _time, cancellationToken).ConfigureAwait(false)
-            ? new StopOutcome(StopVerdict.Killed, $"The process {guest.Process.Id} of {id} is gone.") { WasLeaving = guest.HasLeft }
+        var hasExited = await guest.Process.Exited.IsCompletedWithinAsync(_timeouts.Death, _time, cancellationToken)
+            .ConfigureAwait(false);
+        return hasExited
+            ? new StopOutcome(StopVerdict.Killed, $"The process {guest.Process.Id} of {id} is gone.")
+            {
+                WasLeaving = guest.HasLeft,
+            }
             : StopOutcome.Exiting(
                 $"The process {guest.Process.Id} of {id} (kernel state {ProcessStat.Read(guest.Process.Id)?.State})");
     }
@@ -349,7 +365,7 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
     {
         var exit = await guest.Process.Exited.ConfigureAwait(false);
         _guests.TryRemove(KeyValuePair.Create(guest.Files.Name, guest));
-        // What it said last may still be in the socket, and tells a shutdown from a crash.
+        // Its last events may still be in the socket, and they distinguish a shutdown from a crash.
         await guest.ConnectionClosed.IsCompletedWithinAsync(LastEventsWait, _time).ConfigureAwait(false);
         var reason = guest.ExitReason;
         _cgroup?.Remove(guest.Files.Name);
@@ -379,10 +395,12 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
             using var log = new FileStream(files.Log, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             if (log.Length <= from)
                 return "";
-            // The end tells the cause; a program that floods its log is cut.
+            // The cause is at the end, so only the tail of a long log is read.
             log.Seek(Math.Max(from, log.Length - 4096), SeekOrigin.Begin);
             using var reader = new StreamReader(log);
-            return string.Join(' ', reader.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
+            var text = reader.ReadToEnd();
+            return string.Join(
+                ' ', text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -9,9 +9,11 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 /// <summary>The metadata of one snapshot, as <c>virsh snapshot-dumpxml</c> prints it.</summary>
 internal sealed record DomainSnapshot(string Name, string Xml, bool IsCurrent);
 
-/// <summary>All that the cluster replicates of a domain: the content of its <see cref="DriverDefinition"/>.</summary>
+/// <summary>
+/// Everything that the cluster replicates about a domain: the content of its <see cref="DriverDefinition"/>.
+/// </summary>
 /// <param name="Xml">The persistent XML with its passwords, without AkkaHa's metadata.</param>
-/// <param name="LiveDevices">The devices in which the running guest differs from it.</param>
+/// <param name="LiveDevices">The devices in which the running guest differs from that XML.</param>
 /// <param name="Snapshots">The snapshots, parents first.</param>
 /// <param name="State">UEFI variables and TPM state (<see cref="FirmwareState"/>).</param>
 /// <param name="PciModels">Vendor and device id of each passed-through PCI address.</param>
@@ -27,15 +29,14 @@ internal sealed partial record DomainBundle(
     public const string Driver = "libvirt";
     public const int Version = 1;
 
-    /// <summary>Whether each firmware state file, by path, is on shared storage where the guest last ran.</summary>
+    /// <summary>Whether each firmware state file, by path, was on shared storage where the guest last ran.</summary>
     public Dictionary<string, bool>? StateSharing { get; init; }
 
     /// <summary>The <see cref="Domains.RunningCpu"/> of its last run; null if its definition names the model.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RunningCpu { get; init; }
 
-    /// <summary>Reads a definition.</summary>
-    /// <exception cref="IOException">It is damaged, or of a later version.</exception>
+    /// <exception cref="IOException">The definition is damaged, or has a later format version.</exception>
     public static DomainBundle Decode(DriverDefinition definition)
     {
         if (definition.Version != Version)

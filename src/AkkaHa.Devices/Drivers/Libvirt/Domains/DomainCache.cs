@@ -1,6 +1,6 @@
 namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 
-/// <summary>What libvirt last said about a domain. It is asked again only when its files have changed.</summary>
+/// <summary>Caches what libvirt reports about a domain until the domain's files change.</summary>
 internal sealed class DomainCache(Guid uuid, DomainClient client, LibvirtFiles files, TimeProvider time)
 {
     private const int Attempts = 3;
@@ -44,7 +44,7 @@ internal sealed class DomainCache(Guid uuid, DomainClient client, LibvirtFiles f
         return _snapshots;
     }
 
-    // Where libvirt's files are out of reach, the stamp changes every second.
+    // If libvirt's files are inaccessible, the stamp changes every second.
     private string Stamp(params string[] paths)
     {
         var expected = _domain!.IsActive ? files.Status(_domain.Name) : files.Definition(_domain.Name);

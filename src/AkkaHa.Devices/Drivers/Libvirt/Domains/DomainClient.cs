@@ -5,7 +5,7 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 /// <summary>libvirt did not answer. That is the node's problem, not the guest's.</summary>
 internal sealed class LibvirtUnreachableException(string message) : IOException(message);
 
-/// <summary>A domain as this host's libvirt has it.</summary>
+/// <summary>A domain as this host's libvirt reports it.</summary>
 /// <param name="Xml">Its persistent XML without AkkaHa's metadata; for a transient domain, its live XML.</param>
 /// <param name="Marker">That metadata.</param>
 /// <param name="LiveDevices">Its <see cref="LiveChanges"/>; null unless it runs.</param>
@@ -28,7 +28,7 @@ internal sealed record LocalDomain(string Xml, DomainMarker? Marker, IReadOnlyLi
 /// <summary>Reads and writes definitions with <c>virsh</c>. A failure is an <see cref="IOException"/>.</summary>
 internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
 {
-    /// <summary>Runs a command. Only a libvirt that does not answer throws; a refusal is returned.</summary>
+    /// <summary>Runs a command. Throws only if libvirt does not answer; a refusal is returned.</summary>
     public async Task<VirshAnswer> TryAsync(IReadOnlyList<string> command, string input = "")
     {
         // libvirt completes a command whether or not its client waits, so none is cancelled.
@@ -60,7 +60,7 @@ internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
             return await IsUnknownAsync(uuid).ConfigureAwait(false) ? null : throw new IOException(problem);
         var live = await RunAsync([.. dump, "--migratable"]).ConfigureAwait(false);
 
-        // Last: a guest that has just crashed must not look like one that runs without its hot-plugged devices.
+        // Queried last, so that a guest that has just crashed does not seem to run without its hot-plugged devices.
         var info = Info(await RunAsync(["dominfo", $"{uuid}"]).ConfigureAwait(false));
         var domain = DomainElements.Parse(persistent.Output);
         var running = info["Id"].Contains("-") ? null : DomainElements.Parse(live);
@@ -113,7 +113,7 @@ internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
                 .ConfigureAwait(false);
     }
 
-    /// <summary>Deletes the metadata of snapshots, and none of their data.</summary>
+    /// <summary>Deletes the metadata of snapshots, but not their data.</summary>
     public async Task ForgetSnapshotsAsync(Guid uuid, IEnumerable<DomainSnapshot> snapshots)
     {
         foreach (var (name, _, _) in snapshots.Reverse())

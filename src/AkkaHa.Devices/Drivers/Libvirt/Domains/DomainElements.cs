@@ -3,7 +3,6 @@ using System.Xml.Linq;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 
-/// <summary>Shorthands for reading domain XML.</summary>
 internal static class DomainElements
 {
     /// <summary>Parses XML and keeps its white space.</summary>
@@ -53,7 +52,7 @@ internal static class DomainElements
         };
     }
 
-    /// <summary>Identifies what a <c>disk</c> reads and writes, whatever its type.</summary>
+    /// <summary>Identifies the source of a <c>disk</c> of any type.</summary>
     public static string SourceKey(this XElement disk) =>
         disk.SourcePath() ?? $"{disk.Get("source", "pool")}/{disk.Get("source", "volume")}";
 }

@@ -2,7 +2,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 
-/// <summary>Finds the domains that AkkaHa does not manage, running or not, and hands them over.</summary>
+/// <summary>Finds the domains that AkkaHa does not manage, running or not, and prepares their adoption.</summary>
 internal sealed class DomainFinder(DomainClient client, LibvirtFiles files, DomainSummary summary, DomainStore store)
     : IGuestFinder
 {
@@ -61,7 +61,7 @@ internal sealed class DomainFinder(DomainClient client, LibvirtFiles files, Doma
             if (await client.ReadAsync(uuid).ConfigureAwait(false) is not { } local)
                 return null;
 
-            // Enough for the other nodes' checks. Snapshots and firmware state are read at the hand-over.
+            // Enough for the other nodes' checks. Snapshots and firmware state are read at adoption.
             var bundle = new DomainBundle(local.Xml, local.LiveDevices ?? [], [], [], [], local.HasAutostart)
             {
                 StateSharing = new FirmwareState(files, DomainElements.Parse(local.Xml)).Sharing(null),
@@ -103,7 +103,7 @@ internal sealed class DomainFinder(DomainClient client, LibvirtFiles files, Doma
         ? "It has saved memory that only this host can restore. Run 'virsh start' or 'virsh managedsave-remove' first."
         : null;
 
-    // AkkaHa built it from a hardware record, with this node's name and a token on QEMU's command line.
+    // AkkaHa generated it from a hardware record, with this node's name and a token on QEMU's command line.
     private static bool IsGenerated(LocalDomain local) =>
         !local.IsPersistent && DomainElements.Parse(local.Xml).Descendants()
             .Any(element => element.Name.LocalName == "arg" && LibvirtProcess.IsNodeArgument(element.Get("value")));

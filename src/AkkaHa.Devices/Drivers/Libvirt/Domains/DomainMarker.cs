@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 
 /// <summary>AkkaHa's element in the <c>metadata</c> of a managed domain.</summary>
 /// <param name="Id">The resource.</param>
-/// <param name="Node">The node that wrote it. A migration by hand carries it to another one.</param>
+/// <param name="Node">The node that wrote it. A manual migration carries it to another node.</param>
 /// <param name="Revision">The committed revision that the local definition started from.</param>
 internal sealed partial record DomainMarker(string Id, string Node, long Revision)
 {
@@ -23,7 +23,7 @@ internal sealed partial record DomainMarker(string Id, string Node, long Revisio
             long.TryParse(marker.Get("revision"), CultureInfo.InvariantCulture, out var revision) ? revision : -1)
         : null;
 
-    /// <summary>Cuts the element out of libvirt's output, and leaves all else byte for byte.</summary>
+    /// <summary>Removes the element from libvirt's output, and leaves the rest unchanged byte for byte.</summary>
     public static string Strip(string xml) => EmptyMetadata().Replace(Element().Replace(xml, ""), "");
 
     /// <summary>The XML of one run, with the token of its start or migration.</summary>
@@ -41,7 +41,7 @@ internal sealed partial record DomainMarker(string Id, string Node, long Revisio
     public XElement ToXml() =>
         new("guest", new XAttribute("id", Id), new XAttribute("node", Node), new XAttribute("revision", Revision));
 
-    /// <summary>Puts the element into a domain that has none, and returns the domain.</summary>
+    /// <summary>Adds the element to a domain that has none, and returns the domain.</summary>
     public XElement AddTo(XElement domain)
     {
         ElementIn(domain).Add(ToXml().Attributes());

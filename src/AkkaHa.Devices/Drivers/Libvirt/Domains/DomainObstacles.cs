@@ -2,12 +2,10 @@ using System.Xml.Linq;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 
-/// <summary>
-/// The elements that tie a domain to one host. Any element that is not named here is left to libvirt.
-/// </summary>
+/// <summary>Finds the elements that tie a domain to one host. All other elements are left to libvirt.</summary>
 internal static class DomainObstacles
 {
-    /// <summary>For each such element, what it is and the remedy.</summary>
+    /// <summary>Describes each such element and its remedy.</summary>
     public static IEnumerable<string> Of(XElement domain, Func<string, bool> isShared) =>
         domain.Devices().Select(device => OfDevice(device, isShared)).OfType<string>().Distinct();
 

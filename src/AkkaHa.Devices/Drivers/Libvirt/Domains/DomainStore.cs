@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 
-/// <summary>The managed domains of this host. Starts, migrations and replication take turns on each.</summary>
+/// <summary>The managed domains of this host. Starts, migrations and replication are serialized per domain.</summary>
 internal sealed class DomainStore(LibvirtSettings settings, DomainClient client, LibvirtFiles files, TimeProvider time)
     : IDefinitionStore
 {
@@ -36,7 +36,7 @@ internal sealed class DomainStore(LibvirtSettings settings, DomainClient client,
         if (guest is null)
             return null;
 
-        // 'virsh domrename' renames the resource, unless an operator has given it a name of its own.
+        // 'virsh domrename' renames the resource, unless an operator has set a different name for it.
         var isRenamed = guest.Name != committed.Name && guest.Driver!.Content != driver.Content
             && DomainBundle.Decode(driver).Effective().DomainName() == committed.Name;
         return committed.WithGuest(guest) with { Name = isRenamed ? guest.Name : committed.Name };
@@ -65,7 +65,7 @@ internal sealed class DomainStore(LibvirtSettings settings, DomainClient client,
     public Task<ResourceDefinition?> CaptureAsync(Guid uuid, CancellationToken cancellationToken) =>
         WithAsync(uuid, domain => domain.CaptureAsync(), cancellationToken);
 
-    /// <summary>Defines the guest and has it created, so that nothing undefines it in between.</summary>
+    /// <summary>Defines and creates the domain under one lock, so that nothing undefines it in between.</summary>
     public async Task<VirshAnswer> StartAsync(
         VmDefinition guest, Token token, Func<string, Task<VirshAnswer>> create, CancellationToken cancellationToken)
     {
@@ -86,12 +86,12 @@ internal sealed class DomainStore(LibvirtSettings settings, DomainClient client,
         }
     }
 
-    /// <summary>Defines a guest that is about to arrive, so that it is never transient.</summary>
+    /// <summary>Defines a guest before its incoming migration, so that it is never transient.</summary>
     public Task ExpectAsync(VmDefinition guest, CancellationToken cancellationToken) =>
         WithAsync(guest.Uuid, domain => domain.InstallAsync(guest.Id, Newest(guest)), cancellationToken);
 
-    /// <summary>Waits until the domain is committed as it is, and makes it migratable.</summary>
-    /// <exception cref="IOException">It must stay here.</exception>
+    /// <summary>Waits until the domain's current definition is committed, and makes the domain migratable.</summary>
+    /// <exception cref="IOException">The domain must not migrate.</exception>
     public async Task BeginMigrationAsync(Guid uuid)
     {
         if (!await AwaitCommitAsync(uuid, (domain, known) => domain.PrepareToLeaveAsync(known)).ConfigureAwait(false))
@@ -110,7 +110,7 @@ internal sealed class DomainStore(LibvirtSettings settings, DomainClient client,
         }
         catch (IOException)
         {
-            // The guest is stopped all the same, and replication reports the failure.
+            // The guest is stopped anyway, and replication reports the failure.
         }
 
         static async Task<bool> IsCommittedAsync(ManagedDomain domain, DriverDefinition committed) =>
@@ -120,12 +120,12 @@ internal sealed class DomainStore(LibvirtSettings settings, DomainClient client,
 
     public bool IsManaged(Guid uuid) => _committed.ContainsKey(uuid);
 
-    /// <summary>Whether it was handed back. The node's list of guests may still name it for some seconds.</summary>
+    /// <summary>Whether it was removed from HA. The node's guest list may still name it for some seconds.</summary>
     public bool IsReleased(Guid uuid) => _everManaged.ContainsKey(uuid) && !IsManaged(uuid);
 
     public void NoteShutdown(Guid uuid, bool hasShutDown) => Entry(uuid).Domain.HasShutDown = hasShutDown;
 
-    // A CRM of an earlier version orders the definition that the guest was last started with.
+    // A CRM of an earlier version sends the definition that the guest was last started with.
     private DriverDefinition Newest(VmDefinition guest) =>
         _committed.GetValueOrDefault(guest.Uuid) is { } known && known.Revision > guest.Driver!.Revision
             ? known
@@ -147,7 +147,7 @@ internal sealed class DomainStore(LibvirtSettings settings, DomainClient client,
 
     private Task<Dictionary<Guid, string>> ListAsync()
     {
-        // The minute is part of the stamp in case libvirt's files are out of reach.
+        // The stamp includes the minute in case libvirt's files are inaccessible.
         var stamp = $"{files.Stamp(files.Definitions)} {time.GetUtcNow().Minute}";
         if (_listed is not { } listed || listed.Stamp != stamp || listed.Domains.IsFaulted)
             _listed = listed = new Listing(stamp, client.ListAsync());

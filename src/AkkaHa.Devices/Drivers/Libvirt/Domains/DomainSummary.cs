@@ -4,14 +4,12 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 
-/// <summary>Derives what the core needs to know of a domain: memory, CPUs and the disks that it writes.</summary>
+/// <summary>Derives what the core needs to know about a domain: memory, CPUs and writable disks.</summary>
 internal sealed class DomainSummary(NodeName node, DomainClient client, LibvirtFiles files)
 {
     private const int KibPerMib = 1024;
 
-    /// <summary>
-    /// The guest with its encoded bundle. Its id and its disks' storages are the caller's to fill in.
-    /// </summary>
+    /// <summary>The guest with its encoded bundle. The caller fills in its id and its disks' storages.</summary>
     public async Task<ResourceDefinition> DescribeAsync(Guid uuid, DomainBundle bundle)
     {
         var domain = bundle.Effective();

@@ -3,25 +3,22 @@ using System.Xml.Linq;
 namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 
 /// <summary>
-/// A domain's UEFI variables and TPM state, where libvirt keeps them on the local disk. They travel with the
-/// definition: moving them to shared storage would need a restart of the guest, and swtpm 0.7 does not migrate from
-/// there.
+/// A domain's UEFI variables and TPM state, if libvirt keeps them on the local disk. They are replicated with the
+/// definition: moving them to shared storage would need a guest restart, and swtpm 0.7 cannot migrate from there.
 /// </summary>
-/// <param name="files">libvirt's files.</param>
-/// <param name="domain">The domain.</param>
 internal sealed class FirmwareState(LibvirtFiles files, XElement domain)
 {
     private const string Nvram = "UEFI variables";
     private const string Tpm = "TPM state";
 
-    /// <summary>The local files by their role. Those on shared storage are left out.</summary>
+    /// <summary>The local files by role. Files on shared storage are omitted.</summary>
     public IReadOnlyDictionary<string, string> Paths { get; } =
         PathsOf(files, domain).Where(file => !files.IsShared(file.Path)).ToDictionary();
 
     public static IEnumerable<XElement> TpmEmulators(XElement domain) =>
         domain.Devices("tpm").Elements("backend").Where(backend => backend.Get("type") == "emulator");
 
-    /// <summary>Whether each file is on shared storage. A committed answer overrides this host's mounts.</summary>
+    /// <summary>Whether each file is on shared storage. A committed value overrides this host's mounts.</summary>
     public Dictionary<string, bool> Sharing(Dictionary<string, bool>? committed) =>
         PathsOf(files, domain).ToDictionary(
             file => file.Path,
@@ -37,7 +34,7 @@ internal sealed class FirmwareState(LibvirtFiles files, XElement domain)
     public string Stamp() => files.Stamp(Paths.Values);
 
     /// <summary>
-    /// Reads the files. One that is missing, or empty after a power cut, keeps its committed content.
+    /// Reads the files. A file that is missing, or empty after a power cut, keeps its committed content.
     /// </summary>
     public Dictionary<string, byte[]> Read(Dictionary<string, byte[]>? committed)
     {
@@ -49,11 +46,11 @@ internal sealed class FirmwareState(LibvirtFiles files, XElement domain)
                 state[role] = content;
         }
 
-        // A write in between may have torn the copy. The changed stamp makes the next poll read again.
+        // A concurrent write may have torn the copy. The changed stamp makes the next poll read again.
         return stamp == Stamp() ? state : committed ?? state;
     }
 
-    /// <summary>Writes the files that differ. libvirt gives them their owner when it starts the domain.</summary>
+    /// <summary>Writes the files that differ. libvirt sets their owner when it starts the domain.</summary>
     public void Write(Dictionary<string, byte[]> state)
     {
         foreach (var (role, path) in Paths)

@@ -72,7 +72,7 @@ internal sealed class HostCheck(
     private async Task<bool> IsIncompatibleAsync(XElement domain, string cpu) =>
         (await AskAsync(RunningCpu.Compare(domain), cpu).ConfigureAwait(false)).Problem is { } difference
         && (difference.Contains("incompatible", StringComparison.Ordinal)
-            // The other host's libvirt knows a newer CPU than this one's.
+            // The other host's libvirt knows a CPU model that this one does not.
             || difference.Contains("Unknown CPU", StringComparison.OrdinalIgnoreCase));
 
     private async Task<Dictionary<Guid, string>> DomainsAsync()
@@ -83,7 +83,7 @@ internal sealed class HostCheck(
         }
         catch (LibvirtUnreachableException)
         {
-            // The list waits for every domain that is in a slow hook. If libvirt is away, the next call finds that.
+            // The list waits for every domain that is in a slow hook. If libvirt is down, the next call detects it.
             return [];
         }
     }
@@ -91,7 +91,8 @@ internal sealed class HostCheck(
     private async Task<List<string>> ResourcesAsync(XElement domain, bool holdsItsPages)
     {
         List<string> problems = [];
-        if (HostResources.AreNamedBy(domain) && await AskAsync(["capabilities"]).ConfigureAwait(false) is { Problem: null } host)
+        if (HostResources.AreNamedBy(domain)
+            && await AskAsync(["capabilities"]).ConfigureAwait(false) is { Problem: null } host)
             problems.AddRange(new HostResources(DomainElements.Parse(host.Output)).Problems(domain));
         if (!holdsItsPages && domain.Elements("memoryBacking").Elements("hugepages").Any()
             && await AskAsync(["freepages", "--all"]).ConfigureAwait(false) is { Problem: null } free)
@@ -180,7 +181,7 @@ internal sealed class HostCheck(
         }
         catch (TimeoutException)
         {
-            // The storage's probe reports a share that hangs.
+            // The storage's probe reports a hung share.
         }
 
         return problems;
@@ -235,7 +236,7 @@ internal sealed class HostCheck(
 
     private static bool IsOptional(XElement device) => device.Get("source", "startupPolicy") == "optional";
 
-    // libvirt keeps a value in a second file beside the definition. The value itself is never read.
+    // libvirt keeps a secret's value in a second file next to its definition. The value is never read here.
     private bool LacksValue(string uuid) =>
         File.Exists(files.Local($"{files.Secrets}/{uuid}.xml"))
         && Directory.GetFiles(files.Local(files.Secrets), $"{uuid}.*").Length == 1;
@@ -266,7 +267,7 @@ internal sealed class HostCheck(
         }
     }
 
-    /// <summary>The row of a list that has this value in a column; null if none has.</summary>
+    /// <summary>The row of a <c>virsh</c> list that has this value in any column; null if there is none.</summary>
     private async Task<string?> RowAsync(string[] list, string value) =>
         (await AskAsync(list).ConfigureAwait(false)).Output.Split('\n', StringSplitOptions.TrimEntries)
         .FirstOrDefault(row => $" {row} ".Contains($" {value} ", StringComparison.Ordinal));

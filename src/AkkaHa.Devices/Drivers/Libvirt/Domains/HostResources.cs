@@ -38,10 +38,10 @@ internal sealed class HostResources(XElement capabilities)
         return ids;
     }
 
-    /// <summary>What a domain's huge pages lack.</summary>
+    /// <summary>Reports the huge pages that the host lacks for a domain.</summary>
     /// <param name="domain">The domain.</param>
     /// <param name="freePages">The output of <c>virsh freepages --all</c>.</param>
-    /// <param name="defaultKib">The size of a page that names none.</param>
+    /// <param name="defaultKib">The page size if the domain specifies none.</param>
     public static IEnumerable<string> MissingPages(XElement domain, string freePages, long defaultKib)
     {
         var free = freePages.Split('\n').Select(line => line.Split("KiB: ")).Where(row => row.Length == 2)
@@ -56,7 +56,7 @@ internal sealed class HostResources(XElement capabilities)
                 $"<hugepages> needs {needed} free pages of {size.Key} KiB, and the host has {found} (virsh allocpages)");
     }
 
-    /// <summary>What the host lacks of the CPUs and NUMA nodes, and whether its TSC fits.</summary>
+    /// <summary>Reports missing CPUs and NUMA nodes, and a TSC frequency that does not match.</summary>
     public IEnumerable<string> Problems(XElement domain)
     {
         var cpus = _cells.Elements("cpus").Elements("cpu").Select(cpu => Number(cpu.Get("id"))).ToList();

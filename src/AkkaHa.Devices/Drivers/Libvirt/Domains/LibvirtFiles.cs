@@ -5,8 +5,8 @@ using AkkaHa.Devices.Network;
 namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 
 /// <summary>
-/// Where libvirt keeps a domain on this host. Its files' modification times reveal every change. Its events do not:
-/// creating or deleting a snapshot sends none, and neither does a write to UEFI variables or a TPM.
+/// The files in which libvirt keeps a domain on this host. Their modification times reveal every change, unlike
+/// libvirt's events: creating or deleting a snapshot sends none, and neither does a write to UEFI variables or a TPM.
 /// </summary>
 internal sealed class LibvirtFiles(LibvirtSettings settings)
 {
@@ -40,7 +40,7 @@ internal sealed class LibvirtFiles(LibvirtSettings settings)
 
     public string Tpm(string uuid) => _isSession ? $"{Data}/swtpm/{uuid}" : $"/var/lib/libvirt/swtpm/{uuid}";
 
-    /// <summary>Turns a path of libvirt's into one of this process. libvirt may run in a container.</summary>
+    /// <summary>Maps a path as libvirt sees it to one for this process. libvirt may run in a container.</summary>
     /// <exception cref="IOException">libvirt does not run.</exception>
     public string Local(string path)
     {
@@ -56,7 +56,7 @@ internal sealed class LibvirtFiles(LibvirtSettings settings)
         string.Join(' ', paths.Select(path => new FileInfo(Local(path)))
             .Select(file => file.Exists || Directory.Exists(file.FullName) ? file.LastWriteTimeUtc.Ticks : 0));
 
-    /// <summary>Whether other nodes see the same file, also through a symbolic link. No share is touched.</summary>
+    /// <summary>Whether other nodes see the same file. Follows symbolic links, but never accesses a share.</summary>
     public bool IsShared(string path)
     {
         var shares = NetworkMount.All().Select(mount => mount.MountPoint).Where(mount => mount != "/")

@@ -4,7 +4,7 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 
 /// <summary>
 /// The disks, NICs and host devices that a running guest has and its persistent XML lacks. libvirt forgets them when
-/// the guest stops, but a guest that comes back after a failure still needs them.
+/// the guest stops, but a guest that is restarted after a failure still needs them.
 /// </summary>
 internal static class LiveChanges
 {
@@ -27,7 +27,7 @@ internal static class LiveChanges
         {
             domain.Devices().Where(other => KeyOf(other) == KeyOf(device)).Remove();
 
-            // A device that waits for the next start may have been given the same slot. The guest knows the live one.
+            // A device that is pending for the next start may have the same slot. The live one wins: the guest uses it.
             foreach (var unique in device.Elements().Where(part => part.Name == "address" || part.Name == "boot"))
             {
                 domain.Devices().Where(other => BusOf(other, unique) == BusOf(device, unique))
@@ -44,7 +44,7 @@ internal static class LiveChanges
         one.Devices("disk").Select(DomainElements.SourceKey)
             .SequenceEqual(other.Devices("disk").Select(DomainElements.SourceKey));
 
-    // Drive addresses are counted for each kind of bus.
+    // Each kind of bus has its own drive addresses.
     private static string? BusOf(XElement device, XElement address) =>
         address.Get("type") == "drive" ? device.Get("target", "bus") : null;
 

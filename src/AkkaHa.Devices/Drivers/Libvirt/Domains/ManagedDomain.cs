@@ -4,8 +4,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 
 /// <summary>
-/// Keeps one domain of this host's libvirt in step with its committed definition. <see cref="DomainStore"/> makes one
-/// call at a time.
+/// Keeps one local domain in sync with its committed definition. <see cref="DomainStore"/> serializes the calls.
 /// </summary>
 internal sealed class ManagedDomain(
     Guid uuid, LibvirtSettings settings, DomainClient client, LibvirtFiles files, TimeProvider time)
@@ -21,7 +20,7 @@ internal sealed class ManagedDomain(
     /// <summary>Whether its last run here ended with a shutdown that AkkaHa had not asked for.</summary>
     public bool HasShutDown { get; set; }
 
-    /// <summary>Whether its snapshots must stay out of libvirt, because it is being migrated.</summary>
+    /// <summary>Whether it is migrating away, so that its snapshots must stay out of libvirt.</summary>
     public bool IsLeaving { get; set; }
 
     // While this file exists libvirt lacks committed snapshots, which must not be mistaken for their deletion.
@@ -120,7 +119,7 @@ internal sealed class ManagedDomain(
         return guest;
     }
 
-    /// <summary>Takes the snapshots out of libvirt, which refuses to migrate a domain that has any.</summary>
+    /// <summary>Removes the snapshots from libvirt, which refuses to migrate a domain that has any.</summary>
     /// <returns>False, with nothing changed, if the domain has changes that are not committed.</returns>
     public async Task<bool> PrepareToLeaveAsync(DriverDefinition committed)
     {
@@ -154,7 +153,7 @@ internal sealed class ManagedDomain(
         return $"the domain {local.Name} is undefined on {settings.Node}; its last XML there is in {backup}";
     }
 
-    /// <summary>Hands the domain back after its removal from the cluster.</summary>
+    /// <summary>Makes it an ordinary domain again after its removal from the cluster.</summary>
     /// <param name="owned">Its last definition, if this node owned it.</param>
     public async Task<string?> ReleaseAsync(ResourceDefinition? owned)
     {
@@ -168,7 +167,7 @@ internal sealed class ManagedDomain(
         await client.DefineAsync(local.Xml).ConfigureAwait(false);
         var released = $"{local.Name} is an ordinary domain on {settings.Node} again";
 
-        // A stale copy must not start at boot. One that runs is not stale.
+        // A stale copy must not autostart. A running domain is not stale.
         if (_lastCommitted is null || (owned is null && !local.IsActive))
             return $"{released}, with autostart off. If another host has it too, undefine it here";
         if (DomainBundle.Decode(_lastCommitted).HadAutostart)
@@ -184,7 +183,7 @@ internal sealed class ManagedDomain(
         if (local.Marker is { } marker && marker.Node == settings.Node.Value)
             return local.IsPersistent && marker.Revision >= committed.Revision;
 
-        // 'virsh migrate --persistent' has brought it along.
+        // It was defined by 'virsh migrate --persistent'.
         return local is { IsActive: true, IsPersistent: true };
     }
 
@@ -202,7 +201,7 @@ internal sealed class ManagedDomain(
     private DomainBundle Bundle(
         LocalDomain local, IReadOnlyList<DomainSnapshot> snapshots, DomainBundle? committed, bool isOff)
     {
-        // Hot-plugged devices outlast a crash, but not a shutdown or an offline change of the disks.
+        // Hot-plugged devices survive a crash, but not a shutdown or an offline change of the disks.
         var keepsDevices = !isOff && committed is not null
             && LiveChanges.HaveSameDisks(DomainElements.Parse(local.Xml), DomainElements.Parse(committed.Xml));
         var devices = local.LiveDevices ?? (keepsDevices ? committed!.LiveDevices : []);

@@ -1,6 +1,6 @@
 namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 
-/// <summary>Writes a file that holds secrets: whole, flushed, and readable by its owner alone.</summary>
+/// <summary>Writes a file that holds secrets: atomically, flushed, and readable only by its owner.</summary>
 internal static class PrivateFile
 {
     private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -11,7 +11,7 @@ internal static class PrivateFile
     {
         CreateDirectory(Path.GetDirectoryName(path)!);
 
-        // QEMU's user owns some of these directories, so a link that it has left there must not be followed.
+        // QEMU's user owns some of these directories, so a symbolic link planted there must not be followed.
         var next = path + ".new";
         File.Delete(next);
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
@@ -26,7 +26,7 @@ internal static class PrivateFile
         File.Move(next, path, overwrite: true);
     }
 
-    // swtpm runs as another user and must pass through, whatever the daemon's umask.
+    // swtpm runs as another user and must be able to traverse the directory, whatever the daemon's umask.
     private static void CreateDirectory(string path)
     {
         if (Directory.Exists(path) || OperatingSystem.IsWindows())

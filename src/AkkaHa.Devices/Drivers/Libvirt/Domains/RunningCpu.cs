@@ -3,14 +3,14 @@ using System.Xml.Linq;
 namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
 
 /// <summary>
-/// The CPU of a running guest that took its model from its host. libvirt migrates a <c>host-passthrough</c> guest to
-/// any host, where it may crash on an instruction that is gone.
+/// The CPU of a running guest whose model is derived from its host. libvirt migrates a <c>host-passthrough</c> guest to
+/// any host, where it may crash on a missing instruction.
 /// </summary>
 internal static class RunningCpu
 {
     private const string InvariantTsc = "invtsc";
 
-    /// <summary>The command that prints what this host offers a domain's machine.</summary>
+    /// <summary>The command that prints this host's capabilities for a domain's machine type.</summary>
     public static string[] Capabilities(XElement domain) => ["domcapabilities", .. Machine(domain, "--emulatorbin")];
 
     /// <summary>The command that compares the CPU on its input with what this host offers the domain.</summary>
@@ -18,9 +18,6 @@ internal static class RunningCpu
         ["hypervisor-cpu-compare", "/dev/stdin", "--error", .. Machine(domain, "--emulator")];
 
     /// <summary>The CPU as a custom model; null if the definition names one itself, or libvirt cannot tell.</summary>
-    /// <param name="defined">The persistent definition.</param>
-    /// <param name="live">The running domain.</param>
-    /// <param name="client">Asks for the host's model.</param>
     public static async Task<string?> ReadAsync(XElement defined, XElement live, DomainClient client)
     {
         var cpu = live.Element("cpu");
@@ -29,16 +26,19 @@ internal static class RunningCpu
         return OfHost(await client.TryAsync(Capabilities(live)).ConfigureAwait(false), live);
     }
 
-    /// <summary>The CPU that a host would pass through to a domain; null if its capabilities do not tell.</summary>
+    /// <summary>The CPU that a host would pass through to a domain; null if its capabilities omit it.</summary>
     public static string? OfHost(VirshAnswer capabilities, XElement domain)
     {
-        var modes = capabilities.Problem is null ? DomainElements.Parse(capabilities.Output).Elements("cpu").Elements("mode") : [];
+        var modes = capabilities.Problem is null
+            ? DomainElements.Parse(capabilities.Output).Elements("cpu").Elements("mode")
+            : [];
         var model = modes.FirstOrDefault(mode => mode.Get("name") == "host-model" && mode.Element("model") is not null);
-        var disabled = domain.Elements("cpu").Elements("feature").Where(feature => feature.Get("policy") is "disable" or "forbid");
+        var disabled = domain.Elements("cpu").Elements("feature")
+            .Where(feature => feature.Get("policy") is "disable" or "forbid");
         return model is null ? null : Custom(model, [.. disabled.Select(feature => feature.Get("name"))]);
     }
 
-    /// <summary>Why libvirt migrates the domain to no host; null if its CPU allows it.</summary>
+    /// <summary>Why the domain's CPU makes libvirt refuse any migration; null if it does not.</summary>
     public static string? Obstacle(XElement domain) =>
         HostResources.TscFrequency(domain) == 0 && domain.Elements("cpu").Elements("feature")
             .Any(feature => feature.Get("name") == InvariantTsc && feature.Get("policy") is "require" or "force")
@@ -53,7 +53,7 @@ internal static class RunningCpu
         $"--machine={domain.Element("os").Get("type", "machine")}",
     ];
 
-    // A guest gets invtsc only if it asks for it, and then its frequency is what counts.
+    // A guest gets invtsc only if it asks for it, and then only the TSC frequency matters.
     private static string Custom(XElement cpu, HashSet<string?> disabled) => new XElement(
         "cpu",
         new XAttribute("mode", "custom"),
