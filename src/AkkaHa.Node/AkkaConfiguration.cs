@@ -13,12 +13,12 @@ using static AkkaHa.Node.Hocon.Conversions;
 
 namespace AkkaHa.Node;
 
-/// <summary>The actor system's configuration, made from a node's settings.</summary>
+/// <summary>Builds the actor system's configuration from a node's settings.</summary>
 internal static class AkkaConfiguration
 {
     public const string SystemName = "akkaha";
 
-    // What the file may not change was refused when it was read, so what it says goes before the rest.
+    // The file takes precedence. Reserved settings were already rejected when it was read.
     public static Config Of(NodeSettings settings) => settings.OwnAkka.WithFallback(Defaults(settings));
 
     private static Config Defaults(NodeSettings settings)
@@ -92,16 +92,19 @@ internal static class AkkaConfiguration
               lease-class = {{Quoted(LeaseClass(settings.Quorum.LeaseClass))}}
             }
             """)
-            .WithFallback(RemotingConfiguration.Of(settings.Self.Host, settings.Self.Port, settings.Tls, settings.Nodes.Values.SelectMany(n => n.Names)))
+            .WithFallback(RemotingConfiguration.Of(
+                settings.Self.Host, settings.Self.Port, settings.Tls, settings.Nodes.Values.SelectMany(n => n.Names)))
             .WithFallback(ConfigurationFactory.ParseString(StateJournal.Plugins))
             .WithFallback(ConfigurationFactory.ParseString(AkkaHaSerializer.Configuration));
     }
 
-    // By their short names, or by those of the classes that the first version had.
+    // Accepts the short names, and the class names of the first version.
     private static string LeaseClass(string name) => name switch
     {
-        "shared-disk" or "Akka.Coordination.Stores.Disk.SharedDiskLease, Akka.Coordination" => "AkkaHa.Cluster.Downing.SharedLeases.SharedDiskLease, AkkaHa.Cluster",
-        "sql" or "Akka.Coordination.Stores.Sql.SqlLease, Akka.Coordination" => "AkkaHa.Cluster.Downing.SharedLeases.SqlLease, AkkaHa.Cluster",
+        "shared-disk" or "Akka.Coordination.Stores.Disk.SharedDiskLease, Akka.Coordination" =>
+            "AkkaHa.Cluster.Downing.SharedLeases.SharedDiskLease, AkkaHa.Cluster",
+        "sql" or "Akka.Coordination.Stores.Sql.SqlLease, Akka.Coordination" =>
+            "AkkaHa.Cluster.Downing.SharedLeases.SqlLease, AkkaHa.Cluster",
         _ => name,
     };
 

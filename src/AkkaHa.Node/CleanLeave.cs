@@ -6,22 +6,22 @@ using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace AkkaHa.Node;
 
-/// <summary>Tells the cluster that this node's daemon is being stopped while nothing runs here, so that it is not fenced for its absence.</summary>
+/// <summary>Announces that the daemon is stopping with no guest running, so that the node is not fenced.</summary>
 internal static class CleanLeave
 {
-    // Where commands run the guests, the LRM asks them for each one that HA knows.
+    // With the exec and ocf drivers, the LRM first runs a status command for each HA guest.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
-    /// <summary>Asks this node's LRM to leave cleanly.</summary>
-    /// <returns>Whether that is committed; it is not if guests run here, the node is in no cluster, or the time was too short.</returns>
+    /// <summary>Asks the LRM to leave. That fails if guests run here, outside a cluster, or on a timeout.</summary>
     public static async Task<LeaveReply> TryAsync(ActorSystem system)
     {
         if (system.WhenTerminated.IsCompleted || AkkaCluster.Get(system).SelfMember.Status != MemberStatus.Up)
             return new LeaveReply(false);
         try
         {
-            // Where it was called from: a simulation has one thread.
-            return await system.ActorSelection($"/user/{ActorNames.Lrm}").Ask<LeaveReply>(LeaveRequest.Instance, Patience).ConfigureAwait(true);
+            // Resumes on the caller's context, because a simulation has only one thread.
+            return await system.ActorSelection($"/user/{ActorNames.Lrm}")
+                .Ask<LeaveReply>(LeaveRequest.Instance, Patience).ConfigureAwait(true);
         }
         catch (AskTimeoutException)
         {

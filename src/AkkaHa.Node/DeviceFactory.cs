@@ -21,15 +21,15 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaHa.Node;
 
-/// <summary>Makes the devices that a node's settings name.</summary>
-/// <param name="time">The clock of the devices.</param>
-/// <param name="tools">Runs the tools of devices.</param>
-/// <param name="embeddedGuest">The command that runs a guest of the embedded hypervisor; null where the host program has none.</param>
-/// <param name="watchdogFeeder">The command that runs the feeder of a watchdog; null where the host program has none.</param>
+/// <summary>Creates the devices that a node's settings name.</summary>
+/// <param name="time">The clock.</param>
+/// <param name="tools">Runs external programs.</param>
+/// <param name="embeddedGuest">The command that runs a guest of the embedded driver; null if there is none.</param>
+/// <param name="watchdogFeeder">The command that runs the watchdog feeder; null if there is none.</param>
 public sealed class DeviceFactory(
     TimeProvider time, IToolRunner tools, IReadOnlyList<string>? embeddedGuest = null, IReadOnlyList<string>? watchdogFeeder = null)
 {
-    // An image of terabytes has many tables; whoever waits for the answer has time.
+    // A multi-terabyte image has many tables to check, and the caller can wait.
     private static readonly TimeSpan DiskCheckTimeout = TimeSpan.FromMinutes(30);
 
     /// <summary>Where the devices report problems. The node sets it.</summary>
@@ -37,9 +37,11 @@ public sealed class DeviceFactory(
 
     internal IToolRunner Tools => tools;
 
-    /// <summary>Starts the node's watchdog feeder, unless it runs already.</summary>
-    /// <returns>The feeder; null where no watchdog is configured.</returns>
-    /// <exception cref="InvalidOperationException">The watchdog cannot be had, or one is armed that the configuration does not name any more.</exception>
+    /// <summary>Starts the node's watchdog feeder, unless it is already running.</summary>
+    /// <returns>The feeder; null if no watchdog is configured.</returns>
+    /// <exception cref="InvalidOperationException">
+    /// The watchdog is unavailable, or one is armed but no longer configured.
+    /// </exception>
     public async Task<FeederClient?> WatchdogAsync(NodeSettings settings, CancellationToken stop)
     {
         var feeder = Feeder(settings);
@@ -59,11 +61,13 @@ public sealed class DeviceFactory(
         return feeder;
     }
 
-    /// <summary>Whether the watchdog is fed for this node already.</summary>
-    internal async Task<bool> HasFeederAsync(NodeSettings settings) => await Feeder(settings).TryStatusAsync(CancellationToken.None).ConfigureAwait(false) is not null;
+    internal async Task<bool> HasFeederAsync(NodeSettings settings) =>
+        await Feeder(settings).TryStatusAsync(CancellationToken.None).ConfigureAwait(false) is not null;
 
     private FeederClient Feeder(NodeSettings settings) => new(
-        new FeederSettings(settings.Watchdog.Device ?? "none", settings.Watchdog.Timeout, settings.Hypervisor.RunDirectory, settings.Hypervisor.RunDirectory)
+        new FeederSettings(
+            settings.Watchdog.Device ?? "none", settings.Watchdog.Timeout, settings.Hypervisor.RunDirectory,
+            settings.Hypervisor.RunDirectory)
         {
             LeaseLimit = settings.Lease.NodeTtl + settings.Lease.NodeTtl,
             SecondDirectory = BootFolderOf(settings),
@@ -73,29 +77,35 @@ public sealed class DeviceFactory(
         watchdogFeeder ?? [],
         time);
 
-    /// <summary>What the node can break of its own for drills.</summary>
+    /// <summary>The faults that drills can inject on this node.</summary>
     internal INodeFaults Faults(NodeSettings settings) => new NodeFaults(
-        [.. settings.Nodes.Values.Where(peer => peer.Name != settings.Node).SelectMany(peer => peer.SecondAddress is { } second ? [peer.Host, second.ToString()] : (string[])[peer.Host])], tools);
+        [.. settings.Nodes.Values.Where(peer => peer.Name != settings.Node).SelectMany(peer =>
+            peer.SecondAddress is { } second ? [peer.Host, second.ToString()] : (string[])[peer.Host])],
+        tools);
 
-    /// <summary>What is wrong with the systemd unit that this process runs in, if it runs in one.</summary>
+    /// <summary>The problems of the systemd unit that this process runs in, if any.</summary>
     public Task<IReadOnlyList<string>> UnitProblemsAsync(NodeSettings settings, CancellationToken stop) =>
         settings.Self.IsArbiter
             ? Task.FromResult<IReadOnlyList<string>>([])
             : ServiceUnit.ProblemsAsync(settings.Hypervisor.RunDirectory, settings.Hypervisor.Has("libvirt"), tools, stop);
 
-    /// <summary>How the whole host is about to go, so that no other daemon takes its guests over; null where only this one is stopped.</summary>
+    /// <summary>
+    /// Whether the host is shutting down or rebooting, so that no next daemon will manage its guests; null if only the
+    /// daemon is stopping.
+    /// </summary>
     internal Task<LeaveKind?> HostGoesAsync() => ServiceUnit.HostGoesAsync(tools);
 
-    /// <summary>Begins to watch the node's two cluster links.</summary>
-    /// <returns>What watches them; null where the node has one.</returns>
-    /// <exception cref="InvalidOperationException">The right to change routes or its tool is missing.</exception>
+    /// <summary>Starts monitoring the node's two cluster links.</summary>
+    /// <returns>The monitor; null if the node has only one link.</returns>
+    /// <exception cref="InvalidOperationException">The permission or the tool to change routes is missing.</exception>
     public async Task<LinkMonitor?> LinksAsync(NodeSettings settings, CancellationToken stop) =>
         settings.Network.Links(settings.Self, settings.Nodes.Values) is { } links
             ? await LinkMonitor.StartAsync(
-                links with { SilentAfter = settings.Timing.AcceptablePause }, tools, time, NewNonce(), Log.Warn, stop).ConfigureAwait(false)
+                links with { SilentAfter = settings.Timing.AcceptablePause }, tools, time, NewNonce(), Log.Warn, stop)
+                    .ConfigureAwait(false)
             : null;
 
-    /// <summary>Begins to probe the other nodes over the one cluster link.</summary>
+    /// <summary>Starts probing the other nodes over a single cluster link.</summary>
     public NodeProbe Probe(NodeSettings settings) => NodeProbe.Start(
         new NodeProbeSettings(
             PlaceOf(settings.Self),
@@ -105,14 +115,14 @@ public sealed class DeviceFactory(
         time,
         NewNonce());
 
-    /// <summary>Asks the hosts of the other nodes at each of their addresses.</summary>
+    /// <summary>Probes the nodes' hosts at each of their addresses.</summary>
     internal HostProbe HostProbe(NodeSettings settings) => new(
         (from node in settings.Nodes.Values
          from host in node.SecondAddress is { } second ? new[] { node.Host, second.ToString() } : [node.Host]
          select (node.Name, Place: new ProbeAddress(host, node.Port))).ToLookup(each => each.Name, each => each.Place),
         time);
 
-    /// <summary>The node's drivers, as one.</summary>
+    /// <summary>The node's drivers, combined into one.</summary>
     public IHypervisor Hypervisor(NodeSettings settings) =>
         Hypervisor(settings, [.. settings.Storages.Values.Select(storage => storage.Definition)]);
 
@@ -124,7 +134,7 @@ public sealed class DeviceFactory(
             : DriverSet.Of([.. settings.Hypervisor.Types.Select(name => Driver(name, settings, host))]);
     }
 
-    /// <summary>For each node its fence devices, level by level.</summary>
+    /// <summary>Each node's fence devices, by level.</summary>
     public ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> FenceLevels(NodeSettings settings)
     {
         var devices = settings.FenceDevices.ToImmutableDictionary(d => d.Key, d => Device(d.Value, settings));
@@ -132,39 +142,44 @@ public sealed class DeviceFactory(
             n => n.Key, n => n.Value.Select(level => level.Select(name => devices[name]).ToImmutableList()).ToImmutableList());
     }
 
-    /// <summary>What is wrong with the fence devices as they are configured: programs, parameters, secrets, disks. No power is touched.</summary>
+    /// <summary>Checks the fence devices' programs, parameters, secrets and disks. Switches no power.</summary>
     public async Task<IReadOnlyList<string>> FenceProblemsAsync(NodeSettings settings)
     {
-        var uses = FenceLevels(settings).SelectMany(n => n.Value.SelectMany(level => level).Select(device => (Node: n.Key, Device: device))).ToLookup(u => u.Device, u => u.Node);
+        var uses = FenceLevels(settings)
+            .SelectMany(n => n.Value.SelectMany(level => level).Select(device => (Node: n.Key, Device: device)))
+            .ToLookup(u => u.Device, u => u.Node);
         var problems = await Task.WhenAll(uses.Select(u => u.Key.CheckAsync([.. u.Distinct()]))).ConfigureAwait(false);
-        return await FenceAddressClashAsync(settings).ConfigureAwait(false) is { } clash ? [clash, .. problems.SelectMany(p => p)] : [.. problems.SelectMany(p => p)];
+        return await FenceAddressClashAsync(settings).ConfigureAwait(false) is { } clash
+            ? [clash, .. problems.SelectMany(p => p)]
+            : [.. problems.SelectMany(p => p)];
     }
 
-    /// <summary>Whether two nodes have one address for their power, by whatever names; null where they have not.</summary>
+    /// <summary>An error if two nodes have the same fence address once names are resolved; otherwise null.</summary>
     public static async Task<string?> FenceAddressClashAsync(NodeSettings settings, CancellationToken stop = default) =>
         await PowerPlace.ClashByNameAsync(
             PowerPlace.Of(settings.FenceLevels, settings.FenceDevices), stop).ConfigureAwait(false) is { } clash
             ? $"akkaha.fencing.nodes is invalid: {clash}."
             : null;
 
-    /// <summary>Begins to watch the node's mailboxes on the shared disks that it is fenced by.</summary>
-    /// <returns>What watches them; null where it has none.</returns>
+    /// <summary>Starts watching the node's SBD mailboxes.</summary>
+    /// <returns>The sentry; null if the node has no mailbox.</returns>
     public SbdSentry? Sentry(NodeSettings settings, IVmHost vmHost)
     {
         var names = settings.FenceLevels.GetValueOrDefault(settings.Node, []).SelectMany(level => level).ToHashSet();
-        var devices = settings.FenceDevices.Values.OfType<FenceDeviceSettings.Sbd>().Where(d => names.Contains(d.Name)).Select(d => d.Settings).ToList();
+        var devices = settings.FenceDevices.Values.OfType<FenceDeviceSettings.Sbd>()
+            .Where(d => names.Contains(d.Name)).Select(d => d.Settings).ToList();
         return devices.Count == 0 || settings.Self.IsArbiter
             ? null
             : new SbdSentry(devices, vmHost, new SysRq(settings.SysRqFile), time, text => Log.Warn($"{settings.Node}: {text}"));
     }
 
-    /// <summary>Asks guests whether they are well.</summary>
+    /// <summary>Runs the guests' health checks.</summary>
     /// <param name="settings">The node's settings.</param>
-    /// <param name="control">Reaches agents in guests; null where the hypervisor cannot.</param>
+    /// <param name="control">Reaches guest agents; null if the hypervisor cannot.</param>
     public GuestChecker GuestChecker(NodeSettings settings, IGuestControl? control) =>
         new(control, settings.HealthCommands.ToDictionary(c => c.Key, c => (IReadOnlyList<string>)c.Value), tools, time);
 
-    /// <summary>Tells people of events that need them; null where no way to them is set.</summary>
+    /// <summary>Sends alerts over all configured channels; null if there are none.</summary>
     public IAlert? Alert(NodeSettings settings)
     {
         if (settings.Alerts is not { } alerts)
@@ -179,18 +194,21 @@ public sealed class DeviceFactory(
         return ways.Count == 0 ? null : new AlertWays(ways);
     }
 
-    /// <summary>Looks after the disks of guests that ran twice.</summary>
+    /// <summary>Checks the disks of guests that ran twice.</summary>
     public IDiskCheck DiskCheck() => new DiskCheck(tools, DiskCheckTimeout);
 
-    /// <summary>Sees what is behind the names of disks.</summary>
+    /// <summary>Identifies the disk behind each disk name.</summary>
     public IDiskSight DiskSight(NodeSettings settings) => new DiskSight(settings.StorageProbing.Deadline, time);
 
-    /// <summary>The probes of the storages that this node has. They outlive actor systems: one that hangs is known to the next.</summary>
+    /// <summary>
+    /// The probes of this node's storages. They outlive the actor system, so the next one knows of a hung probe.
+    /// </summary>
     public ImmutableList<IStorageProbe> StorageProbes(NodeSettings settings) =>
         [.. settings.OwnStorages.Select(s => StorageProbe.For(s, settings.OwnStorages, settings.Node, tools, time))];
 
     /// <summary>The logical volumes that this node shares with others.</summary>
-    public SharedVolumes SharedVolumes(NodeSettings settings) => new(settings.Storages.Values.Where(s => s.IsOn(settings.Node)).Select(s => s.Definition), tools);
+    public SharedVolumes SharedVolumes(NodeSettings settings) =>
+        new(settings.Storages.Values.Where(s => s.IsOn(settings.Node)).Select(s => s.Definition), tools);
 
     private static IHypervisor Driver(string name, NodeSettings settings, DriverTools host) =>
         settings.Plugins.Drivers.Find(type => type.Name == name)?.Create(settings, host)
@@ -200,7 +218,8 @@ public sealed class DeviceFactory(
         node.Plugins.FenceDevices.Select(type => type.Create(device, node, tools, time)).FirstOrDefault(d => d != null)
         ?? throw new InvalidOperationException($"The fence device {device.Name} has an unknown type.");
 
-    internal static string BootFolderOf(NodeSettings settings) => BootFolder.Of(settings.DataDirectory, HostFacts.ReadBootId(settings.BootIdFile));
+    internal static string BootFolderOf(NodeSettings settings) =>
+        BootFolder.Of(settings.DataDirectory, HostFacts.ReadBootId(settings.BootIdFile));
 
     internal static Dictionary<NodeName, ProbeAddress> PeersOf(NodeSettings settings) =>
         settings.Nodes.Values.Where(n => n.Name != settings.Node).ToDictionary(n => n.Name, PlaceOf);

@@ -7,7 +7,7 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node;
 
-/// <summary>Derives from a node's settings how it freezes.</summary>
+/// <summary>Derives a node's freeze settings and heartbeat areas from its configuration.</summary>
 internal static class FreezeSetup
 {
     public static FreezeKeeper Keeper(NodeSettings settings, Boot boot, LeaseTerms terms, TimeProvider time, Func<Guid> newId)
@@ -44,7 +44,7 @@ internal static class FreezeSetup
     private static IEnumerable<StorageDefinition> SharedStorages(NodeSettings settings) =>
         settings.Storages.Values.Where(s => s.IsOn(settings.Node) && s.Definition.IsShared).Select(s => s.Definition);
 
-    // A device with proves-off may cut a fabric. Guests behind such a fence must be gone before it is lifted.
+    // A device with proves-off may only cut storage access. The guests must be stopped before that fence is lifted.
     private static bool IsFencedWithoutPowerOff(NodeSettings settings) =>
         settings.FenceLevels.GetValueOrDefault(settings.Node, []).SelectMany(level => level)
             .Any(name => settings.FenceDevices[name]

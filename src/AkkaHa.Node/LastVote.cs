@@ -6,26 +6,26 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Node;
 
-/// <summary>Keeps a daemon that is being stopped until guests on other nodes can do without its vote.</summary>
+/// <summary>Delays a stopping daemon while guests on other nodes depend on its vote.</summary>
 internal static class LastVote
 {
-    /// <summary>How long it stays for them: about twice what a daemon takes to come back.</summary>
+    /// <summary>The longest delay: about twice the time that a daemon needs to restart.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Waits until the daemon can go.</summary>
+    /// <summary>Waits until the daemon may exit.</summary>
     /// <param name="system">Its actor system, still a member of the cluster.</param>
-    /// <param name="isLogged">Whether the log is to tell that the node goes.</param>
-    /// <param name="patience">How long it can stay.</param>
-    /// <returns>The nodes with guests that can renew no lease without it.</returns>
+    /// <param name="isLogged">Whether the log will record the stop, as a restart lease or a clean leave.</param>
+    /// <param name="patience">The longest wait.</param>
+    /// <returns>The nodes with guests that cannot renew their leases without this vote.</returns>
     public static async Task<ImmutableSortedSet<NodeName>> AwaitAsync(ActorSystem system, bool isLogged, TimeSpan patience)
     {
         if (system.WhenTerminated.IsCompleted)
             return [];
         try
         {
-            // Where it was called from: a simulation has one thread.
+            // Resumes on the caller's context, because a simulation has only one thread.
             var answer = await system.ActorSelection($"/user/{ActorNames.Departure}")
                 .Ask<MayDepart>(new DepartureRequest(isLogged, patience), patience + AnswerTimeout).ConfigureAwait(true);
             return answer.Dependents;

@@ -23,14 +23,15 @@ namespace AkkaHa.Node;
 public static class NodeActors
 {
     /// <summary>
-    /// Epochs exclude a second CRM, so the singleton need not wait for a removal margin; 0 would fall back to the resolver's stable-after.
+    /// Epochs exclude a second CRM, so the singleton needs no removal margin. Zero would fall back to the resolver's
+    /// stable-after.
     /// </summary>
     internal static readonly TimeSpan RemovalMargin = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>The LRM below the actor that starts it again.</summary>
+    /// <summary>The name of the LRM actor below its backoff supervisor.</summary>
     internal const string LrmManager = "manager";
 
-    /// <summary>Starts everything a node runs. It looks for a cluster at once.</summary>
+    /// <summary>Starts all of a node's actors. They begin to form or join a cluster at once.</summary>
     public static void Start(ActorSystem system, NodeContext node)
     {
         var events = system.ActorOf(Props.Create(() => new EventLog(node.Self, node.Events, node.Alert)), ActorNames.Events);
@@ -57,8 +58,9 @@ public static class NodeActors
             .WithRole(ResolverActor.CrmRole)
             .WithSingletonIdentificationInterval(TimeSpan.FromMilliseconds(200));
         var crm = system.ActorOf(ClusterSingletonProxy.Props($"/user/{ActorNames.CrmManager}", settings), "crm-proxy");
-        // A command that waited for a CRM longer than its operator must not be carried out after he has given another one.
-        var commands = system.ActorOf(ClusterSingletonProxy.Props($"/user/{ActorNames.CrmManager}", settings.WithBufferSize(0)), "crm-commands");
+        // No buffering: a command that has timed out for its operator must not run after a later one.
+        var commands = system.ActorOf(
+            ClusterSingletonProxy.Props($"/user/{ActorNames.CrmManager}", settings.WithBufferSize(0)), "crm-commands");
         if (!node.IsArbiter)
         {
             Action start = () =>
@@ -80,7 +82,9 @@ public static class NodeActors
         system.ActorOf(Props.Create(() => new FenceRelayActor(node)), ActorNames.FenceRelay);
         if (node.StorageFence is { } storageFence)
             system.ActorOf(Props.Create(() => new StorageClientActor(storageFence, events)), ActorNames.StorageClients);
-        var gateway = system.ActorOf(Props.Create(() => new GatewayActor(node, commands, replica, bootstrap, membership, events, fenceTest)), ActorNames.Gateway);
+        var gateway = system.ActorOf(
+            Props.Create(() => new GatewayActor(node, commands, replica, bootstrap, membership, events, fenceTest)),
+            ActorNames.Gateway);
         system.ActorOf(Props.Create(() => new QuorumActor(node, commands, membership)), ActorNames.Quorum);
         system.ActorOf(Props.Create(() => new DepartureActor(node, replica)), ActorNames.Departure);
         if (node.ConfigStore is not null)
@@ -88,7 +92,7 @@ public static class NodeActors
         ClusterClientReceptionist.Get(system).RegisterService(gateway);
     }
 
-    /// <summary>What cannot work now (a full disk, a hypervisor that does not answer) is stopped and tried again with growing pauses.</summary>
+    /// <summary>Restarts a failed actor with backoff, for example on a full disk or a hung hypervisor.</summary>
     private static Props Restarting(Props child, string name) => BackoffSupervisor.Props(
         Backoff.OnStop(child, name, TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(10), 0.1, -1)
             .WithDefaultStoppingStrategy());

@@ -13,16 +13,16 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node;
 
-/// <summary>What a node's actors get from the machine they run on, and what its settings do not say.</summary>
+/// <summary>What a node's actors need from their host, in addition to the settings.</summary>
 /// <param name="Boot">The kernel boot.</param>
 /// <param name="BoottimeNanos">CLOCK_BOOTTIME: orders the sessions of the boot.</param>
-/// <param name="Identity">What a clone of the machine would not have as well.</param>
-/// <param name="VmHost">The owner of the machine's guests.</param>
+/// <param name="Identity">The machine id, which distinguishes the host from a clone.</param>
+/// <param name="VmHost">The owner of the host's guests.</param>
 /// <param name="LeaseGuard">Enforces the boot's lease.</param>
-/// <param name="Hypervisor">What the hypervisor is, for people.</param>
-/// <param name="FenceLevels">For each node its fence levels.</param>
-/// <param name="NewUuid">Makes UUIDs.</param>
-/// <param name="NewEpochUid">Gives a number that no epoch of this node had before.</param>
+/// <param name="Hypervisor">A description of the hypervisor.</param>
+/// <param name="FenceLevels">Each node's fence levels.</param>
+/// <param name="NewUuid">Creates UUIDs.</param>
+/// <param name="NewEpochUid">Returns a number that no earlier epoch of this node had.</param>
 internal sealed record NodeMachine(
     Boot Boot,
     Func<long> BoottimeNanos,
@@ -34,7 +34,7 @@ internal sealed record NodeMachine(
     Func<Guid> NewUuid,
     Func<long> NewEpochUid);
 
-/// <summary>Makes the context of a node's actors from its settings and its machine: the same for a real machine and for a simulated one.</summary>
+/// <summary>Builds the context of a node's actors, in the same way for real and simulated hosts.</summary>
 internal static class NodeContexts
 {
     private const long NanosPerTick = 100;
@@ -84,9 +84,10 @@ internal static class NodeContexts
                 FenceStormLimit = settings.FenceStormLimit,
                 SwitchedOnAgain = settings.SwitchedOnAgain,
                 Placement = settings.Placement,
-                // The log may still hold an arbiter as the node that it once was. To switch it off would cost a vote, and end no guest.
+                // The log may still list an arbiter as a normal node. Fencing it would cost a vote and stop no guest.
                 Fenceable = [.. machine.FenceLevels.Where(n => !n.Value.IsEmpty).Select(n => n.Key).Except(settings.Arbiters)],
-                Unswitchable = [.. machine.FenceLevels.Where(n => !n.Value.Exists(level => level.TrueForAll(d => d.SwitchesPower))).Select(n => n.Key)],
+                Unswitchable = [.. machine.FenceLevels
+                    .Where(n => !n.Value.Exists(level => level.TrueForAll(d => d.SwitchesPower))).Select(n => n.Key)],
                 FencingStorages = [.. settings.Storages.Where(s => s.Value.Definition.Fences).Select(s => s.Key)],
             },
             Resolver = ResolverSettings.Of(timing.StableAfter, timing.HeartbeatInterval + timing.AcceptablePause) with

@@ -41,8 +41,8 @@ using Microsoft.Extensions.Logging;
 namespace AkkaHa.Node;
 
 /// <summary>
-/// A node: owns the VM host for the life of the process, and runs one actor-system incarnation after the other. An incarnation that was downed,
-/// quarantined or without quorum for too long ends, and the next one looks for a cluster again.
+/// Runs a node. It owns the VM host for the life of the process, and runs one actor system (an incarnation) at a time.
+/// An incarnation terminates when it is downed, quarantined or too long without quorum; the next one rejoins.
 /// </summary>
 public sealed class NodeDaemon
 {
@@ -52,7 +52,7 @@ public sealed class NodeDaemon
     private static readonly TimeSpan IncarnationPause = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan HypervisorPause = TimeSpan.FromSeconds(5);
 
-    // The node has left the cluster by then and renews no lease: a daemon that is started anew must get there before the guests end with it.
+    // Short, because the node no longer renews its lease: the next daemon must start before the lease expires.
     private static readonly TimeSpan StuckTimeout = TimeSpan.FromSeconds(1);
 
     private NodeSettings _settings;
@@ -64,10 +64,7 @@ public sealed class NodeDaemon
     // Shared by all incarnations, so that a new one waits for a write that hangs in the previous one.
     private readonly Lazy<DataOptionsSetup> _journal;
 
-    /// <summary>Makes a node; nothing is started before <see cref="RunAsync"/>.</summary>
-    /// <param name="settings">Its checked configuration.</param>
-    /// <param name="devices">Makes its devices.</param>
-    /// <param name="time">The clock of its devices.</param>
+    /// <summary>Creates a node. Nothing starts before <see cref="RunAsync"/>.</summary>
     public NodeDaemon(NodeSettings settings, DeviceFactory devices, TimeProvider time)
     {
         _settings = settings;
@@ -85,16 +82,18 @@ public sealed class NodeDaemon
         devices.Log = loggers.CreateLogger("AkkaHa.Devices");
     }
 
-    /// <summary>The way to the node for what runs beside it in this process.</summary>
+    /// <summary>The entry point to the node for other code in this process.</summary>
     public NodeGateway Gateway { get; } = new();
 
-    /// <summary>Runs the node until it is told to stop. Guests go on running.</summary>
-    /// <exception cref="InvalidOperationException">The node cannot start: its lock is taken, its port is in use, its host's files cannot be read.</exception>
+    /// <summary>Runs the node until it is canceled. Guests keep running.</summary>
+    /// <exception cref="InvalidOperationException">
+    /// The node cannot start: its lock is held, its port is in use, or host files cannot be read.
+    /// </exception>
     public async Task RunAsync(CancellationToken stop)
     {
         using var daemonLock = DaemonLock.Take(_settings.DataDirectory);
         _settings = new TlsMemory(_settings.DataDirectory).Keep(_settings, _log.Warn);
-        // First of all: by its answers the others know that a node whose daemon crashed is there again, and fence it no more.
+        // First, because probe replies show the other nodes that a crashed daemon is back and need not be fenced.
         await using var links = await _devices.LinksAsync(_settings, stop).ConfigureAwait(false);
         await using var probe = links is null ? _devices.Probe(_settings) : null;
         _ = JournalWarmUp.Start();
@@ -105,7 +104,7 @@ public sealed class NodeDaemon
                 + $"{_settings.Node}. Fix the cause and restart the daemon: {problem}");
         if (await DeviceFactory.FenceAddressClashAsync(_settings, stop).ConfigureAwait(false) is { } clash)
             throw new InvalidOperationException($"{_settings.Node} cannot start: {clash}");
-        // Beside the start: the guests that live here wait for their lease.
+        // In the background, because running guests are waiting for their lease.
         var unitIsChecked = TellUnitProblemsAsync(stop);
         var boot = new Boot(_settings.Node, HostFacts.ReadBootId(_settings.BootIdFile));
         var bootFolder = BootFolder.Enter(_settings.DataDirectory, boot.Id);
@@ -129,16 +128,21 @@ public sealed class NodeDaemon
         var volumes = new SharedVolumes(_settings.Hypervisor.Type == DriverDefinition.Proxmox ? [] : storages, _devices.Tools);
         using var released = hypervisor.Watch(exit => _ = exit.Id is { } id ? volumes.EndedAsync(id) : Task.CompletedTask);
         var departures = DepartureFile.Open(_settings.Hypervisor.RunDirectory, (bootFolder, _time));
-        var vmHost = new VmHost(hypervisor, _time, ownership: ownership, known: new TraitFile(_settings.Hypervisor.RunDirectory, (bootFolder, _time)), volumes: volumes, departures: departures)
+        var vmHost = new VmHost(
+            hypervisor, _time, ownership: ownership,
+            known: new TraitFile(_settings.Hypervisor.RunDirectory, (bootFolder, _time)),
+            volumes: volumes, departures: departures)
         {
             PendingStarts = new PendingStarts(_settings.Hypervisor.RunDirectory),
         };
         vmHost.Recall();
-        // Its programs take their time on a busy host, and the guests that live here wait for their lease.
+        // Awaited later: the query is slow on a busy host, and running guests are waiting for their lease.
         var asked = vmHost.CapabilitiesAsync(stop);
         using var checker = _devices.GuestChecker(_settings, vmHost.Control);
         var feeder = _settings.Self.IsArbiter ? null : await _devices.WatchdogAsync(_settings, stop).ConfigureAwait(false);
-        var doubt = feeder is null ? null : _settings.Watchdog.Doubt((await feeder.TryStatusAsync(stop).ConfigureAwait(false))?.Identity);
+        var doubt = feeder is null
+            ? null
+            : _settings.Watchdog.Doubt((await feeder.TryStatusAsync(stop).ConfigureAwait(false))?.Identity);
         if (doubt is not null)
             _log.Warn($"{_settings.Node}: its watchdog is active, but provides no time proof: {doubt}");
         var armed = feeder?.ArmedTimeout ?? TimeSpan.Zero;
@@ -155,7 +159,8 @@ public sealed class NodeDaemon
         var terms = new LeaseTerms(_settings.Lease.NodeTtl, armed, feeder is not null && doubt is null);
         var freeze = FreezeSetup.Keeper(_settings, boot, terms, _time, NewUuid);
         using var guard = new LeaseGuard(
-            boot, terms, vmHost, new LeaseFile(_settings.Hypervisor.RunDirectory, new LeaseCopy(bootFolder, _time)), feeder, HostClock.BootTime, _time, _log.Warn, freeze);
+            boot, terms, vmHost, new LeaseFile(_settings.Hypervisor.RunDirectory, new LeaseCopy(bootFolder, _time)),
+            feeder, HostClock.BootTime, _time, _log.Warn, freeze);
         if (feeder is not null)
             await feeder.InheritAsync(guard.Until, stop).ConfigureAwait(false);
         var frozen = new FrozenGuests(freeze, guard, vmHost, HostClock.BootTime);
@@ -224,7 +229,7 @@ public sealed class NodeDaemon
         freeze.Heartbeat.Close();
         if (!stop.IsCancellationRequested)
         {
-            // If the process ended, systemd would start it again and again.
+            // If the process exited, systemd would keep restarting it.
             _log.Warn($"{_settings.Node} was removed from the cluster, and stays idle while {configHost.RemovalMarker} "
                 + "exists. Run: systemctl disable --now akkaha");
             await Task.Delay(Timeout.InfiniteTimeSpan, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -246,7 +251,7 @@ public sealed class NodeDaemon
             Gateway.Publish(new SettingsReloaded(hasNewFences));
         }
 
-        // A libvirt that comes up later than the daemon tells then what new guests get.
+        // libvirt may start after the daemon, so poll until it reports the defaults for new guests.
         async Task LearnAsync()
         {
             while (_settings.Hypervisor.Type == "libvirt" && capabilities.Machine is null)
@@ -263,10 +268,6 @@ public sealed class NodeDaemon
             _log.Warn(problem);
     }
 
-    /// <param name="context">What its actors get.</param>
-    /// <param name="config">Says when the node was removed.</param>
-    /// <param name="isFirst">Whether it is the first of this process.</param>
-    /// <param name="stop">Ends the node.</param>
     private async Task RunIncarnation(NodeContext context, DaemonConfigHost config, bool isFirst, CancellationToken stop)
     {
         ActorSystem system;
@@ -278,11 +279,13 @@ public sealed class NodeDaemon
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // Later incarnations wait for the port of the one before; the first one's operator has to be told.
+            // Later incarnations retry until the previous one has released the port. The first must report the error.
             if (!isFirst)
                 return;
             throw new InvalidOperationException(
-                FormattableString.Invariant($"{_settings.Node} cannot start: it cannot listen on {_settings.Self.Host}:{_settings.Self.Port}. {Root(e).Message}"), e);
+                FormattableString.Invariant(
+                    $"{_settings.Node} cannot start: it cannot listen on {_settings.Self.Host}:{_settings.Self.Port}. {Root(e).Message}"),
+                e);
         }
 
         var isStuck = false;
@@ -326,7 +329,8 @@ public sealed class NodeDaemon
             }
             else if (stop.IsCancellationRequested)
             {
-                await LeaveAsync(system, context.VmHost, context.LeaseGuard, isHostStopping: hostGoes is not null).ConfigureAwait(false);
+                await LeaveAsync(system, context.VmHost, context.LeaseGuard, isHostStopping: hostGoes is not null)
+                    .ConfigureAwait(false);
                 await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance).ConfigureAwait(false);
             }
 
@@ -334,13 +338,13 @@ public sealed class NodeDaemon
         }
         finally
         {
-            // Disposing waits for the end of every actor: one that hangs would keep the process from ending for it.
+            // Dispose waits for every actor to stop, so a hung one would keep the process from exiting.
             if (!isStuck || system.WhenTerminated.IsCompleted)
                 system.Dispose();
         }
     }
 
-    // Services in this process end with it, so they are handed over as if the host were shut down.
+    // In-process services stop with the daemon, so they are handed over as in a host shutdown.
     private Task<LeaveKind?> HostGoesAsync() => CustomDriverType.AreAllInProcess(_settings)
         ? Task.FromResult<LeaveKind?>(LeaveKind.Shutdown)
         : _devices.HostGoesAsync();
@@ -375,7 +379,8 @@ public sealed class NodeDaemon
         }
     }
 
-    // Where the host goes down its guests are to start elsewhere at once, and it is back too late for those of others.
+    // A stopping host gets no restart lease, so that its guests start elsewhere at once. Nor does it wait for nodes
+    // that need its vote: it would be back too late for their guests.
     private async Task LeaveAsync(ActorSystem system, IVmHost vmHost, ILeaseGuard lease, bool isHostStopping)
     {
         var leave = _settings.Self.IsArbiter ? new LeaveReply(false) : await TryCleanLeaveAsync(system).ConfigureAwait(false);
@@ -386,12 +391,13 @@ public sealed class NodeDaemon
             await lease.DisarmAsync().ConfigureAwait(false);
         else if (!_settings.Self.IsArbiter)
             isLogged = await LeaveGuestsAsync(system, vmHost, lease, isHostStopping).ConfigureAwait(false);
-        var dependents = await LastVote.AwaitAsync(system, isLogged, isHostStopping ? TimeSpan.Zero : LastVote.Patience).ConfigureAwait(false);
+        var dependents = await LastVote.AwaitAsync(system, isLogged, isHostStopping ? TimeSpan.Zero : LastVote.Patience)
+            .ConfigureAwait(false);
         if (StopNotice.OfOthers(_settings.Node, dependents, _settings.Lease.NodeTtl) is { } notice)
             _log.Warn(notice);
     }
 
-    /// <returns>Whether the node has a lease for the restart of its daemon.</returns>
+    /// <returns>Whether the node holds a restart lease.</returns>
     private async Task<bool> LeaveGuestsAsync(ActorSystem system, IVmHost vmHost, ILeaseGuard lease, bool isHostStopping)
     {
         try
@@ -400,7 +406,9 @@ public sealed class NodeDaemon
             var guests = await vmHost.ListAsync().ConfigureAwait(false);
             if (guests.Count == 0)
                 return false;
-            var isLong = !isHostStopping && await RestartLeases.TryAsync(system, lease, _settings.Lease.RestartTtl, _time.GetElapsedTime(began)).ConfigureAwait(false);
+            var isLong = !isHostStopping
+                && await RestartLeases.TryAsync(system, lease, _settings.Lease.RestartTtl, _time.GetElapsedTime(began))
+                    .ConfigureAwait(false);
             var (ttl, watchdog) = (isLong ? _settings.Lease.RestartTtl : _settings.Lease.NodeTtl, lease.Terms.WatchdogTimeout);
             _log.Warn(StopNotice.Text(
                 _settings.Node,
@@ -417,11 +425,15 @@ public sealed class NodeDaemon
         }
     }
 
-    /// <summary>A new incarnation beside a thread that still hangs in the old one could carry out an order twice: where that does not end, the process must.</summary>
+    /// <summary>
+    /// Terminates a stuck actor system, or else fails the daemon: a new incarnation beside a hung thread of the old one
+    /// could execute an order twice.
+    /// </summary>
     private async Task EndStuck(ActorSystem system, string reason)
     {
         _ = CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
-        if (await Task.WhenAny(system.WhenTerminated, Task.Delay(StuckTimeout, _time)).ConfigureAwait(false) != system.WhenTerminated)
+        var first = await Task.WhenAny(system.WhenTerminated, Task.Delay(StuckTimeout, _time)).ConfigureAwait(false);
+        if (first != system.WhenTerminated)
         {
             throw new InvalidOperationException(string.Create(
                 CultureInfo.InvariantCulture,
@@ -431,7 +443,8 @@ public sealed class NodeDaemon
     }
 
     private NodeContext Context(
-        Boot boot, VmHost vmHost, LeaseGuard guard, ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> fences, string hypervisor) =>
+        Boot boot, VmHost vmHost, LeaseGuard guard,
+        ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> fences, string hypervisor) =>
         NodeContexts.Of(_settings, new NodeMachine(
             boot,
             HostClock.BoottimeNanos,

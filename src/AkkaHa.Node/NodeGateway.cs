@@ -4,7 +4,7 @@ using AkkaHa.Cluster.Events;
 
 namespace AkkaHa.Node;
 
-/// <summary>The way to a node for what lives in its process: the same before, between and after its actor systems.</summary>
+/// <summary>The in-process entry point to a node. It stays valid when the actor system is replaced.</summary>
 public sealed class NodeGateway
 {
     private readonly Lock _lock = new();
@@ -22,17 +22,18 @@ public sealed class NodeGateway
         }
     }
 
-    /// <summary>Asks the node as operators do. One that has no actor system now is waited for.</summary>
-    /// <param name="message">A message that operators send.</param>
-    /// <param name="timeout">How long the answer is waited for.</param>
-    /// <param name="cancellationToken">Ends the waiting; what was ordered goes on.</param>
+    /// <summary>Sends an operator request, first waiting for an actor system if there is none.</summary>
+    /// <param name="message">The request.</param>
+    /// <param name="timeout">How long to wait for the reply.</param>
+    /// <param name="cancellationToken">Cancels the wait, but not the command.</param>
     /// <exception cref="TimeoutException">There was no answer in time.</exception>
     public async Task<object> AskAsync(object message, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var system = await Current.WaitAsync(timeout, cancellationToken).ConfigureAwait(false);
         try
         {
-            return await system.ActorSelection($"/user/{ActorNames.Gateway}").Ask<object>(message, timeout, cancellationToken).ConfigureAwait(false);
+            return await system.ActorSelection($"/user/{ActorNames.Gateway}")
+                .Ask<object>(message, timeout, cancellationToken).ConfigureAwait(false);
         }
         catch (AskTimeoutException e)
         {
@@ -40,14 +41,14 @@ public sealed class NodeGateway
         }
     }
 
-    /// <summary>Has the node record an event. One that has no actor system now has nobody to record it.</summary>
+    /// <summary>Records an event. It is dropped if the node currently has no actor system.</summary>
     public void Record(RecordEvent happened)
     {
         if (Current is { IsCompletedSuccessfully: true } open)
             open.Result.ActorSelection($"/user/{ActorNames.Events}").Tell(happened, ActorRefs.NoSender);
     }
 
-    /// <summary>Waits until the node has begun.</summary>
+    /// <summary>Waits until the node's actors have started.</summary>
     public Task OpenAsync(CancellationToken cancellationToken) => Current.WaitAsync(cancellationToken);
 
     internal void Publish(object message)

@@ -12,12 +12,13 @@ namespace AkkaHa.Node;
 public static class NodeServices
 {
     /// <summary>
-    /// Adds a node, which runs as long as the host. What was added before is used: a <see cref="TimeProvider"/>, an <see cref="IToolRunner"/>, and a
-    /// <see cref="DeviceFactory"/>, which a node with a watchdog needs, since it must know the command that runs the feeder.
+    /// Adds a node that runs as long as the host. It uses any <see cref="TimeProvider"/>, <see cref="IToolRunner"/> and
+    /// <see cref="DeviceFactory"/> already registered. A node with a watchdog needs a factory that has the feeder's
+    /// command.
     /// </summary>
     /// <param name="services">The services of the host.</param>
     /// <param name="file">The node's HOCON file.</param>
-    /// <exception cref="SettingsException">The file cannot be read, or says something that cannot be.</exception>
+    /// <exception cref="SettingsException">The file cannot be read or is invalid.</exception>
     public static IServiceCollection AddAkkaHa(this IServiceCollection services, string file) =>
         AddNode(services.AddSingleton(SettingsReader.ReadFile(file)));
 
@@ -36,7 +37,7 @@ public static class NodeServices
 
     private static IServiceCollection AddNode(IServiceCollection services)
     {
-#pragma warning disable RS0030 // the composition root of hosts that have none for time
+#pragma warning disable RS0030 // The default clock for hosts that register none.
         services.TryAddSingleton(TimeProvider.System);
 #pragma warning restore RS0030
         services.TryAddSingleton<IToolRunner, ToolRunner>();

@@ -4,16 +4,16 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Node;
 
-/// <summary>What follows for the guests of a daemon that is being stopped: it may be back in a moment, or be meant to stay away.</summary>
+/// <summary>The warnings that a stopping daemon logs. It cannot know whether it will be restarted.</summary>
 internal static class StopNotice
 {
-    /// <summary>The notice; null where nothing lives that it could be about.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="guests">What lives there.</param>
-    /// <param name="isDisarmed">Whether guests live there without leases.</param>
-    /// <param name="grace">How long a node may be away before it is taken for lost.</param>
-    /// <param name="resetAfter">When the watchdog resets the node at the latest; null without one.</param>
-    public static string? Text(NodeName node, IReadOnlyList<RunningGuest> guests, bool isDisarmed, TimeSpan grace, TimeSpan? resetAfter)
+    /// <summary>The warning about this node's guests; null if none is running.</summary>
+    /// <remarks>
+    /// The node is declared lost after <paramref name="grace"/>. Its watchdog, if any, resets it within
+    /// <paramref name="resetAfter"/>.
+    /// </remarks>
+    public static string? Text(
+        NodeName node, IReadOnlyList<RunningGuest> guests, bool isDisarmed, TimeSpan grace, TimeSpan? resetAfter)
     {
         if (guests.Count == 0)
             return null;
@@ -23,11 +23,14 @@ internal static class StopNotice
         if (isDisarmed)
         {
             return $"{node}: its daemon is stopping, and {names} will keep running. " + (resetAfter is { } limit
-                ? FormattableString.Invariant($"If it is not back within {limit.TotalSeconds:0.#} s, its watchdog resets the node, though the cluster is disarmed. {empty}, after 'akkaha arm'.")
+                ? FormattableString.Invariant(
+                    $"If it is not back within {limit.TotalSeconds:0.#} s, its watchdog resets the node, though the cluster is disarmed. {empty}, after 'akkaha arm'.")
                 : "The cluster is disarmed: HA takes no action until 'akkaha arm'.");
         }
 
-        var reset = resetAfter is { } after ? FormattableString.Invariant($", and after {after.TotalSeconds:0.#} s its watchdog resets it") : "";
+        var reset = resetAfter is { } after
+            ? FormattableString.Invariant($", and after {after.TotalSeconds:0.#} s its watchdog resets it")
+            : "";
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{node}: its daemon is stopping, and {names} will keep running. If it is not back within "
@@ -38,20 +41,14 @@ internal static class StopNotice
                 : "; 'akkaha disarm' does not stop the watchdog.");
     }
 
-    /// <summary>What follows where it cannot be told whether a guest runs here.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="why">Why, as a sentence.</param>
-    /// <param name="grace">How long a node may be away before it is taken for lost.</param>
+    /// <summary>The warning if it is unknown whether guests run here. <paramref name="why"/> is a sentence.</summary>
     public static string OfDoubt(NodeName node, string why, TimeSpan grace) => string.Create(
         CultureInfo.InvariantCulture,
         $"{node}: its daemon is stopping, and cannot determine whether guests are running here: "
         + $"{why} If it is not back within {grace.TotalSeconds:0.#} s, the node is fenced. ")
         + "For a longer stop, start it again and suspend HA first ('akkaha disarm').";
 
-    /// <summary>What follows for guests on other nodes; null where nothing does.</summary>
-    /// <param name="node">The node whose daemon is being stopped.</param>
-    /// <param name="dependents">The nodes that can renew no lease without its vote.</param>
-    /// <param name="ttl">How long a lease lasts.</param>
+    /// <summary>The warning about nodes that cannot renew their leases without this vote; null if none.</summary>
     public static string? OfOthers(NodeName node, ImmutableSortedSet<NodeName> dependents, TimeSpan ttl) =>
         dependents.IsEmpty ? null : string.Create(
             CultureInfo.InvariantCulture,

@@ -6,15 +6,14 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Node.Answers;
 
-/// <summary>Drills, as the log remembers them and as the API tells of them.</summary>
+/// <summary>Converts drills between the state log's records and the API's.</summary>
 internal static class Drills
 {
-    /// <summary>The reports, newest first, each beside the one of its kind before it.</summary>
+    /// <summary>The reports, newest first, each compared with the previous drill of its kind.</summary>
     public static IReadOnlyList<DrillReport> Shown(ImmutableList<Drill> drills) =>
         [.. drills.Select((drill, at) => Of(drill, drills.Take(at).LastOrDefault(d => d.Kind == drill.Kind))).Reverse()];
 
-    /// <summary>What is to be done.</summary>
-    /// <exception cref="FormatException">It says something that cannot be.</exception>
+    /// <exception cref="FormatException">A value is invalid.</exception>
     public static BeginDrill Taken(NewDrill drill) => new((Core.State.DrillKind)drill.Kind, new NodeName(drill.Node))
     {
         Rto = Time.Taken(drill.RtoSeconds, "rtoSeconds"),
@@ -22,20 +21,26 @@ internal static class Drills
         IsForced = drill.Force,
     };
 
-    /// <summary>What is done again and again.</summary>
     public static IReadOnlyList<ScheduledDrill> Shown(ImmutableList<DrillSchedule> schedules) =>
         [.. schedules.Select(s => new ScheduledDrill(
             (Client.DrillKind)s.Kind, s.Node.Value,
-            new DrillTimes { Cron = s.Cron, WindowSeconds = s.Window.TotalSeconds, RtoSeconds = s.Rto.TotalSeconds, AllGuests = s.RisksAll }, DrillCalendar.Next(s), s.Skipped))];
+            new DrillTimes
+            {
+                Cron = s.Cron,
+                WindowSeconds = s.Window.TotalSeconds,
+                RtoSeconds = s.Rto.TotalSeconds,
+                AllGuests = s.RisksAll,
+            },
+            DrillCalendar.Next(s), s.Skipped))];
 
-    /// <summary>What is to be done again and again.</summary>
-    /// <exception cref="FormatException">It says something that cannot be.</exception>
-    public static ScheduleDrill Taken(string kind, string node, DrillTimes times) => new(new DrillSchedule(DrillWords.Kind(kind), new NodeName(node), times.Cron)
-    {
-        Window = Time.Taken(times.WindowSeconds, "windowSeconds"),
-        Rto = Time.Taken(times.RtoSeconds, "rtoSeconds"),
-        RisksAll = times.AllGuests,
-    });
+    /// <exception cref="FormatException">A value is invalid.</exception>
+    public static ScheduleDrill Taken(string kind, string node, DrillTimes times) =>
+        new(new DrillSchedule(DrillWords.Kind(kind), new NodeName(node), times.Cron)
+        {
+            Window = Time.Taken(times.WindowSeconds, "windowSeconds"),
+            Rto = Time.Taken(times.RtoSeconds, "rtoSeconds"),
+            RisksAll = times.AllGuests,
+        });
 
     private static DrillReport Of(Drill drill, Drill? before)
     {
@@ -54,7 +59,8 @@ internal static class Drills
             Conflicts = drill.Conflicts,
             Tester = drill.By,
             Timeline = [.. drill.Timeline.Select(m => new Client.DrillMoment(Seconds(m.At - origin), m.Event, m.Subject, m.Text))],
-            Vms = [.. drill.Guests.Select(g => new DrillVm(g.Id.ToString(), g.From.Value, g.To?.Value, g.RunsAt is { } at ? Seconds(at - origin) : null))],
+            Vms = [.. drill.Guests.Select(g => new DrillVm(
+                g.Id.ToString(), g.From.Value, g.To?.Value, g.RunsAt is { } at ? Seconds(at - origin) : null))],
             Issues = [.. drill.Issues.Append(drill.Interrupted is { } why ? $"interrupted: {why}" : null).OfType<string>()],
             Before = before is null ? null : new DrillBefore(before.Index, before.BegunAt, Result(before), Failover(before)),
         };
@@ -62,7 +68,8 @@ internal static class Drills
 
     private static string Result(Drill drill) => drill.IsOpen ? "OPEN" : drill.HasPassed ? "PASS" : "FAIL";
 
-    private static double? Failover(Drill drill) => drill.Interrupts && drill.RecoveredAt - drill.StruckAt is { } took ? Seconds(took) : null;
+    private static double? Failover(Drill drill) =>
+        drill.Interrupts && drill.RecoveredAt - drill.StruckAt is { } took ? Seconds(took) : null;
 
     private static double Seconds(TimeSpan time) => Math.Round(time.TotalSeconds, 3);
 }

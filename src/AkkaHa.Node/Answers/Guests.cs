@@ -10,20 +10,22 @@ using Model = AkkaHa.Core.Model;
 
 namespace AkkaHa.Node.Answers;
 
-/// <summary>Guests as the API tells and takes them.</summary>
+/// <summary>Converts guests to and from the API's records.</summary>
 internal static class Guests
 {
     public static Resource Shown(ResourceRecord r) => new(
-        r.Id.ToString(), r.ChangedIndex, (Client.RequestedState)r.Requested, r.Actual.ToString().ToLowerInvariant(), r.Reason ?? "", r.Owner?.Node.Value, r.LastNode?.Value,
+        r.Id.ToString(), r.ChangedIndex, (Client.RequestedState)r.Requested, r.Actual.ToString().ToLowerInvariant(),
+        r.Reason ?? "", r.Owner?.Node.Value, r.LastNode?.Value,
         [.. r.MayRun.Select(b => b.Node.Value).Distinct()], Shown(r.Definition));
 
-    /// <summary>The guests that nodes have found.</summary>
     public static IReadOnlyList<Client.FoundGuest> Shown(FoundGuestsReport report) =>
     [
         .. from node in report.Nodes
            from found in node.Guests
            select new Client.FoundGuest(
-               found.Name, node.Node.Value, found.HasId ? found.Definition.Id.ToString() : null, Shown(found.Definition), found.Losses, found.Obstacle ?? ""),
+               found.Name, node.Node.Value, found.HasId ? found.Definition.Id.ToString() : null,
+               Shown(found.Definition),
+               found.Losses, found.Obstacle ?? ""),
     ];
 
     public static Guest Shown(ResourceDefinition definition)
@@ -42,8 +44,17 @@ internal static class Guests
     {
         Uuid = d.Uuid,
         Disks = [.. d.Disks.Select(Shown)],
-        Nics = [.. d.Hardware.Nics.Select(n => new Nic { Bridge = n.Bridge, Mac = n.Mac, Model = n.Model, Unplugged = n.IsUnplugged, Options = n.Options })],
-        Firmware = d.Hardware.Firmware is { } firmware ? new Firmware { Code = firmware.Code, Variables = firmware.Variables is { } v ? Shown(v) : null } : null,
+        Nics = [.. d.Hardware.Nics.Select(n => new Nic
+        {
+            Bridge = n.Bridge,
+            Mac = n.Mac,
+            Model = n.Model,
+            Unplugged = n.IsUnplugged,
+            Options = n.Options,
+        })],
+        Firmware = d.Hardware.Firmware is { } firmware
+            ? new Firmware { Code = firmware.Code, Variables = firmware.Variables is { } v ? Shown(v) : null }
+            : null,
         Health = d.Health is { } h
             ? new Client.HealthCheck
             {
@@ -69,7 +80,10 @@ internal static class Guests
         Hardware = new GuestHardware
         {
             Nics = [.. g.Nics.Select((nic, number) => Taken(id, nic, number))],
-            Firmware = g.Firmware is { } firmware ? new FirmwareDefinition(Given(firmware.Code, "firmware.code"), firmware.Variables is { } v ? Taken(v) : null) : null,
+            Firmware = g.Firmware is { } firmware
+                ? new FirmwareDefinition(
+                    Given(firmware.Code, "firmware.code"), firmware.Variables is { } v ? Taken(v) : null)
+                : null,
         },
         Health = g.Health is { } h
             ? new Model.HealthCheck((Model.HealthKind)h.Kind, h.Target)
@@ -99,7 +113,9 @@ internal static class Guests
         Format = (Model.DiskFormat)d.Format,
         Bus = (Model.DiskBus)d.Bus,
         Cache = (Model.DiskCache)d.Cache,
-        Options = DeviceOptions.DiskProblem(d.Options) is { } problem ? throw new FormatException($"the options of the disk {d.Storage}:{d.Path} are '{d.Options}': {problem}") : d.Options,
+        Options = DeviceOptions.DiskProblem(d.Options) is { } problem
+            ? throw new FormatException($"the options of the disk {d.Storage}:{d.Path} are '{d.Options}': {problem}")
+            : d.Options,
     };
 
     private static NicDefinition Taken(ResourceId id, Nic nic, int number)
@@ -109,8 +125,14 @@ internal static class Guests
             throw new FormatException($"the MAC address of a NIC is '{mac}'; expected one such as 52:54:00:12:34:56");
         if (DeviceOptions.CardProblem(nic.Options) is { } problem)
             throw new FormatException($"the options of the NIC {mac} are '{nic.Options}': {problem}");
-        return new NicDefinition(Given(nic.Bridge, "nic.bridge"), mac) { Model = Given(nic.Model, "nic.model"), IsUnplugged = nic.Unplugged, Options = nic.Options };
+        return new NicDefinition(Given(nic.Bridge, "nic.bridge"), mac)
+        {
+            Model = Given(nic.Model, "nic.model"),
+            IsUnplugged = nic.Unplugged,
+            Options = nic.Options,
+        };
     }
 
-    private static string Given(string text, string name) => text.Length > 0 ? text : throw new FormatException($"{name} is empty");
+    private static string Given(string text, string name) =>
+        text.Length > 0 ? text : throw new FormatException($"{name} is empty");
 }

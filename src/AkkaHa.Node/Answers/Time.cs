@@ -1,15 +1,14 @@
 namespace AkkaHa.Node.Answers;
 
-/// <summary>Durations, which JSON has as seconds.</summary>
+/// <summary>Converts the API's durations, which are in seconds.</summary>
 internal static class Time
 {
     private const double Longest = 36_500.0 * 24 * 60 * 60;
 
-    /// <exception cref="FormatException">It is no duration.</exception>
+    /// <exception cref="FormatException">The value is out of range.</exception>
     public static TimeSpan Taken(double seconds, string name) => seconds is >= 0 and <= Longest
         ? TimeSpan.FromSeconds(seconds)
         : throw new FormatException(FormattableString.Invariant($"{name} is {seconds}; expected seconds, 0 or more"));
 
-    /// <inheritdoc cref="Taken(double, string)" />
     public static TimeSpan? Taken(double? seconds, string name) => seconds is { } given ? Taken(given, name) : null;
 }

@@ -6,7 +6,7 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Checks;
 
-/// <summary>Whether the nodes' addresses lead where they should: each to another place, and this node's own to this host.</summary>
+/// <summary>Checks that the nodes' addresses are distinct, and that this node's belongs to this host.</summary>
 internal static class AddressCheck
 {
     public static async Task<IReadOnlyList<string>> ProblemsAsync(NodeSettings settings)
@@ -44,7 +44,7 @@ internal static class AddressCheck
                 $"akkaha.nodes.{settings.Node}.second-address is {second}, but no interface of this host has that "
                 + "address, which leaves only one link. Bring the interface up, or correct the address.");
 
-        // Debian enters a host's own name as 127.0.1.1.
+        // Debian's /etc/hosts maps the host's own name to 127.0.1.1.
         var own = places.FirstOrDefault(p => p.Value.Name == settings.Node).Key?.Address;
         if (own is not null && IPAddress.IsLoopback(own) && places.Keys.Any(p => !IPAddress.IsLoopback(p.Address)))
             problems.Add(
@@ -59,7 +59,8 @@ internal static class AddressCheck
             return address;
         try
         {
-            return (await Dns.GetHostAddressesAsync(host).ConfigureAwait(false)).OrderBy(a => a.AddressFamily != AddressFamily.InterNetwork).FirstOrDefault();
+            return (await Dns.GetHostAddressesAsync(host).ConfigureAwait(false))
+                .OrderBy(a => a.AddressFamily != AddressFamily.InterNetwork).FirstOrDefault();
         }
         catch (SocketException)
         {
@@ -67,7 +68,7 @@ internal static class AddressCheck
         }
     }
 
-    /// <summary>Whether this user can listen on an address of this host, and nobody else does; port 0 asks for the address alone.</summary>
+    /// <summary>Whether this user can bind the address and port. Port 0 tests only the address.</summary>
     public static bool CanListen(IPAddress address, int port)
     {
         using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);

@@ -4,7 +4,7 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Checks;
 
-/// <summary>Whether the node's API could be served where the file says. A node whose API cannot be served goes on without it, and few would notice.</summary>
+/// <summary>Checks that the API can listen. A node keeps running without it, so a failure is easy to miss.</summary>
 internal static class ApiCheck
 {
     public static IEnumerable<string> Problems(NodeSettings settings)

@@ -5,32 +5,33 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Checks;
 
-/// <summary>Looks at the certificates that a node's settings name.</summary>
-/// <param name="settings">The node.</param>
-/// <param name="time">The clock that they are held against.</param>
+/// <summary>Checks the certificates that a node's settings name.</summary>
 internal sealed class CertificateCheck(NodeSettings settings, TimeProvider time)
 {
     private static readonly string[] _migrationFiles = ["ca-cert.pem", "server-cert.pem", "client-cert.pem"];
 
-    /// <summary>What would be refused now, a sentence each.</summary>
+    /// <summary>The reasons why a certificate would be rejected now.</summary>
     public IReadOnlyList<string> Problems()
     {
         var look = Look();
         var migration = Migration();
-        return look is { IsInTime: false } ? [.. look.Faults, .. look.Warnings, .. migration.Faults] : [.. look?.Faults ?? [], .. migration.Faults];
+        return look is { IsInTime: false }
+            ? [.. look.Faults, .. look.Warnings, .. migration.Faults]
+            : [.. look?.Faults ?? [], .. migration.Faults];
     }
 
-    /// <summary>What ends soon or has ended.</summary>
+    /// <summary>The certificates that expire soon or have expired.</summary>
     public IReadOnlyList<string> Warnings() => [.. Look()?.Warnings ?? [], .. Migration().Warnings];
 
-    /// <summary>All of it.</summary>
     public IReadOnlyList<string> All() => [.. Problems().Union(Warnings())];
 
     private CertificateLook? Look() => settings.Tls is { } tls
-        ? CertificateLook.At(tls.Files, settings.Self.Names, settings.Nodes.Values.Where(n => n.Name != settings.Node).SelectMany(n => n.Names), time.GetUtcNow())
+        ? CertificateLook.At(
+            tls.Files, settings.Self.Names,
+            settings.Nodes.Values.Where(n => n.Name != settings.Node).SelectMany(n => n.Names), time.GetUtcNow())
         : null;
 
-    /// <summary>Those that QEMU uses, which nothing else reads before a guest is to move.</summary>
+    /// <summary>Checks QEMU's certificates, which nothing else reads until a live migration.</summary>
     private (List<string> Faults, List<string> Warnings) Migration()
     {
         var (faults, warnings) = (new List<string>(), new List<string>());

@@ -6,17 +6,18 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Checks;
 
-/// <summary>Whether fencing was left out for a node.</summary>
+/// <summary>Finds nodes that have no fencing configured.</summary>
 internal static class FenceGapCheck
 {
-    /// <summary>A sentence that names such nodes; null if there is none.</summary>
-    public static string? Problem(NodeSettings settings, ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> levels)
+    /// <summary>A message that names those nodes; null if there are none.</summary>
+    public static string? Problem(
+        NodeSettings settings, ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> levels)
     {
         var shared = settings.Storages.Values.Select(storage => storage.Definition).Where(s => s.IsShared).ToList();
         var hasKnownClients = settings.Hypervisor.Types.All(type => type is "qemu" or "libvirt");
         if (hasKnownClients && shared.Count > 0 && shared.TrueForAll(storage => storage.Fences))
             return null;
-        // The others' files are taken to be like this one.
+        // Assumes that the other nodes have the same watchdog settings.
         var isGuarded = settings.Watchdog.Device is not null && settings.Watchdog.Doubt() is null;
         NodeName[] hosts = [.. settings.Nodes.Values.Where(n => !n.IsArbiter).Select(n => n.Name)];
         return !isGuarded && FenceGap.Of(levels, hosts) is { IsEmpty: false } gap ? FenceGap.Text(gap) : null;

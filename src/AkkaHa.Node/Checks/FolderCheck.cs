@@ -1,9 +1,9 @@
 namespace AkkaHa.Node.Checks;
 
-/// <summary>Whether a node could keep files in a folder, or make it.</summary>
+/// <summary>Checks that a node can write to a directory, or create it.</summary>
 internal static class FolderCheck
 {
-    /// <summary>Null if it could, else a sentence. Nothing is left behind.</summary>
+    /// <summary>The problem, or null. Leaves no file behind.</summary>
     public static string? Problem(string key, string folder)
     {
         var existing = Path.GetFullPath(folder);
@@ -14,7 +14,8 @@ internal static class FolderCheck
         try
         {
             using var probe = new FileStream(
-                Path.Combine(existing, $".akkaha-check-{Environment.ProcessId}"), FileMode.CreateNew, FileAccess.Write, FileShare.None, bufferSize: 1, FileOptions.DeleteOnClose);
+                Path.Combine(existing, $".akkaha-check-{Environment.ProcessId}"), FileMode.CreateNew, FileAccess.Write,
+                FileShare.None, bufferSize: 1, FileOptions.DeleteOnClose);
             return null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

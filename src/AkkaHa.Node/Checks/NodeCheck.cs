@@ -10,24 +10,27 @@ using AkkaHa.Node.State;
 namespace AkkaHa.Node.Checks;
 
 /// <summary>
-/// Finds on this host what a start of the node would be refused for,
-/// and what it would take otherwise than the file means it. It starts and switches
-/// nothing, writes only a temporary owner record on each storage, and a daemon of the node may run beside it.
+/// Finds what would keep the node from starting on this host, and settings that are probably unintended. It starts
+/// nothing, switches no power, and writes only a temporary owner record on each storage, so it is safe while the daemon
+/// runs.
 /// </summary>
-/// <param name="settings">The node.</param>
-/// <param name="devices">Makes its devices.</param>
-/// <param name="tools">Runs tools.</param>
-/// <param name="time">The clock that certificates are held against.</param>
 public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToolRunner tools, TimeProvider time)
 {
     private static readonly TimeSpan LibvirtPatience = TimeSpan.FromSeconds(10);
 
     private bool RunsGuests => !settings.Self.IsArbiter;
 
-    /// <summary>What is wrong, a sentence each; empty if nothing is.</summary>
+    /// <summary>One message for each problem found.</summary>
     public async Task<IReadOnlyList<string>> ProblemsAsync()
     {
-        List<string?> problems = [.. settings.Doubts, FolderCheck.Problem("akkaha.data-directory", settings.DataDirectory), .. await AddressCheck.ProblemsAsync(settings).ConfigureAwait(false), .. ApiCheck.Problems(settings), Fencing()];
+        List<string?> problems =
+        [
+            .. settings.Doubts,
+            FolderCheck.Problem("akkaha.data-directory", settings.DataDirectory),
+            .. await AddressCheck.ProblemsAsync(settings).ConfigureAwait(false),
+            .. ApiCheck.Problems(settings),
+            Fencing(),
+        ];
         problems.AddRange(CertificateProblems());
         problems.AddRange(await devices.FenceProblemsAsync(settings).ConfigureAwait(false));
         problems.Add(Refusal(() => HostFacts.ReadMachineId(settings.MachineIdFile)));
@@ -59,36 +62,47 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
         return ofHypervisor.Append(Guests()).Append(MissingWatchdog()).OfType<string>().Concat(CertificateProblems());
     }
 
-    /// <summary>Which nodes fencing was left out for; null if none.</summary>
+    /// <summary>A message that names the nodes without fencing; null if there are none.</summary>
     public string? Fencing() => FenceGapCheck.Problem(settings, devices.FenceLevels(settings));
 
-    /// <summary>What ends soon or has ended, and does not keep the node from starting.</summary>
+    /// <summary>Warnings about expiring or expired certificates. They do not keep the node from starting.</summary>
     public IReadOnlyList<string> CertificateWarnings() => new CertificateCheck(settings, time).Warnings();
 
     /// <summary>Why other nodes would refuse this one.</summary>
     public IReadOnlyList<string> CertificateProblems() =>
-        [.. new CertificateCheck(settings, time).Problems(), .. new TlsMemory(settings.DataDirectory).Problem(settings) is { } missing ? [missing] : Array.Empty<string>()];
+    [
+        .. new CertificateCheck(settings, time).Problems(),
+        .. new TlsMemory(settings.DataDirectory).Problem(settings) is { } missing ? [missing] : Array.Empty<string>(),
+    ];
 
     private string? Guests() => RunsGuests
-        ? new GuestPlace(settings.DataDirectory).Problem(HostFacts.ReadBootId(settings.BootIdFile), string.Join('+', settings.Hypervisor.Types), settings.Hypervisor.RunDirectory, settings.Node)
-        : new GuestPlace(settings.DataDirectory).ArbiterProblem(HostFacts.ReadBootId(settings.BootIdFile), settings.Hypervisor.RunDirectory, settings.Node);
+        ? new GuestPlace(settings.DataDirectory).Problem(
+            HostFacts.ReadBootId(settings.BootIdFile), string.Join('+', settings.Hypervisor.Types),
+            settings.Hypervisor.RunDirectory, settings.Node)
+        : new GuestPlace(settings.DataDirectory).ArbiterProblem(
+            HostFacts.ReadBootId(settings.BootIdFile), settings.Hypervisor.RunDirectory, settings.Node);
 
     private async Task<string?> RenamingAsync()
     {
         var journal = StateStore.JournalIn(settings.DataDirectory);
-        return File.Exists(journal) && await StateStore.ReadIfSound(journal, settings.Node).ConfigureAwait(false) is { Configuration: { } voters } replica
-            && voters.Voters.Values.FirstOrDefault(voter => voter.Replica == replica.Id) is { Node: var owner } && owner != settings.Node
+        var replica = File.Exists(journal)
+            ? await StateStore.ReadIfSound(journal, settings.Node).ConfigureAwait(false)
+            : null;
+        var ownVoter = replica?.Configuration?.Voters.Values.FirstOrDefault(voter => voter.Replica == replica.Id);
+        return ownVoter is { Node: var owner } && owner != settings.Node
             ? $"akkaha.node is {settings.Node}, but {journal} is the journal of {owner}. A node cannot be renamed: it would lose its vote and its guests. "
                 + $"Set the name back, remove {owner} from the cluster, and let the host join as {settings.Node} with an empty data directory."
             : null;
     }
 
     private string? Memory() => HostFacts.MemoryMib() is { } host && host < settings.GuestMemoryMib
-        ? FormattableString.Invariant($"akkaha.host.guest-memory is {settings.GuestMemoryMib} MiB, but this host has {host} MiB: guests would be placed here that do not fit.")
+        ? FormattableString.Invariant(
+            $"akkaha.host.guest-memory is {settings.GuestMemoryMib} MiB, but this host has {host} MiB: guests would be placed here that do not fit.")
         : null;
 
     private string? MissingWatchdog() =>
-        settings.Watchdog.Device is { } device && !device.StartsWith(Watchdogs.EmulatedPrefix, StringComparison.Ordinal) && !File.Exists(device)
+        settings.Watchdog.Device is { } device
+        && !device.StartsWith(Watchdogs.EmulatedPrefix, StringComparison.Ordinal) && !File.Exists(device)
             ? $"akkaha.watchdog.device is {device}, which does not exist on this host. "
                 + "Load the hardware watchdog driver, or run 'modprobe softdog'."
             : null;
@@ -99,14 +113,15 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
             return missing;
         if (settings.Watchdog.Device is { } own)
         {
-            return await devices.HasFeederAsync(settings).ConfigureAwait(false) || WatchdogFacts.HolderOf(own) is not { } holder ? null
+            var isOurs = await devices.HasFeederAsync(settings).ConfigureAwait(false);
+            return isOurs || WatchdogFacts.HolderOf(own) is not { } holder ? null
                 : $"akkaha.watchdog.device is {own}, which another program is using ({holder}). Choose another "
                     + "watchdog, or make that program release it (for systemd: RuntimeWatchdogSec=off).";
         }
 
         try
         {
-            // Without one this starts nothing, and finds what an earlier daemon has armed.
+            // With no watchdog configured, this starts nothing and only detects one armed by an earlier daemon.
             await devices.WatchdogAsync(settings, CancellationToken.None).ConfigureAwait(false);
             return null;
         }
@@ -119,15 +134,28 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
     private IEnumerable<string> Programs()
     {
         var hypervisor = settings.Hypervisor;
-        string? ProgramOf(string type) => type switch { "qemu" => hypervisor.Program, "libvirt" => "virsh", "proxmox" when !settings.Self.IsArbiter => "qm", "exec" => hypervisor.Command[0], "ocf" => hypervisor.Command[0], _ => null };
-        var uses = new List<(string Key, string? Program)> { ("akkaha.alerts.command", settings.Alerts?.Command.FirstOrDefault()), ("akkaha.alerts.mail", settings.Alerts?.Mail is null ? null : AlertMail.Sendmail) };
+        string? ProgramOf(string type) => type switch
+        {
+            "qemu" => hypervisor.Program,
+            "libvirt" => "virsh",
+            "proxmox" when !settings.Self.IsArbiter => "qm",
+            "exec" => hypervisor.Command[0],
+            "ocf" => hypervisor.Command[0],
+            _ => null,
+        };
+        var uses = new List<(string Key, string? Program)>
+        {
+            ("akkaha.alerts.command", settings.Alerts?.Command.FirstOrDefault()),
+            ("akkaha.alerts.mail", settings.Alerts?.Mail is null ? null : AlertMail.Sendmail),
+        };
         uses.InsertRange(0, hypervisor.Types.Select(type => ("akkaha.hypervisor", ProgramOf(type))));
         uses.AddRange(settings.HealthCommands.Select(c => ($"akkaha.health.commands.{c.Key}", (string?)c.Value[0])));
         if (hypervisor.Has("exec") || hypervisor.Has("ocf"))
             uses.Add(("akkaha.hypervisor (to clean up after a failed start)", StartKeeper.Interpreter));
         if (settings.Self.SecondAddress is not null)
             uses.Add(("akkaha.nodes (second-address)", "ip"));
-        return uses.Where(u => u.Program is not null && ToolPath.Find(u.Program) is null).Select(u => $"{u.Key} needs {u.Program}. {new ToolMissingException(u.Program!, ToolPath.PackageOf(u.Program!)).Message}");
+        return uses.Where(u => u.Program is not null && ToolPath.Find(u.Program) is null).Select(u =>
+            $"{u.Key} needs {u.Program}. {new ToolMissingException(u.Program!, ToolPath.PackageOf(u.Program!)).Message}");
     }
 
     private string? Accelerator() => settings.Hypervisor is { Type: "qemu" or "libvirt", Accelerator: "kvm" } && !HostFacts.HasKvm
@@ -140,7 +168,9 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
         if (!settings.Hypervisor.Has("libvirt") || ToolPath.Find("virsh") is null)
             return null;
         var uri = settings.Hypervisor.LibvirtUri;
-        var answer = await tools.RunAsync(new ToolCommand("virsh", ["--quiet", "--connect", uri, "uri"], LibvirtPatience)).ConfigureAwait(false);
+        var answer = await tools
+            .RunAsync(new ToolCommand("virsh", ["--quiet", "--connect", uri, "uri"], LibvirtPatience))
+            .ConfigureAwait(false);
         return answer.Succeeded
             ? null
             : $"akkaha.hypervisor.libvirt.uri is {uri}, but libvirt is not responding there ({answer.LastWords}), "

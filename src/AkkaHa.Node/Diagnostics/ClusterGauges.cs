@@ -4,7 +4,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Node.Diagnostics;
 
-/// <summary>What the gauges are read from.</summary>
+/// <summary>The data that the gauges read.</summary>
 internal sealed record ClusterSample(ClusterStatus Status, StorageStatusReport Storages)
 {
     public static async Task<ClusterSample> TakeAsync(NodeRequests node, CancellationToken stop)

@@ -8,7 +8,7 @@ internal static class NodeLog
     /// <summary>For a node that was constructed without a host: its warnings must not be lost.</summary>
     public static ILogger StandardError { get; } = new StandardErrorLogger();
 
-    /// <summary>Logs a finished sentence. It can contain users' text, so it must not be used as a template.</summary>
+    /// <summary>Logs a complete message. It can contain user input, so it must not be used as a template.</summary>
     public static void Warn(this ILogger logger, string message) => logger.LogWarning("{Message}", message);
 
     private sealed class StandardErrorLogger : ILogger

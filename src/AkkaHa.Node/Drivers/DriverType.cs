@@ -16,10 +16,10 @@ internal abstract class DriverType(string name)
     public abstract IHypervisor Create(NodeSettings settings, DriverTools host);
 }
 
-/// <summary>What the program offers its drivers.</summary>
-/// <param name="Tools">Runs external programs.</param>
-/// <param name="Time">The clock.</param>
-/// <param name="EmbeddedGuest">The command that runs a guest of the embedded driver; null if there is none.</param>
+/// <summary>
+/// What the program provides to drivers. <c>EmbeddedGuest</c> is the command that runs a guest of the embedded driver,
+/// if there is one.
+/// </summary>
 internal sealed record DriverTools(IToolRunner Tools, TimeProvider Time, IReadOnlyList<string>? EmbeddedGuest)
 {
     /// <summary>The cluster's storages. They change with a reload, so a driver must not copy them.</summary>

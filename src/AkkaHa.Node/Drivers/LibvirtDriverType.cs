@@ -5,7 +5,6 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Drivers;
 
-/// <summary>Domains of libvirt.</summary>
 internal sealed class LibvirtDriverType() : DriverType("libvirt")
 {
     public override HypervisorSettings Read(Section section, HypervisorSettings settings) => settings with

@@ -6,7 +6,7 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Drivers;
 
-/// <summary>VMs and containers of Proxmox VE.</summary>
+/// <summary>Proxmox VE's VMs and containers.</summary>
 internal sealed class ProxmoxDriverType() : DriverType(DriverDefinition.Proxmox)
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(180);

@@ -207,7 +207,7 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
     private Task<Committed> CommitAsync(Func<Submit> submit, CancellationToken stop) =>
         node.AskAsync(() => Encodable(submit()), (CommandAccepted accepted) => new Committed(accepted.Index), stop);
 
-    // A caller in this process passes no JSON parser, so a null or an undefined enum value could reach the state log.
+    // In-process calls bypass the JSON parser, so a null or an undefined enum value could reach the state log.
     private static Submit Encodable(Submit submit)
     {
         try

@@ -12,7 +12,7 @@ internal sealed class NodeRequests(Func<object, TimeSpan, CancellationToken, Tas
     public static NodeRequests InProcess(NodeGateway gateway, string caller) => new((message, timeout, stop) =>
         gateway.AskAsync((message as IAttributedRequest)?.AttributedTo(caller) ?? message, timeout, stop));
 
-    /// <summary>Returns the node's reply as it is, even if it is a refusal.</summary>
+    /// <summary>Returns the node's reply unchanged, even if it is a refusal.</summary>
     public async Task<object> SendAsync(object message, TimeSpan timeout, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();

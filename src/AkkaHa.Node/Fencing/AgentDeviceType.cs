@@ -9,8 +9,8 @@ namespace AkkaHa.Node.Fencing;
 /// <summary>A ClusterLabs fence agent.</summary>
 internal sealed class AgentDeviceType() : FenceDeviceType("agent")
 {
-    // In the names of all parameters of Debian's fence agents that hold secrets. With _script or _file behind it
-    // one names where the secret stands.
+    // Every secret parameter of Debian's fence agents has one of these in its name. A parameter that ends in _script or
+    // _file only says where to get the secret.
     private static readonly string[] _secretWords = ["passw", "community", "secret", "token", "apikey", "api_key"];
 
     private static readonly ImmutableSortedDictionary<string, string> Nothing =

@@ -5,7 +5,7 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Fencing;
 
-/// <summary>A fence device of the embedding program. Its constructor reads the keys that are its own.</summary>
+/// <summary>A fence device of the embedding program. Its constructor reads its settings.</summary>
 internal sealed class CustomDeviceType(string name, Type implementation) : FenceDeviceType(name)
 {
     public override FenceDeviceSettings Read(DeviceEntry entry) =>

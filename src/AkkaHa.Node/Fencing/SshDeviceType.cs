@@ -6,7 +6,7 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Fencing;
 
-/// <summary>The node's own shell.</summary>
+/// <summary>A command run on the node itself over SSH.</summary>
 internal sealed class SshDeviceType() : FenceDeviceType("ssh")
 {
     public override FenceDeviceSettings Read(DeviceEntry entry) =>

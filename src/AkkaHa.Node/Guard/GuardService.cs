@@ -160,7 +160,7 @@ internal sealed class GuardService : IAsyncDisposable
             case [GuardSocket.Status]:
                 var isSettled = _settled?.IsEnforcing == _hook.IsInstalled;
                 return _problem ?? (isSettled ? null : "The cluster has not confirmed the guard's state yet.");
-            // The process is reported from now on, and the node is asked before any start elsewhere.
+            // The node reports the backup process from now on, and is asked before the guest starts elsewhere.
             case [GuardSocket.Backup, _]:
                 return _vmHost.IsGateOpen ? null : PermitBroker.NoQuorum;
             case [(GuardSocket.Start or GuardSocket.Migrate) and var kind, var guest]

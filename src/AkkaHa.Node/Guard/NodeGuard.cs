@@ -13,8 +13,8 @@ internal static class NodeGuard
         new(Path.GetFullPath(settings.DataDirectory), Path.GetFullPath(settings.Hypervisor.RunDirectory));
 
     /// <summary>
-    /// Whether the node uses the system's libvirt. The list includes the guests of the default driver, so that driver
-    /// must not offer a way to start them that the hook does not see.
+    /// Whether the node uses the system's libvirt. The guard's list includes the default driver's guests, so that
+    /// driver must offer no way to start them that bypasses the hook.
     /// </summary>
     public static bool Applies(NodeSettings settings) =>
         !settings.Self.IsArbiter && settings.Hypervisor.Has("libvirt")

@@ -8,7 +8,7 @@ namespace AkkaHa.Node.Guard;
 
 /// <summary>Answers the hook's requests for permits. It never calls the hypervisor, which waits for the hook.</summary>
 /// <param name="vmHost">The node's guests.</param>
-/// <param name="askCrm">Asks the CRM; returns null without an answer.</param>
+/// <param name="askCrm">Asks the CRM; returns null on a timeout.</param>
 /// <param name="isOnCeph">Whether a guest writes an RBD image, so that Ceph may have fenced it.</param>
 /// <param name="time">The clock.</param>
 internal sealed class PermitBroker(
@@ -21,7 +21,7 @@ internal sealed class PermitBroker(
 
     private readonly ConcurrentDictionary<ResourceId, long> _endedWithoutLease = new();
 
-    /// <summary>Remembers a guest that ended while the node was cut off: the cluster still places it here.</summary>
+    /// <summary>Remembers a guest that exited while the node was cut off: the cluster still places it here.</summary>
     public void NoteExit(GuestExit exit)
     {
         if (exit.Id is not { } id)
@@ -52,8 +52,8 @@ internal sealed class PermitBroker(
         return null;
     }
 
-    // Reverting to a snapshot stops the guest first. Refusing the second half would turn it into an outage. But a
-    // guest that Ceph has fenced runs elsewhere while this node lives, and a new process would not be blocklisted.
+    // Reverting to a snapshot stops the guest first, and refusing the restart would cause an outage. But a guest that
+    // Ceph has fenced runs elsewhere while this node is alive, and a new process would not be blocklisted.
     private bool IsRestartWithoutQuorum(PermitRequest request) =>
         !request.IsMigration && vmHost.HasLapsedLease && !isOnCeph(request.Id)
         && _endedWithoutLease.TryGetValue(request.Id, out var ended) && time.GetElapsedTime(ended) < Timeout;

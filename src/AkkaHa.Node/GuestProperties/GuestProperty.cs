@@ -22,7 +22,7 @@ internal abstract record GuestProperty
     public Func<ResourceDefinition, IEnumerable<(string Key, string Value)>> Lines { get; init; } = _ => [];
 }
 
-/// <summary>Builds a <see cref="GuestProperty"/> from its place in the definition.</summary>
+/// <summary>Builds a <see cref="GuestProperty"/> from a getter and a setter on the definition.</summary>
 internal sealed record GuestProperty<T>(Func<ResourceDefinition, T> Get, Func<ResourceDefinition, T, ResourceDefinition> Set)
     : GuestProperty
 {
@@ -40,7 +40,7 @@ internal sealed record GuestProperty<T>(Func<ResourceDefinition, T> Get, Func<Re
     public GuestProperty<T> AsOption(string name, Func<string, string, T> parse, string help) =>
         this with { Option = new(name, help, (guest, text) => Set(guest, parse(text, name))) };
 
-    /// <summary>Shows it, unless it is formatted as null.</summary>
+    /// <summary>Lists it in <c>resource show</c>, unless the format returns null.</summary>
     public GuestProperty<T> Shown(string label, Func<T, object?> format) => this with
     {
         Lines = guest => format(Get(guest)) is { } value ? [(label, FormattableString.Invariant($"{value}"))] : [],

@@ -18,13 +18,17 @@ internal static class OptionValues
     };
 
     public static int AtLeast(int min, int value, string option) =>
-        value >= min ? value : throw new FormatException(FormattableString.Invariant($"{option} is {value}: expected {min} or more."));
+        value >= min
+            ? value
+            : throw new FormatException(FormattableString.Invariant($"{option} is {value}: expected {min} or more."));
 
     /// <summary>A duration with its unit: <c>500ms</c>, <c>30s</c>, <c>10m</c>, <c>2h</c>, <c>1d</c>.</summary>
     public static TimeSpan Duration(string text, string option) =>
-        Length(text) ?? throw new FormatException($"{option} is '{text}': expected a duration with its unit, such as 30s, 10m or 2h.");
+        Length(text)
+        ?? throw new FormatException(
+            $"{option} is '{text}': expected a duration with its unit, such as 30s, 10m or 2h.");
 
-    /// <summary>What a text says as a duration; null for what is none.</summary>
+    /// <summary>Parses a duration; null if the text is invalid.</summary>
     public static TimeSpan? Length(string text)
     {
         var unit = text.TrimStart("0123456789.".ToCharArray());
@@ -37,7 +41,10 @@ internal static class OptionValues
             "d" => TimeSpan.FromDays(1),
             _ => null,
         };
-        return one is { } length && double.TryParse(text[..^unit.Length], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number) && number <= Longest / length
+        return one is { } length
+            && double.TryParse(
+                text[..^unit.Length], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
+            && number <= Longest / length
             ? number * length
             : null;
     }

@@ -1,6 +1,6 @@
 namespace AkkaHa.Node.Hocon;
 
-/// <summary>A configuration that was read: settings of a node, or a part of them.</summary>
+/// <summary>A parsed configuration: all or part of a node's settings.</summary>
 public sealed class Config
 {
     internal Config(HoconObject value, Writing? writing = null)
@@ -13,7 +13,7 @@ public sealed class Config
 
     internal Writing Writing { get; }
 
-    /// <summary>This configuration, with another one for what it lacks. Objects merge field by field.</summary>
+    /// <summary>Fills in missing values from a fallback. Objects are merged field by field.</summary>
     public Config WithFallback(Config fallback)
     {
         ArgumentNullException.ThrowIfNull(fallback);

@@ -2,10 +2,12 @@ using System.Globalization;
 
 namespace AkkaHa.Node.Hocon;
 
-/// <summary>What a text means as a number, switch, duration or size, and how one is written that means itself.</summary>
+/// <summary>Parses numbers, booleans, durations and sizes, and quotes strings.</summary>
 internal static class Conversions
 {
-    /// <summary>A text in quotes, whatever is in it.</summary>
+    private const NumberStyles DecimalStyle =
+        NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;
+
     public static string Quoted(string? text) =>
         $"\"{text?.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
@@ -48,13 +50,12 @@ internal static class Conversions
     }
 
     private static bool TryDecimal(string text, out decimal value) =>
-        decimal.TryParse(text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent, CultureInfo.InvariantCulture, out value);
+        decimal.TryParse(text, DecimalStyle, CultureInfo.InvariantCulture, out value);
 
     public static bool TryDouble(string text, out double value) =>
-        double.TryParse(text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent, CultureInfo.InvariantCulture, out value)
-        && double.IsFinite(value);
+        double.TryParse(text, DecimalStyle, CultureInfo.InvariantCulture, out value) && double.IsFinite(value);
 
-    /// <summary>A duration, not negative; a number without a unit counts milliseconds.</summary>
+    /// <summary>Parses a non-negative duration. The default unit is milliseconds.</summary>
     public static bool TryDuration(string text, out TimeSpan value)
     {
         value = TimeSpan.Zero;
@@ -67,12 +68,14 @@ internal static class Conversions
         return true;
     }
 
-    /// <summary>A number of bytes, not negative. A unit with <c>B</c> after k, M, G counts in thousands, one with <c>i</c> or without <c>B</c> in 1024s.</summary>
+    /// <summary>Parses a non-negative size. kB and MB are decimal; K, M, KiB and MiB are binary.</summary>
     public static bool TryByteSize(string text, out long value)
     {
         value = 0;
         var (number, unit) = SplitUnit(text);
-        if (!TryDecimal(number, out var amount) || amount < 0 || BytesPerUnit(unit) is not { } bytesPerUnit || amount > long.MaxValue / bytesPerUnit)
+        if (!TryDecimal(number, out var amount) || amount < 0 || BytesPerUnit(unit) is not { } bytesPerUnit)
+            return false;
+        if (amount > long.MaxValue / bytesPerUnit)
             return false;
         value = (long)(amount * bytesPerUnit);
         return true;

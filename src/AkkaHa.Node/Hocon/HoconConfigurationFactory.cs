@@ -4,15 +4,20 @@ using AkkaHa.Node.Hocon.Syntax;
 
 namespace AkkaHa.Node.Hocon;
 
-/// <summary>Reads configurations. Whatever is wrong with a text is a <see cref="HoconParserException"/> that names file, line and column.</summary>
+/// <summary>
+/// Parses HOCON. Errors are thrown as <see cref="HoconParserException"/>, with file, line and column.
+/// </summary>
 public static class HoconConfigurationFactory
 {
-    /// <summary>Reads a text. Files can be included by an absolute path. Substitutions see this text and the environment, not a fallback that is added later.</summary>
-    /// <exception cref="HoconParserException">The text is not HOCON, or something in it has no value.</exception>
+    /// <summary>
+    /// Parses a string. Includes need an absolute path. Substitutions see this text and the environment, but not a
+    /// fallback added later.
+    /// </summary>
+    /// <exception cref="HoconParserException">The text is invalid, or a substitution cannot be resolved.</exception>
     public static Config ParseString(string hocon) => Read(hocon, new IncludeScope(null, null, null, []));
 
-    /// <summary>Reads a file in UTF-8. Includes are looked for beside the file that has them.</summary>
-    /// <exception cref="HoconParserException">The file cannot be read, is not HOCON, or something in it has no value.</exception>
+    /// <summary>Parses a UTF-8 file. Includes are relative to the including file.</summary>
+    /// <exception cref="HoconParserException">The file cannot be read, parsed or resolved.</exception>
     public static Config FromFile(string filePath) => FromFile(filePath, SourceFile.ReadIfThere);
 
     internal static Config FromFile(string filePath, Func<string, string?> readFile)
@@ -20,7 +25,10 @@ public static class HoconConfigurationFactory
         try
         {
             return readFile(filePath) is { } text
-                ? Read(text, new IncludeScope(filePath, Path.GetDirectoryName(Path.GetFullPath(filePath)), null, []) { ReadFile = readFile })
+                ? Read(text, new IncludeScope(filePath, Path.GetDirectoryName(Path.GetFullPath(filePath)), null, [])
+                {
+                    ReadFile = readFile,
+                })
                 : throw new HoconParserException(
                     $"The configuration file {filePath} does not exist. Specify one with --config FILE.");
         }
@@ -30,8 +38,8 @@ public static class HoconConfigurationFactory
         }
     }
 
-    /// <summary>Reads a text that is embedded in an assembly.</summary>
-    /// <exception cref="ArgumentException">There is no such text.</exception>
+    /// <summary>Parses an embedded resource of an assembly.</summary>
+    /// <exception cref="ArgumentException">The resource does not exist.</exception>
     public static Config FromResource(string resourceName, Assembly assembly)
     {
         ArgumentNullException.ThrowIfNull(assembly);
@@ -41,7 +49,7 @@ public static class HoconConfigurationFactory
         return Read(reader.ReadToEnd(), new IncludeScope(resourceName, null, null, []));
     }
 
-    /// <summary>Reads a text; errors call it by a name.</summary>
+    /// <summary>Parses a string that error messages call <paramref name="source"/>.</summary>
     internal static Config ParseString(string hocon, string source) => Read(hocon, new IncludeScope(source, null, null, []));
 
     private static Config Read(string text, IncludeScope scope)

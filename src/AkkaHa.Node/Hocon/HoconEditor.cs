@@ -34,14 +34,14 @@ internal sealed class HoconEditor
 
     public string ValueOf(HoconSpan span) => _text[span.ValueStart..span.End];
 
-    /// <summary>Replaces the values for which the function returns a text.</summary>
+    /// <summary>Replaces each value for which the function returns non-null.</summary>
     public string Replace(Func<HoconSpan, string?> newValue) => Edit(
         from span in Spans let value = newValue(span) where value is not null select (span.ValueStart, span.End, value));
 
     public string Remove(Func<ImmutableList<string>, bool> isRemoved) =>
         Edit(Spans.Where(span => isRemoved(span.Path)).Select(Removal));
 
-    // It takes the comma along, which may follow on a later line, and the line if that becomes empty.
+    // Also removes the comma, which may follow on a later line, and the line if it becomes empty.
     private (int Start, int End, string Value) Removal(HoconSpan span)
     {
         var end = _text.Length - _text.AsSpan(span.End).TrimStart().Length;

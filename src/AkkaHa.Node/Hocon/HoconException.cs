@@ -1,4 +1,4 @@
 namespace AkkaHa.Node.Hocon;
 
-/// <summary>A value is of another kind than what is asked for.</summary>
+/// <summary>A value does not have the requested type.</summary>
 internal sealed class HoconException(string message) : Exception(message);

@@ -3,7 +3,6 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace AkkaHa.Node.Hocon;
 
-/// <summary>A field of an object, as who walks through one sees it.</summary>
 internal sealed record HoconField(HoconValue Value)
 {
     public string? GetString() => Value.GetString();
@@ -23,14 +22,14 @@ internal sealed partial class HoconObject : IEnumerable<KeyValuePair<string, Hoc
         return field is not null;
     }
 
-    public IEnumerator<KeyValuePair<string, HoconField>> GetEnumerator() => _fields.Select(f => KeyValuePair.Create(f.Key, new HoconField(f.Value))).GetEnumerator();
+    public IEnumerator<KeyValuePair<string, HoconField>> GetEnumerator() =>
+        _fields.Select(f => KeyValuePair.Create(f.Key, new HoconField(f.Value))).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 }
 
-/// <summary>Reads a text.</summary>
 internal static class HoconParser
 {
-    /// <exception cref="HoconParserException">The text is not HOCON, or something in it has no value.</exception>
+    /// <exception cref="HoconParserException">The text is invalid, or a substitution cannot be resolved.</exception>
     public static Config Parse(string text) => HoconConfigurationFactory.ParseString(text);
 }

@@ -2,7 +2,7 @@ using AkkaHa.Node.Hocon.Syntax;
 
 namespace AkkaHa.Node.Hocon;
 
-/// <summary>A text is not HOCON, or a substitution or include in it cannot be resolved. The message names file, line and column.</summary>
+/// <summary>Invalid HOCON, or an unresolved substitution or include. The message gives file, line and column.</summary>
 public sealed class HoconParserException : Exception
 {
     internal HoconParserException(string message, Exception? innerException = null)
@@ -10,10 +10,10 @@ public sealed class HoconParserException : Exception
     {
     }
 
-    /// <summary>The line of the error, from 1; 0 if the error belongs to no line.</summary>
+    /// <summary>The line of the error, starting at 1; 0 if it has no position.</summary>
     public int LineNumber { get; private init; }
 
-    /// <summary>The column of the error, from 1; 0 if the error belongs to no line.</summary>
+    /// <summary>The column of the error, starting at 1; 0 if it has no position.</summary>
     public int LinePosition { get; private init; }
 
     internal static HoconParserException At(SourcePosition position, string message, Exception? innerException = null) =>

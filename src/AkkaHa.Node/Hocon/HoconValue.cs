@@ -7,43 +7,41 @@ namespace AkkaHa.Node.Hocon;
 /// <summary>A resolved, immutable value.</summary>
 internal abstract class HoconValue(SourcePosition position)
 {
-    // Whatever walks through a value recurses, and must not run out of stack.
+    // Values are traversed recursively, which must not overflow the stack.
     public const int MaxHeight = 500;
 
-    // Some lines of substitutions can stand for more values than a machine holds.
+    // A few lines of substitutions can expand to more values than fit in memory.
     public const int MaxSize = 1_000_000;
 
-    /// <summary>Where the value was written.</summary>
     public SourcePosition Position { get; } = position;
 
-    /// <summary>How many objects and lists are nested here at most, this one included.</summary>
+    /// <summary>The nesting depth of objects and lists, including this one.</summary>
     public virtual int Height => 0;
 
-    /// <summary>How many values stand here, this one included.</summary>
+    /// <summary>The total number of values, including this one.</summary>
     public virtual long Size => 1;
 
-    /// <summary>What errors call a value of this kind.</summary>
+    /// <summary>The description of this value in error messages.</summary>
     public abstract string Kind { get; }
 
-    /// <summary>This value over a lower one: objects merge field by field, anything else hides what is below.</summary>
+    /// <summary>Overrides a lower value: objects are merged field by field, anything else replaces it.</summary>
     public virtual HoconValue Over(HoconValue lower) => this;
 
-    /// <exception cref="HoconException">This is no text.</exception>
+    /// <exception cref="HoconException">This is not a scalar.</exception>
     public virtual string? GetString() => throw Mismatch("a text");
 
-    /// <exception cref="HoconException">This is no list.</exception>
+    /// <exception cref="HoconException">This is not a list.</exception>
     public virtual IReadOnlyList<HoconValue> GetArray() => throw Mismatch("a list");
 
-    /// <exception cref="HoconException">This is no object.</exception>
+    /// <exception cref="HoconException">This is not an object.</exception>
     public virtual HoconObject GetObject() => throw Mismatch("an object");
 
     private HoconException Mismatch(string expected) => new($"{Position}: expected {expected}, found {Kind}.");
 }
 
-/// <summary>A text, which may mean a number, a duration or the like to who reads it; or null.</summary>
+/// <summary>A scalar, or null. The reader decides whether it is a string, a number or a duration.</summary>
 internal sealed class HoconText(SourcePosition position, string? text) : HoconValue(position)
 {
-    /// <summary>The text; null for the value null.</summary>
     public string? Text { get; } = text;
 
     public override string Kind => Text is null ? "null" : $"'{Text}'";
@@ -51,7 +49,6 @@ internal sealed class HoconText(SourcePosition position, string? text) : HoconVa
     public override string? GetString() => Text;
 }
 
-/// <summary>A list.</summary>
 internal sealed class HoconList(SourcePosition position, IReadOnlyList<HoconValue> items) : HoconValue(position)
 {
     public IReadOnlyList<HoconValue> Items { get; } = items;
@@ -65,16 +62,18 @@ internal sealed class HoconList(SourcePosition position, IReadOnlyList<HoconValu
     public override IReadOnlyList<HoconValue> GetArray() => Items;
 }
 
-/// <summary>An object; the order of its fields is that of the text.</summary>
-internal sealed partial class HoconObject(SourcePosition position, OrderedDictionary<string, HoconValue> fields, bool hidesLower = false) : HoconValue(position)
+/// <summary>An object, with its fields in source order.</summary>
+internal sealed partial class HoconObject(
+    SourcePosition position, OrderedDictionary<string, HoconValue> fields, bool hidesLower = false)
+    : HoconValue(position)
 {
     private readonly OrderedDictionary<string, HoconValue> _fields = fields;
 
     public IReadOnlyDictionary<string, HoconValue> Fields => _fields;
 
     /// <summary>
-    /// Whether a value that is no object (such as null) was set below this one. That cleared the field: objects of still lower layers, such as
-    /// the defaults, do not merge into it.
+    /// Whether this object overrides a non-object, such as null. That cleared the field, so objects of still lower
+    /// layers, such as the defaults, are not merged in.
     /// </summary>
     public bool HidesLower { get; } = hidesLower;
 
@@ -84,12 +83,13 @@ internal sealed partial class HoconObject(SourcePosition position, OrderedDictio
 
     public override string Kind => "an object";
 
-    /// <summary>The value of a field, if there is one other than null.</summary>
-    public bool TryGet(string key, [NotNullWhen(true)] out HoconValue? value) => _fields.TryGetValue(key, out value) && value is not HoconText { Text: null };
+    /// <summary>Gets a field's value, unless it is missing or null.</summary>
+    public bool TryGet(string key, [NotNullWhen(true)] out HoconValue? value) =>
+        _fields.TryGetValue(key, out value) && value is not HoconText { Text: null };
 
     public override HoconObject GetObject() => this;
 
-    /// <summary>The values of an object whose keys are whole numbers, in their order.</summary>
+    /// <summary>The values with integer keys, ordered by key.</summary>
     public override IReadOnlyList<HoconValue> GetArray()
     {
         var items = new SortedDictionary<int, HoconValue>();
@@ -102,7 +102,9 @@ internal sealed partial class HoconObject(SourcePosition position, OrderedDictio
         return items.Count > 0 ? [.. items.Values] : base.GetArray();
     }
 
-    public override HoconValue Over(HoconValue lower) => lower is HoconObject below ? Over(below) : HidesLower ? this : new HoconObject(Position, _fields, hidesLower: true);
+    public override HoconValue Over(HoconValue lower) =>
+        lower is HoconObject below ? Over(below)
+        : HidesLower ? this : new HoconObject(Position, _fields, hidesLower: true);
 
     public HoconObject Over(HoconObject below)
     {

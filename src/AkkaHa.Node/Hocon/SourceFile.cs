@@ -3,16 +3,16 @@ using System.Text.Unicode;
 
 namespace AkkaHa.Node.Hocon;
 
-/// <summary>Reads the text of a configuration file. Bytes that are no UTF-8 are an error; they are not replaced silently.</summary>
+/// <summary>Reads a configuration file. Invalid UTF-8 is an error, and is not silently replaced.</summary>
 internal static class SourceFile
 {
-    // Who names a disk or /dev/zero by mistake is told so, and does not wait for the end of it.
+    // Fails quickly if the path is a disk or /dev/zero by mistake.
     private const int MaxBytes = 16 * 1024 * 1024;
 
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    /// <summary>The text of the file; null if there is no such file.</summary>
-    /// <exception cref="IOException">The file is there and cannot be read as text.</exception>
+    /// <summary>The file's text; null if it does not exist.</summary>
+    /// <exception cref="IOException">The file exists but cannot be read as text.</exception>
     public static string? ReadIfThere(string path)
     {
         try
@@ -43,7 +43,7 @@ internal static class SourceFile
         try
         {
             var text = new StreamReader(new MemoryStream(bytes), Unmarked(bytes)).ReadToEnd();
-            // Where lines end as on old Macs, a comment in the first one would be the whole file.
+            // With classic Mac line endings, a comment on the first line would swallow the whole file.
             return text.Contains('\n', StringComparison.Ordinal) ? text : text.Replace('\r', '\n');
         }
         catch (DecoderFallbackException e)
@@ -56,7 +56,7 @@ internal static class SourceFile
         }
     }
 
-    // A configuration begins with an ASCII character, so every other byte of UTF-16 shows it where no mark does.
+    // A configuration begins with an ASCII character, so a zero byte reveals UTF-16 even without a byte order mark.
     private static Encoding Unmarked(byte[] bytes) => bytes switch
     {
         [0, not 0, ..] => Encoding.BigEndianUnicode,

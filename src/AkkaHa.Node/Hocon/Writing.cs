@@ -4,10 +4,10 @@ using AkkaHa.Node.Hocon.Syntax;
 
 namespace AkkaHa.Node.Hocon;
 
-/// <summary>How a configuration was written, which its values do not tell any more.</summary>
-/// <param name="References">For each substitution the field that it stands in, and a path that it asks for.</param>
-/// <param name="Repetitions">Fields to which one file gives two different texts.</param>
-/// <param name="MissingIncludes">Files that are included and are not there, which HOCON allows.</param>
+/// <summary>Facts about a configuration's source text that its resolved values no longer show.</summary>
+/// <param name="References">For each substitution, the field that contains it and a path that it refers to.</param>
+/// <param name="Repetitions">Fields that one file sets twice, to different values.</param>
+/// <param name="MissingIncludes">Included files that do not exist, which HOCON allows.</param>
 internal sealed record Writing(
     ImmutableList<(IReadOnlyList<string> From, IReadOnlyList<string> To)> References,
     ImmutableList<Repetition> Repetitions,
@@ -21,7 +21,7 @@ internal sealed record Writing(
         var repetitions = ImmutableList.CreateBuilder<Repetition>();
         var texts = new Dictionary<string, HoconText>();
 
-        // A key with thousands of dots is nested as deeply: this may not recurse.
+        // No recursion: a key with thousands of dots would overflow the stack.
         var open = new Stack<(Expression Expression, ImmutableList<string> Path)>([(document, [])]);
         while (open.TryPop(out var next))
         {
@@ -59,8 +59,9 @@ internal sealed record Writing(
     }
 
     public Writing And(Writing other) =>
-        new(References.AddRange(other.References), Repetitions.AddRange(other.Repetitions), MissingIncludes.AddRange(other.MissingIncludes));
+        new(References.AddRange(other.References), Repetitions.AddRange(other.Repetitions),
+            MissingIncludes.AddRange(other.MissingIncludes));
 }
 
-/// <summary>A field to which one file gives two texts; the later one counts.</summary>
+/// <summary>A field that one file sets twice. The later value wins.</summary>
 internal sealed record Repetition(IReadOnlyList<string> Path, HoconText Earlier, HoconText Later);

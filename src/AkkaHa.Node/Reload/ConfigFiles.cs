@@ -45,7 +45,7 @@ internal sealed class ConfigFiles(NodeSettings started, IConfigHost host)
         string? Text(string path) => host.Read(path) is { } bytes ? SourceFile.Decode(bytes) : null;
     }
 
-    /// <summary>The files in the secrets directory that the shared file names. A node's TLS key is its own.</summary>
+    /// <summary>The files in the secrets directory that the shared file names, except the node's TLS files.</summary>
     public ImmutableSortedSet<string> SecretsOf(NodeSettings settings) =>
     [
         .. from setting in SettingsDiff.Values(settings)
@@ -72,7 +72,7 @@ internal sealed class ConfigFiles(NodeSettings started, IConfigHost host)
 
     public void Stage(ConfigBundle bundle)
     {
-        // A read-only directory must be found before the commit.
+        // Detects a read-only directory before the commit.
         foreach (var probe in bundle.Files.Where(Differs).Select(file => PathOf(file.Name + ".probe")))
         {
             host.Write(probe, [0]);
@@ -110,7 +110,7 @@ internal sealed class ConfigFiles(NodeSettings started, IConfigHost host)
         {
             return host.Read(path) is { } bytes ? (ConfigBundle)WireFormat.Read(BundleManifest, bytes) : null;
         }
-        // The other nodes send what a damaged file has lost.
+        // A damaged file counts as missing; the other nodes resend its content.
         catch (Exception e) when (e is IOException or FormatException or ArgumentException)
         {
             return null;

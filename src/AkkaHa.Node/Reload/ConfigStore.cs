@@ -12,7 +12,7 @@ namespace AkkaHa.Node.Reload;
 /// <summary>Validates, installs and reloads a node's configuration.</summary>
 internal sealed class ConfigStore : IConfigStore
 {
-    // Fencing is missing because each node may have its own route to a device.
+    // Fencing is excluded because each node may have its own route to a device.
     private static readonly string[] ClusterWideSections = ["akkaha.nodes", "akkaha.storage", "akkaha.placement"];
 
     private readonly NodeSettings _started;

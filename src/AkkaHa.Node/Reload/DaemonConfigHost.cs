@@ -73,7 +73,7 @@ internal sealed partial class DaemonConfigHost(
         _ => value,
     };
 
-    // What is broken already must not block other changes.
+    // Existing problems must not block other changes.
     private async Task<List<string>> NewProblemsAsync(NodeSettings running, NodeSettings next)
     {
         var newStorages = StoragesOf(next).Except(StoragesOf(running));

@@ -2,10 +2,10 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Reload;
 
-/// <summary>What a <see cref="ConfigStore"/> needs from its machine and daemon.</summary>
+/// <summary>What a <see cref="ConfigStore"/> needs from its host and daemon.</summary>
 internal interface IConfigHost
 {
-    /// <summary>Whether peers prove who they are, so that files may be exchanged with them.</summary>
+    /// <summary>Whether peers are authenticated, so that files may be exchanged with them.</summary>
     bool AuthenticatesPeers { get; }
 
     Task<T> RunAsync<T>(Func<T> work);
@@ -20,7 +20,7 @@ internal interface IConfigHost
 
     IEnumerable<string> List(string directory);
 
-    /// <summary>What would newly fail on this machine with the next settings and these new secrets, by path.</summary>
+    /// <summary>The new problems that the next settings and new secrets (by path) would cause on this host.</summary>
     IEnumerable<string> Check(NodeSettings running, NodeSettings next, IReadOnlyDictionary<string, byte[]> secrets);
 
     void Activate(NodeSettings settings);

@@ -8,9 +8,7 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Reload;
 
-/// <summary>
-/// The devices that follow a reload. Those whose settings stay the same are kept, with what they know.
-/// </summary>
+/// <summary>The devices that follow a reload. Those with unchanged settings are kept, with their state.</summary>
 internal sealed class LiveDevices : IAlert
 {
     private readonly DeviceFactory _devices;

@@ -21,7 +21,7 @@ internal static class SharedText
     public static string HideSecrets(string text) =>
         new HoconEditor(text, FileName).Replace(span => IsSecret(KeyOf(span)) ? Hidden : null);
 
-    /// <summary>Puts back what <see cref="HideSecrets"/> took out of the running text.</summary>
+    /// <summary>Restores the values that <see cref="HideSecrets"/> hid, from the running text.</summary>
     public static string RestoreSecrets(string text, string running)
     {
         var (edited, original) = (new HoconEditor(text, FileName), new HoconEditor(running, FileName));

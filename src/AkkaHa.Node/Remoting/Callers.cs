@@ -3,19 +3,18 @@ using System.Collections.Concurrent;
 namespace AkkaHa.Node.Remoting;
 
 /// <summary>
-/// Tells a dial that another actor system answers than has dialled from there meanwhile. Akka.Remote looks at the caller only after the answer. It would take the
-/// caller, which is gone, for the newer one, and put the one that answers in quarantine.
+/// Detects that a dial is answered by a different actor system than the one that dialed in from that address in the
+/// meantime. Akka.Remote processes the inbound connection only after the answer, so it would treat the dead caller as
+/// the newer system and quarantine the live one.
 /// </summary>
 internal sealed class Callers
 {
-    // Who has dialled from each place since it was dialled last; null while nobody has.
+    // For each address, the first peer that dialed in since this node last dialed it; null if none has.
     private readonly ConcurrentDictionary<string, Handshake?> _since = new(StringComparer.Ordinal);
 
-    /// <summary>This side begins to dial.</summary>
     public void Dial(string place) => _since[place] = null;
 
-    /// <summary>Takes note of how a peer introduces itself.</summary>
-    /// <returns>False if the connection must end.</returns>
+    /// <summary>Records a peer's handshake. Returns false if the connection must be closed.</summary>
     public bool Meet(Handshake peer, bool isDialled)
     {
         var place = Place(peer);
@@ -28,6 +27,6 @@ internal sealed class Callers
         return !_since.TryRemove(place, out var caller) || caller is null || caller.Equals(peer);
     }
 
-    /// <summary>Where a peer listens.</summary>
+    /// <summary>The address that a peer listens on.</summary>
     public static string Place(Handshake peer) => FormattableString.Invariant($"{peer.Origin?.Host}:{peer.Origin?.Port}");
 }

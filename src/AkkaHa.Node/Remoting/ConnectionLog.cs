@@ -3,19 +3,15 @@ using Akka.Event;
 
 namespace AkkaHa.Node.Remoting;
 
-/// <summary>Tells about connections, and of each peer only what is new: one that is away or refused is tried several times a second.</summary>
-/// <param name="log">Where it is told.</param>
-/// <param name="clock">A clock that only grows.</param>
+/// <summary>Logs connection problems without repetition: a failing peer is retried several times a second.</summary>
 internal sealed class ConnectionLog(ILoggingAdapter log, Func<TimeSpan> clock)
 {
-    // Tries that begin again after such a pause are about a new failure.
+    // After a pause this long, the same error counts as a new failure.
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<string, (string What, TimeSpan At)> _told = new(StringComparer.Ordinal);
 
-    /// <param name="about">The peer.</param>
-    /// <param name="what">What makes this news.</param>
-    /// <param name="text">A sentence.</param>
+    /// <summary>Logs <paramref name="text"/>, unless the peer's last problem was the same.</summary>
     public void Warn(string about, string what, string text)
     {
         var now = clock();
@@ -25,7 +21,7 @@ internal sealed class ConnectionLog(ILoggingAdapter log, Func<TimeSpan> clock)
             log.Warning("{0}", text);
     }
 
-    /// <summary>The peer is well again.</summary>
+    /// <summary>Logs that a peer has recovered, if it had a problem.</summary>
     public void Forget(string about, string text)
     {
         if (_told.TryRemove(about, out _))

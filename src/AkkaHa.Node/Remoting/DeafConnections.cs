@@ -1,30 +1,26 @@
 namespace AkkaHa.Node.Remoting;
 
 /// <summary>
-/// The connections with a peer that answers datagrams, and of which nothing is heard through them. Lost packets hold streams up, and they recover. Where
-/// messages come and go all the time and none of them reaches its receiver, only new connections help.
+/// Tracks a peer that answers probes but whose heartbeats do not arrive. A stream blocked by packet loss recovers by
+/// itself. If messages flow both ways and still reach no actor, only reconnecting helps.
 /// </summary>
-/// <param name="Since">Since when it is so without a break.</param>
-/// <param name="FlowingSince">Since when both directions have carried messages all the time; null while one does not.</param>
-/// <param name="LookedAt">When they were looked at last.</param>
+/// <param name="Since">When the stall began.</param>
+/// <param name="FlowingSince">Since when messages have flowed both ways; null while they do not.</param>
+/// <param name="LookedAt">The time of the last check.</param>
 internal readonly record struct DeafConnections(TimeSpan Since, TimeSpan? FlowingSince, TimeSpan LookedAt)
 {
-    /// <summary>For how long messages may flow unheard. Heartbeats have stayed out for about 3 s when the first look is taken.</summary>
+    /// <summary>The limit while messages flow. Heartbeats have been missing for about 3 s at the first check.</summary>
     public static readonly TimeSpan FlowingLimit = TimeSpan.FromSeconds(1);
 
-    /// <summary>For how long streams may be held up beyond that.</summary>
+    /// <summary>The limit while the streams are blocked.</summary>
     public static readonly TimeSpan HeldUpLimit = TimeSpan.FromSeconds(5);
 
-    // Looks come several times a second while the peer is not heard.
+    // Checks come several times a second during a stall, so a longer pause begins a new one.
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>Whether they should be closed, to be made anew.</summary>
     public bool AreLost => LookedAt - Since >= HeldUpLimit || LookedAt - FlowingSince >= FlowingLimit;
 
-    /// <summary>What another look makes of it.</summary>
-    /// <param name="before">What the last look made of it; null if there was none.</param>
-    /// <param name="areFlowing">Whether messages come and go.</param>
-    /// <param name="now">The monotonic time.</param>
+    /// <summary>The state after another check, at the monotonic time <paramref name="now"/>.</summary>
     public static DeafConnections Next(DeafConnections? before, bool areFlowing, TimeSpan now)
     {
         var last = before is { } b && now - b.LookedAt <= LongestPause ? b : new DeafConnections(now, null, now);

@@ -2,12 +2,12 @@ using Akka.Actor;
 
 namespace AkkaHa.Node.Remoting;
 
-/// <summary>The connections of remoting with other nodes.</summary>
+/// <summary>The remoting connections to other nodes.</summary>
 internal interface IPeerConnections
 {
-    /// <summary>Whether messages come from a peer and go to it.</summary>
+    /// <summary>Whether messages flow to and from a peer.</summary>
     bool IsFlowing(Address peer);
 
-    /// <summary>Ends all connections with a peer that is not heard through them. Akka.Remote makes new ones as soon as there is something to say.</summary>
+    /// <summary>Closes all connections to a stalled peer. Akka.Remote reconnects for the next message.</summary>
     void Renew(Address peer);
 }

@@ -11,25 +11,27 @@ using Google.Protobuf;
 
 namespace AkkaHa.Node.Remoting;
 
-/// <summary>One connection: each message goes over it behind its length in four bytes, the lowest first.</summary>
+/// <summary>One connection. Each message is prefixed by its length, as four bytes in little-endian order.</summary>
 internal sealed class NodeAssociation : AssociationHandle
 {
     private const int HeaderBytes = sizeof(uint);
     private const int BufferBytes = 64 * 1024;
 
-    // What was sent last says why the connection ends; it should arrive.
+    // The last message gives the reason for closing, so it should arrive.
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Socket _socket;
     private readonly Stream _stream;
     private readonly long _maximumPayloadBytes;
-    private readonly Channel<ByteString> _outgoing = Channel.CreateUnbounded<ByteString>(new UnboundedChannelOptions { SingleReader = true });
+    private readonly Channel<ByteString> _outgoing =
+        Channel.CreateUnbounded<ByteString>(new UnboundedChannelOptions { SingleReader = true });
     private readonly CancellationTokenSource _end = new();
     private readonly Func<TimeSpan> _clock;
     private volatile bool _isClosing;
     private long _heardAt;
 
-    public NodeAssociation(Address local, Address remote, Socket socket, Stream stream, long maximumPayloadBytes, Func<TimeSpan> clock)
+    public NodeAssociation(
+        Address local, Address remote, Socket socket, Stream stream, long maximumPayloadBytes, Func<TimeSpan> clock)
         : base(local, remote)
     {
         _clock = clock;
@@ -38,22 +40,21 @@ internal sealed class NodeAssociation : AssociationHandle
         _maximumPayloadBytes = maximumPayloadBytes;
     }
 
-    /// <summary>Told the reason when the other side refuses this one.</summary>
+    /// <summary>Called with the reason when the peer refuses the connection.</summary>
     public Action<string> Refused { get; init; } = _ => { };
 
-    /// <summary>Told when the other side has introduced itself.</summary>
+    /// <summary>Called when the peer's handshake arrives.</summary>
     public Action<Handshake> Introduced { get; init; } = _ => { };
 
-    /// <summary>What is said last; null for nothing.</summary>
+    /// <summary>Returns the message to send before closing, or null.</summary>
     public Func<ByteString?> Farewell { get; init; } = () => null;
 
-    /// <summary>How the other side introduced itself; null until it has.</summary>
+    /// <summary>The peer's handshake; null until it arrives.</summary>
     public Handshake? Peer { get; private set; }
 
-    /// <summary>When the last message came.</summary>
     public TimeSpan HeardAt => new(Interlocked.Read(ref _heardAt));
 
-    /// <summary>Whether what was sent does not arrive.</summary>
+    /// <summary>Whether sent data is being retransmitted because it is not acknowledged.</summary>
     public bool IsHeldUp => TcpPatience.IsHeldUp(_socket);
 
     public override bool Write(ByteString payload) => _outgoing.Writer.TryWrite(payload);
@@ -61,7 +62,7 @@ internal sealed class NodeAssociation : AssociationHandle
     [Obsolete("Akka.Remote calls it through the method that takes a reason.")]
     public override void Disassociate() => Close();
 
-    /// <summary>Sends what is waiting, then ends the connection.</summary>
+    /// <summary>Sends the queued messages, then closes the connection.</summary>
     public void Close()
     {
         _isClosing = true;
@@ -71,21 +72,20 @@ internal sealed class NodeAssociation : AssociationHandle
             _end.CancelAfter(FlushTimeout);
     }
 
-    /// <summary>Whether it was broken from here.</summary>
+    /// <summary>Whether this side has aborted the connection.</summary>
     public bool IsBroken { get; private set; }
 
-    /// <summary>Ends the connection whatever is under way.</summary>
-    /// <param name="after">A time in which it may end by itself.</param>
+    /// <summary>Aborts the connection, unless it closes by itself within <paramref name="after"/>.</summary>
     public void Break(TimeSpan after)
     {
         IsBroken = true;
         _end.CancelAfter(after);
     }
 
-    /// <summary>Carries messages until one side ends the connection.</summary>
+    /// <summary>Transfers messages until either side closes the connection.</summary>
     public async Task Run()
     {
-        // Closed with bytes unread, a connection loses what it has sent last: the reader goes on until the other side ends it, too.
+        // Closing a socket with unread bytes loses the data sent last, so keep reading until the peer closes too.
         await Task.WhenAll(ReadAll(), WriteAll()).ConfigureAwait(false);
         await _stream.DisposeAsync().ConfigureAwait(false);
         _socket.Dispose();
@@ -113,14 +113,14 @@ internal sealed class NodeAssociation : AssociationHandle
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {
-            // The connection ended.
+            // The connection was closed.
         }
 
         listener?.Notify(new Disassociated(DisassociateInfo.Unknown));
         Close();
     }
 
-    /// <summary>The next message; null where none comes any more, or none that could be one.</summary>
+    /// <summary>The next message; null at the end of the stream or on an invalid frame.</summary>
     private async Task<byte[]?> ReadPayload(PipeReader reader)
     {
         var start = (await reader.ReadAtLeastAsync(HeaderBytes, _end.Token).ConfigureAwait(false)).Buffer;

@@ -12,26 +12,34 @@ using Google.Protobuf;
 
 namespace AkkaHa.Node.Remoting;
 
-/// <summary>
-/// The TCP connections of remoting, with TLS where <c>akkaha.tls</c> is set. They speak as those of Akka.Remote's own transport do, which is not used for two
-/// reasons. It gives nobody its sockets, and where 30 % of all packets are lost its streams stand still until nodes are taken for dead. And it ends the actor
-/// system when a connection that it opens breaks before both sides know each other: one expired certificate, or a daemon that dies at that moment, would
-/// take every node that dials it out of the cluster.
-/// </summary>
+/// <summary>The TCP transport for Akka.Remote, with TLS if <c>akkaha.tls</c> is set.</summary>
+/// <remarks>
+/// It is wire-compatible with Akka.Remote's own transport, which has two problems. That one does not expose its
+/// sockets, and at 30 % packet loss its streams stall until nodes are declared dead. It also terminates the actor
+/// system when an outbound connection breaks before the handshake: one expired certificate, or a daemon dying at that
+/// moment, would take every node that dials it out of the cluster.
+/// </remarks>
 internal sealed class NodeTransport : Transport, IPeerConnections
 {
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>For how long nothing comes over a connection that flows: longer than the pauses between heartbeats, shorter than those of what idle connections say.</summary>
+    /// <summary>
+    /// The longest silence on a flowing connection: above the heartbeat interval, but below the keepalive interval of
+    /// an idle connection.
+    /// </summary>
     public static readonly TimeSpan FlowPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>In which time the other connections with a peer end by themselves: where its whole actor system ends, each brings word of it.</summary>
+    /// <summary>
+    /// How long a peer's other connections get to close by themselves. If its actor system is terminating, each of them
+    /// delivers a notice.
+    /// </summary>
     public static readonly TimeSpan LastWordTimeout = TimeSpan.FromMilliseconds(100);
 
-    // A daemon that has just started, on a busy machine, takes long for its first ones.
+    // The first handshakes of a newly started daemon are slow on a busy host.
     private static readonly TimeSpan TlsTimeout = TimeSpan.FromSeconds(5);
 
-    private static readonly ByteString _shuttingDown = new Introduction { Instruction = new Instruction { Command = Command.ShuttingDown } }.ToByteString();
+    private static readonly ByteString _shuttingDown =
+        new Introduction { Instruction = new Instruction { Command = Command.ShuttingDown } }.ToByteString();
 
     private const byte TlsHandshake = 22;
     private const byte TlsVersion = 3;
@@ -41,7 +49,8 @@ internal sealed class NodeTransport : Transport, IPeerConnections
     private readonly string _host;
     private readonly TimeSpan _dialTimeout;
     private readonly MutualTls? _tls;
-    private readonly TaskCompletionSource<IAssociationEventListener> _listener = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<IAssociationEventListener> _listener =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<Task, NodeAssociation> _open = [];
     private readonly CancellationTokenSource _shutdown = new();
 
@@ -49,7 +58,7 @@ internal sealed class NodeTransport : Transport, IPeerConnections
     private Socket? _server;
     private Address? _address;
 
-    /// <summary>Akka.Remote makes it, and finds the class by its name in the configuration.</summary>
+    /// <summary>Called by Akka.Remote, which finds the class name in the configuration.</summary>
     /// <exception cref="InvalidOperationException">The certificate cannot be used.</exception>
     public NodeTransport(ActorSystem system, Config config)
     {
@@ -63,7 +72,8 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         _dialTimeout = config.GetTimeSpan("dial-timeout");
         if (config.GetString("tls.certificate") is { Length: > 0 } certificate)
         {
-            var files = new CertificateFiles(certificate, OrNull(config.GetString("tls.password-file")), OrNull(config.GetString("tls.authority")));
+            var files = new CertificateFiles(
+                certificate, OrNull(config.GetString("tls.password-file")), OrNull(config.GetString("tls.authority")));
             _tls = new MutualTls(files, [.. config.GetStringList("tls.nodes")], text => _connections.Warn(text, "", text));
         }
     }
@@ -105,7 +115,8 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         catch (Exception e) when (IsOfConnection(e))
         {
             socket?.Dispose();
-            Tell(remoteAddress, e is AuthenticationException ? "is refused" : "cannot be reached", Text(e), isRefusal: e is AuthenticationException);
+            var isRefusal = e is AuthenticationException;
+            Tell(remoteAddress, isRefusal ? "is refused" : "cannot be reached", Text(e), isRefusal);
             throw new InvalidAssociationException($"{remoteAddress} cannot be reached: {Text(e)}", e);
         }
     }
@@ -123,7 +134,8 @@ internal sealed class NodeTransport : Transport, IPeerConnections
     public bool IsFlowing(Address peer)
     {
         var connections = With(peer);
-        return connections.Exists(c => System.Scheduler.MonotonicClock - c.HeardAt < FlowPause) && !connections.Exists(c => c.IsHeldUp);
+        var isReceiving = connections.Exists(c => System.Scheduler.MonotonicClock - c.HeardAt < FlowPause);
+        return isReceiving && !connections.Exists(c => c.IsHeldUp);
     }
 
     public void Renew(Address peer)
@@ -131,7 +143,7 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         var connections = With(peer);
         if (connections.Count == 0)
             return;
-        // Told once, not after each of them: whether it helped is known when the peer is heard.
+        // Logged once, not for every attempt: only the peer's next heartbeat shows whether reconnecting helped.
         _connections.Warn(
             $"silent {Place(peer)}",
             "",
@@ -139,7 +151,9 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         connections.ForEach(c => c.Break(TimeSpan.Zero));
     }
 
-    private List<NodeAssociation> With(Address peer) => [.. _open.Values.Where(a => (a.Peer is { } known ? Callers.Place(known) : Place(a.RemoteAddress)) == Place(peer))];
+    private List<NodeAssociation> With(Address peer) =>
+        [.. _open.Values.Where(a =>
+            (a.Peer is { } known ? Callers.Place(known) : Place(a.RemoteAddress)) == Place(peer))];
 
     private async Task AcceptAll(Socket server)
     {
@@ -151,11 +165,11 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         }
         catch (Exception) when (_shutdown.IsCancellationRequested)
         {
-            // The actor system ends.
+            // The actor system is terminating.
         }
         catch (SocketException e)
         {
-            // Without file descriptors each try fails at once.
+            // Pause, because every attempt fails at once when file descriptors run out.
             _log.Warning("Failed to accept a connection; retrying: {0}", e.Message);
             System.Scheduler.Advanced.ScheduleOnce(PauseAfterFailure, () => _ = AcceptAll(server));
         }
@@ -176,17 +190,21 @@ internal sealed class NodeTransport : Transport, IPeerConnections
                     stream = await _tls.AcceptAsync(stream, introduction.Token).ConfigureAwait(false);
             }
 
-            listener.Notify(new InboundAssociation(Open(socket, stream, new Address(SchemeIdentifier, System.Name, from.Address.ToString(), from.Port), isDialled: false)));
+            var remote = new Address(SchemeIdentifier, System.Name, from.Address.ToString(), from.Port);
+            listener.Notify(new InboundAssociation(Open(socket, stream, remote, isDialled: false)));
         }
         catch (Exception e) when (IsOfConnection(e))
         {
             socket.Dispose();
-            // Who is refused tries again and again.
+            // A refused peer keeps retrying, so repetitions are not logged.
             _connections.Warn($"from {from.Address}", Text(e), $"A connection from {from.Address} was refused: {Text(e)}");
         }
     }
 
-    /// <summary>Whether the side that dialled begins as TLS does. No first message is so long that it would begin in the same way.</summary>
+    /// <summary>
+    /// Whether the peer begins a TLS handshake. No plaintext first message is long enough for its length prefix to look
+    /// the same.
+    /// </summary>
     private static async Task<bool> SpeaksTls(Socket socket, CancellationToken cancellation)
     {
         var start = new byte[2];
@@ -209,7 +227,7 @@ internal sealed class NodeTransport : Transport, IPeerConnections
                 : "The peer presented a certificate, but akkaha.tls is not set here.");
     }
 
-    /// <summary>Says what is wrong with a peer that was dialled: to the log once, and to whoever waits for its answer.</summary>
+    /// <summary>Reports a failed dial: once in the log, and every time on the event stream.</summary>
     private void Tell(Address remote, string what, string reason, bool isRefusal)
     {
         _connections.Warn(Place(remote), what, $"{Place(remote)} {what}: {reason} Retrying; success will be logged.");
@@ -220,9 +238,11 @@ internal sealed class NodeTransport : Transport, IPeerConnections
 
     private NodeAssociation Open(Socket socket, Stream stream, Address remote, bool isDialled)
     {
-        var association = new NodeAssociation(_address!, remote, socket, stream, MaximumPayloadBytes, () => System.Scheduler.MonotonicClock)
+        var association = new NodeAssociation(
+            _address!, remote, socket, stream, MaximumPayloadBytes, () => System.Scheduler.MonotonicClock)
         {
-            // Akka.Remote means to say it, but ends the actor that would. Whoever does not learn it takes the node's next actor system for a stranger.
+            // Akka.Remote stops the actor that should send this notice. A peer that misses it does not recognize the
+            // node's next actor system.
             Farewell = () => CoordinatedShutdown.Get(System).ShutdownReason is null ? null : _shuttingDown,
             Introduced = peer =>
             {
@@ -239,20 +259,20 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         var end = association.Run();
         _open[end] = association;
         end.ContinueWith(ended => Ended(ended, association), TaskScheduler.Default);
-        // Accepted just before, it would else stay open for as long as the daemon runs, and its other side would wait for an answer.
+        // A connection accepted just before the shutdown would otherwise stay open and leave its peer waiting.
         if (_shutdown.IsCancellationRequested)
             association.Close();
         return association;
     }
 
     /// <summary>
-    /// Connections with one actor system end together. Where both sides have dialled, Akka.Remote reads from the peer's connection alone, also after that has ended
-    /// and the peer speaks through the other one.
+    /// Closes the other connections to the same actor system. If both sides have dialed, Akka.Remote reads only from
+    /// the inbound connection, even after that has closed and the peer writes to the other one.
     /// </summary>
     private void Ended(Task end, NodeAssociation association)
     {
         _open.TryRemove(end, out _);
-        // Those that were broken have ended the others with them; what is open now is new.
+        // An aborted connection was closed together with the others, so any that are open now are new.
         if (association is { IsBroken: false, Peer: { } peer })
             foreach (var other in _open.Values.Where(a => peer.Equals(a.Peer)))
                 other.Break(LastWordTimeout);
@@ -265,14 +285,18 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         return limited;
     }
 
-    private static string Text(Exception e) => e is OperationCanceledException ? "It did not answer in time." : $"{e.Message.TrimEnd('.')}.";
+    private static string Text(Exception e) =>
+        e is OperationCanceledException ? "It did not answer in time." : $"{e.Message.TrimEnd('.')}.";
 
-    private static bool IsOfConnection(Exception e) => e is SocketException or IOException or AuthenticationException or OperationCanceledException or ObjectDisposedException;
+    private static bool IsOfConnection(Exception e) =>
+        e is SocketException or IOException or AuthenticationException or OperationCanceledException
+            or ObjectDisposedException;
 
     private static string? OrNull(string text) => text.Length == 0 ? null : text;
 
     private static async Task<IPAddress> Resolve(string host) =>
         IPAddress.TryParse(host, out var address)
             ? address
-            : (await Dns.GetHostAddressesAsync(host).ConfigureAwait(false)).OrderBy(a => a.AddressFamily != AddressFamily.InterNetwork).First();
+            : (await Dns.GetHostAddressesAsync(host).ConfigureAwait(false))
+                .OrderBy(a => a.AddressFamily != AddressFamily.InterNetwork).First();
 }

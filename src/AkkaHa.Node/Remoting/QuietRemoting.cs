@@ -2,7 +2,10 @@ using Akka.Event;
 
 namespace AkkaHa.Node.Remoting;
 
-/// <summary>Leaves out what Akka.Remote says of every failed try to reach a peer, with a stack trace and twice a second. <see cref="NodeTransport"/> tells it once.</summary>
+/// <summary>
+/// Drops Akka.Remote's reports of failed dials, which come twice a second with a stack trace.
+/// <see cref="NodeTransport"/> logs the failure once.
+/// </summary>
 internal sealed class QuietRemoting : LogFilterBase
 {
     private const string ErrorEvent = "AssociationError [";
@@ -18,7 +21,7 @@ internal sealed class QuietRemoting : LogFilterBase
 
     public static LogFilterSetup Setup { get; } = new LogFilterSetup([new QuietRemoting()]);
 
-    // With filters for sources alone, loggers leave out the level and the time of what they keep.
+    // With only source filters, loggers omit the level and time of the messages that they keep.
     public override LogFilterType FilterType => LogFilterType.Content;
 
     public override LogFilterDecision ShouldKeepMessage(LogEvent content, string? expandedMessage = null)

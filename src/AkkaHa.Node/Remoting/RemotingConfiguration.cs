@@ -4,14 +4,14 @@ using static AkkaHa.Node.Hocon.Conversions;
 
 namespace AkkaHa.Node.Remoting;
 
-/// <summary>How nodes and operators reach each other.</summary>
+/// <summary>The Akka.Remote configuration of nodes and operator clients.</summary>
 public static class RemotingConfiguration
 {
-    /// <summary>The settings of remoting for one end.</summary>
-    /// <param name="host">The name or address that others reach it by.</param>
-    /// <param name="port">Its port; 0 for a free one.</param>
-    /// <param name="tls">How it proves who it is; null where the cluster asks nobody.</param>
-    /// <param name="nodes">Names and addresses of the cluster's nodes, as far as they are known here.</param>
+    /// <summary>Builds the configuration of one endpoint.</summary>
+    /// <param name="host">The host name or address that others connect to.</param>
+    /// <param name="port">Its port; 0 for any free port.</param>
+    /// <param name="tls">Its certificate; null if the cluster does not use TLS.</param>
+    /// <param name="nodes">The known names and addresses of the cluster's nodes.</param>
     public static Config Of(string host, int port, TlsSettings? tls, params IEnumerable<string> nodes) => ConfigurationFactory.ParseString($$"""
         # A port that is taken fails at once. This only ends a start that is slow, as on a host that boots.
         akka.remote.startup-timeout = 2m

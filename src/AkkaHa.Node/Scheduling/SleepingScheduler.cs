@@ -6,19 +6,19 @@ using Akka.Event;
 namespace AkkaHa.Node.Scheduling;
 
 /// <summary>
-/// Sleeps until the next task is due. Akka's own scheduler looks at its wheel a hundred times a second instead, which is most of what a node at rest costs.
-/// A task is done within <c>akka.scheduler.tick-duration</c> after it is due, never before, and in the order in which tasks are due.
-/// Repeated tasks keep one beat after their first turn, so that a node at rest is woken once for many of them.
+/// Sleeps until the next task is due. Akka's own scheduler polls its wheel 100 times a second, which is most of an idle
+/// node's CPU use. Tasks run in due order, never early, and within <c>akka.scheduler.tick-duration</c>. Repeating tasks
+/// are aligned after their first run, so that one wake-up serves many of them.
 /// </summary>
 internal sealed class SleepingScheduler : SchedulerBase, IDisposable
 {
-    /// <summary>What <c>akka.scheduler.implementation</c> names.</summary>
+    /// <summary>The value of <c>akka.scheduler.implementation</c>.</summary>
     public const string ClassName = "AkkaHa.Node.Scheduling.SleepingScheduler, AkkaHa.Node";
 
-    // Timers take no longer delays.
+    // Timers do not accept much longer delays.
     private static readonly TimeSpan LongestSleep = TimeSpan.FromDays(30);
 
-    // Nearly every timeout is cancelled. So many tasks may wait before the cancelled ones are looked for.
+    // Nearly every timeout is canceled. Canceled tasks are purged once the queue has this size.
     private const int FirstSweep = 256;
 
     private readonly TimeProvider _time;
@@ -32,7 +32,7 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
     private bool _isRinging;
     private bool _hasEnded;
 
-    /// <summary>Called by Akka, which has no clock to hand over.</summary>
+    /// <summary>Called by Akka, which passes no clock.</summary>
 #pragma warning disable RS0030 // The one place where the system's clock enters the actors.
     public SleepingScheduler(Config config, ILoggingAdapter log) : this(config, log, TimeProvider.System)
 #pragma warning restore RS0030
@@ -47,16 +47,13 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
         _alarm = time.CreateTimer(_ => Ring(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <inheritdoc />
     public override TimeSpan MonotonicClock => _time.GetElapsedTime(_started);
 
-    /// <inheritdoc />
     public override TimeSpan HighResMonotonicClock => MonotonicClock;
 
-    /// <inheritdoc />
     protected override DateTimeOffset TimeNow => _time.GetUtcNow();
 
-    /// <summary>How many tasks are kept, cancelled ones included.</summary>
+    /// <summary>The number of queued tasks, including canceled ones.</summary>
     internal int Count
     {
         get
@@ -66,7 +63,7 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
         }
     }
 
-    /// <summary>Does at once what still waits, as Akka's own scheduler does: nobody shall wait for what can come no more.</summary>
+    /// <summary>Runs all queued tasks at once, as Akka's own scheduler does, so that nothing waits forever.</summary>
     public void Dispose()
     {
         var left = new List<Work>();
@@ -82,26 +79,27 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
             TryRun(work);
     }
 
-    /// <inheritdoc />
-    protected override void InternalScheduleTellOnce(TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable? cancelable) =>
+    protected override void InternalScheduleTellOnce(
+        TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable? cancelable) =>
         Add(delay, new Work(() => receiver.Tell(message, sender), null, cancelable));
 
-    /// <inheritdoc />
-    protected override void InternalScheduleTellRepeatedly(TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender, ICancelable? cancelable) =>
+    protected override void InternalScheduleTellRepeatedly(
+        TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender,
+        ICancelable? cancelable) =>
         Add(initialDelay, new Work(() => receiver.Tell(message, sender), interval, cancelable));
 
-    /// <inheritdoc />
-    protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable? cancelable) => Add(delay, new Work(action, null, cancelable));
+    protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable? cancelable) =>
+        Add(delay, new Work(action, null, cancelable));
 
-    /// <inheritdoc />
-    protected override void InternalScheduleOnce(TimeSpan delay, IRunnable action, ICancelable? cancelable) => Add(delay, new Work(action.Run, null, cancelable));
+    protected override void InternalScheduleOnce(TimeSpan delay, IRunnable action, ICancelable? cancelable) =>
+        Add(delay, new Work(action.Run, null, cancelable));
 
-    /// <inheritdoc />
-    protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable? cancelable) =>
+    protected override void InternalScheduleRepeatedly(
+        TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable? cancelable) =>
         Add(initialDelay, new Work(action, interval, cancelable));
 
-    /// <inheritdoc />
-    protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable? cancelable) =>
+    protected override void InternalScheduleRepeatedly(
+        TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable? cancelable) =>
         Add(initialDelay, new Work(action.Run, interval, cancelable));
 
     private void Add(TimeSpan delay, Work work)
@@ -128,18 +126,20 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
         _sweepAt = Math.Max(FirstSweep, 2 * kept.Count);
     }
 
-    /// <summary>A tick late, so that one alarm does for all that is due about then; the system's timers come up to 4 ms early, too.</summary>
+    /// <summary>Sets the timer one tick late, to batch tasks and because timers fire up to 4 ms early.</summary>
     private void SetAlarm()
     {
         if (_waiting.TryPeek(out _, out var first))
-            _alarm.Change(TimeSpan.FromTicks(Math.Clamp((first.Due - MonotonicClock + _tick).Ticks, 0, LongestSleep.Ticks)), Timeout.InfiniteTimeSpan);
+            _alarm.Change(
+                TimeSpan.FromTicks(Math.Clamp((first.Due - MonotonicClock + _tick).Ticks, 0, LongestSleep.Ticks)),
+                Timeout.InfiniteTimeSpan);
     }
 
     private void Ring()
     {
         lock (_lock)
         {
-            // An alarm that was set anew just as it went off comes twice.
+            // A timer that is reset just as it fires calls back twice.
             if (_isRinging)
                 return;
             _isRinging = true;
@@ -152,7 +152,7 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
         }
     }
 
-    /// <summary>The next task that is due. Where there is none, the alarm is set again.</summary>
+    /// <summary>The next due task. If there is none, sets the timer again.</summary>
     private Work? TakeDue(out TimeSpan due)
     {
         lock (_lock)
@@ -173,14 +173,14 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
         }
     }
 
-    /// <summary>Whole seconds for what is repeated each second or more seldom, and multiples of the interval for what is repeated more often.</summary>
+    /// <summary>Aligns whole-second intervals to seconds, and shorter ones to multiples of the interval.</summary>
     internal static TimeSpan NextBeat(TimeSpan earliest, TimeSpan interval)
     {
         var beat = Math.Min(interval.Ticks, TimeSpan.TicksPerSecond);
         return interval.Ticks % beat == 0 ? TimeSpan.FromTicks((earliest.Ticks + beat - 1) / beat * beat) : earliest;
     }
 
-    /// <summary>Keeps the beat; turns that were missed while the process stood still are left out.</summary>
+    /// <summary>Queues the next run. Runs that were missed while the process was suspended are skipped.</summary>
     private void Repeat(Work work, TimeSpan next, TimeSpan interval)
     {
         lock (_lock)
@@ -204,10 +204,7 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
         }
     }
 
-    /// <summary>What is to be done.</summary>
-    /// <param name="Run">Does it.</param>
-    /// <param name="Interval">Between two times; null for once.</param>
-    /// <param name="Cancelable">Withdraws it.</param>
+    /// <summary>A scheduled task. <paramref name="Interval"/> is null if it runs once.</summary>
     private sealed record Work(Action Run, TimeSpan? Interval, ICancelable? Cancelable)
     {
         public bool IsCancelled => Cancelable is { IsCancellationRequested: true };

@@ -13,14 +13,16 @@ using HoconValue = AkkaHa.Node.Hocon.HoconValue;
 namespace AkkaHa.Node.Settings;
 
 /// <summary>
-/// Reads what a node's file says to Akka.NET: all but <c>akkaha</c>. Akka.NET's own reader takes much that is wrong for something else, so it gets values here, not text.
+/// Reads the Akka.NET settings of a node's file: everything outside <c>akkaha</c>. Akka.NET gets parsed values instead
+/// of text, because its own parser misreads many errors.
 /// </summary>
 internal sealed class AkkaSettingsReader
 {
-    /// <summary>What Akka.NET knows, with its defaults.</summary>
+    /// <summary>Akka.NET's built-in settings, with their defaults.</summary>
     private static readonly Lazy<HoconObject> Known = new(() => new[]
         {
-            typeof(Akka.Actor.ActorSystem), typeof(Akka.Remote.RemoteSettings), typeof(Akka.Cluster.Cluster), typeof(ClusterSingletonManager), typeof(Lease), typeof(Persistence),
+            typeof(Akka.Actor.ActorSystem), typeof(Akka.Remote.RemoteSettings), typeof(Akka.Cluster.Cluster),
+            typeof(ClusterSingletonManager), typeof(Lease), typeof(Persistence),
         }
         .SelectMany(type => type.Assembly.GetManifestResourceNames().Where(name => name.EndsWith(".conf", StringComparison.Ordinal))
             .Select(name => HoconConfigurationFactory.FromResource(name, type.Assembly).Value))
@@ -28,19 +30,17 @@ internal sealed class AkkaSettingsReader
 
     private readonly ImmutableList<string>.Builder _warnings = ImmutableList.CreateBuilder<string>();
 
-    /// <summary>What the file says, and what is odd about it.</summary>
-    /// <exception cref="SettingsException">It changes what AkkaHa's promises rest on, or gives something a value of another kind.</exception>
+    /// <exception cref="SettingsException">The file sets a reserved key, or a value has the wrong type.</exception>
     public static (Config Settings, ImmutableList<string> Warnings) Read(HoconObject file)
     {
         var reader = new AkkaSettingsReader();
         if (file.TryGet("akka", out var akka))
             reader.Check(akka, Known.Value.Fields["akka"], ["akka"]);
-        return (new Config(new HoconRoot(ToAkka(new HoconObject(file.Position, new(file.Fields.Where(f => f.Key != "akkaha")))))), reader._warnings.ToImmutable());
+        var outside = new HoconObject(file.Position, new(file.Fields.Where(f => f.Key != "akkaha")));
+        return (new Config(new HoconRoot(ToAkka(outside))), reader._warnings.ToImmutable());
     }
 
-    /// <param name="value">What the file says.</param>
-    /// <param name="known">The default; null where Akka.NET has none.</param>
-    /// <param name="path">Where it stands.</param>
+    /// <summary>Checks a value against Akka.NET's default, <paramref name="known"/>, if there is one.</summary>
     private void Check(HoconValue value, HoconValue? known, ImmutableList<string> path)
     {
         if (value is not HoconObject fields)
@@ -74,7 +74,8 @@ internal sealed class AkkaSettingsReader
         (HoconObject, _) => "an object",
         (HoconList, not HoconList) => "a list",
         (HoconText, HoconList) => "a single value",
-        (HoconText { Text: { } usual }, HoconText { Text: { } text }) when IsQuantity(usual) && !IsQuantity(text) => $"a value such as {usual}",
+        (HoconText { Text: { } usual }, HoconText { Text: { } text }) when IsQuantity(usual) && !IsQuantity(text) =>
+            $"a value such as {usual}",
         _ => null,
     };
 

@@ -3,16 +3,16 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Node.Settings;
 
-/// <summary>How people are told of events that need them.</summary>
-/// <param name="Command">The program and its arguments; empty where none is run.</param>
-/// <param name="Events">The kinds of events that are told.</param>
-/// <param name="Timeout">How long one may take on each way.</param>
+/// <summary>How alerts are sent.</summary>
+/// <param name="Command">The program to run and its arguments; empty for none.</param>
+/// <param name="Events">The event kinds that raise an alert.</param>
+/// <param name="Timeout">The timeout of each channel.</param>
 public sealed record AlertSettings(ImmutableList<string> Command, ImmutableSortedSet<string> Events, TimeSpan Timeout)
 {
-    /// <summary>Who gets mail; null for nobody.</summary>
+    /// <summary>The mail recipients; null for none.</summary>
     public string? Mail { get; init; }
 
-    /// <summary>What gets each event by HTTP; null for nothing.</summary>
+    /// <summary>The webhook that receives each alert; null for none.</summary>
     public Uri? WebHook { get; init; }
 
     internal static AlertSettings Read(Section section)
@@ -25,7 +25,9 @@ public sealed record AlertSettings(ImmutableList<string> Command, ImmutableSorte
         var mail = section.TextOrNone("mail");
         if (mail?.Any(char.IsControl) == true)
             throw section.Wrong("mail", "has more than one line; expected comma-separated addresses");
-        return new AlertSettings(section.Texts("command"), [.. events], section.Duration("timeout", TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1)))
+        return new AlertSettings(
+            section.Texts("command"), [.. events],
+            section.Duration("timeout", TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1)))
         {
             Mail = mail,
             WebHook = section.TextOrNone("web-hook") is not { } hook ? null

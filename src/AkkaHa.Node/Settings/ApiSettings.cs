@@ -3,20 +3,20 @@ using AkkaHa.Devices.Fencing;
 
 namespace AkkaHa.Node.Settings;
 
-/// <summary>Where the node's API listens, and for whom (<c>akkaha.api</c>).</summary>
+/// <summary>Where the node's API listens, and who may use it (<c>akkaha.api</c>).</summary>
 /// <param name="Socket">Its Unix socket; null for none.</param>
 public sealed record ApiSettings(string? Socket)
 {
-    /// <summary>The group that may connect to the socket; null for that of the daemon.</summary>
+    /// <summary>The group that may connect to the socket; null for the daemon's group.</summary>
     public string? Group { get; init; }
 
-    /// <summary>What the members of that group may do: <c>viewer</c>, <c>operator</c> or <c>admin</c>.</summary>
+    /// <summary>The role of that group's members: <c>viewer</c>, <c>operator</c> or <c>admin</c>.</summary>
     public string GroupRole { get; init; } = "operator";
 
-    /// <summary>Where it listens for the network, over TLS; null for nowhere.</summary>
+    /// <summary>The network endpoint, which uses TLS; null for none.</summary>
     public IPEndPoint? Listen { get; init; }
 
-    /// <summary>The file with those who sign in with a password; null where nobody does.</summary>
+    /// <summary>The file of users who sign in with a password; null for none.</summary>
     public string? Users { get; init; }
 
     internal static ApiSettings Read(Section section, TlsSettings? tls)
@@ -26,7 +26,7 @@ public sealed record ApiSettings(string? Socket)
             throw section.Wrong(
                 "socket", $"is '{socket}'; expected an absolute path, or an empty string to disable the socket");
         var listen = section.TextOrNone("listen") is { } address ? Endpoint(section, address) : null;
-        // Guests need the node, and the node does not need its API.
+        // Only a warning: guests need the node, but the node does not need its API.
         if (listen is not null && tls is null)
             section.Doubt(
                 "listen",
@@ -35,10 +35,19 @@ public sealed record ApiSettings(string? Socket)
         var users = section.TextOrNone("users");
         if (users is not null && SecretFile.Problem(users) is { } problem)
             section.Doubt("users", $"cannot be used, so password sign-in is disabled: {problem}");
-        return new ApiSettings(socket) { Group = section.TextOrNone("group"), GroupRole = section.Choice("group-role", "viewer", "operator", "admin"), Listen = tls is null ? null : listen, Users = users };
+        return new ApiSettings(socket)
+        {
+            Group = section.TextOrNone("group"),
+            GroupRole = section.Choice("group-role", "viewer", "operator", "admin"),
+            Listen = tls is null ? null : listen,
+            Users = users,
+        };
     }
 
-    private static IPEndPoint Endpoint(Section section, string text) => IPEndPoint.TryParse(text, out var endpoint) && endpoint.Port > 0
-        ? endpoint
-        : throw section.Wrong("listen", $"is '{text}'; expected ADDRESS:PORT of this host, such as 10.0.0.1:4480, or 0.0.0.0:4480 for all of its addresses");
+    private static IPEndPoint Endpoint(Section section, string text) =>
+        IPEndPoint.TryParse(text, out var endpoint) && endpoint.Port > 0
+            ? endpoint
+            : throw section.Wrong(
+                "listen",
+                $"is '{text}'; expected ADDRESS:PORT of this host, such as 10.0.0.1:4480, or 0.0.0.0:4480 for all of its addresses");
 }

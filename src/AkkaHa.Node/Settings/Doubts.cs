@@ -4,10 +4,12 @@ using AkkaHa.Node.Hocon.Syntax;
 
 namespace AkkaHa.Node.Settings;
 
-/// <summary>Finds what a file says in a way that can be used, and that hardly anybody means. A node runs with it and says so; <c>akkaha node check</c> fails.</summary>
+/// <summary>
+/// Finds settings that are valid but probably unintended. A node logs them and runs; <c>akkaha node check</c> fails.
+/// </summary>
 internal static class Doubts
 {
-    // Whose entries are things with a name: a second one of the same name is another thing as a rule, and takes the place of the first.
+    // Sections with named entries. A repeated name is usually a different item that replaces the first by mistake.
     private static readonly string[][] _named = [["akkaha", "nodes"], ["akkaha", "storage"], ["akkaha", "fencing", "devices"]];
 
     public static IEnumerable<string> Of(Config file, NodeSettings settings) =>
@@ -17,13 +19,14 @@ internal static class Doubts
         file.Writing.MissingIncludes.Select(
             m => $"{m.Position}: the included file {m.File} does not exist; correct the name, or remove the line.");
 
-    /// <summary>A section that a brace too many has put beside <c>akkaha</c>.</summary>
+    /// <summary>Sections that an extra closing brace has put outside <c>akkaha</c>.</summary>
     private static IEnumerable<string> Outside(Config file) => file.Value.Fields
-        .Where(f => f.Value is HoconObject && SettingsFile.IsSection(f.Key) && !file.Writing.References.Any(r => r.To[0] == f.Key))
+        .Where(f => f.Value is HoconObject && SettingsFile.IsSection(f.Key)
+            && !file.Writing.References.Any(r => r.To[0] == f.Key))
         .Select(f =>
             $"{f.Value.Position}: {f.Key} is outside the akkaha section and is ignored; did you mean akkaha.{f.Key}?");
 
-    /// <summary>Two things that one file gives the same name.</summary>
+    /// <summary>Entries of one file that have the same name.</summary>
     public static IEnumerable<string> Twins(Config file) =>
         from repetition in file.Writing.Repetitions
         from section in _named
@@ -33,7 +36,8 @@ internal static class Doubts
             + $"is the name {repetition.Path[^2]} used twice? The later value applies.";
 
     private static IEnumerable<string> Addresses(NodeSettings settings) => settings.Nodes.Values
-        .Where(n => IPAddress.TryParse(n.Host, out var address) && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)))
+        .Where(n => IPAddress.TryParse(n.Host, out var address)
+            && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)))
         .Select(n =>
             $"akkaha.nodes.{n.Name}.address is {n.Host}, so other nodes cannot reach {n.Name}; "
             + "use its network address.");

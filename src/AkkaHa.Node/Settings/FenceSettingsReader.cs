@@ -8,7 +8,7 @@ namespace AkkaHa.Node.Settings;
 /// <summary>Reads <c>akkaha.fencing</c>.</summary>
 internal static class FenceSettingsReader
 {
-    // Devices may take what they have in common from one object of the file, which then gives some of them more than they need.
+    // Devices of different types may share a template, so each accepts the keys of all types.
     private static readonly string[] _keysOfAllTypes = [
         "type", "timeout", "call-timeout", "retries", "delay", "random-delay",
         "host", "port", "user", "password-file", "cipher", "interface", "privilege", "packet-retries", "uuid",
@@ -26,7 +26,8 @@ internal static class FenceSettingsReader
     }
 
     public static ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<string>>> Levels(
-        Section fencing, ImmutableSortedDictionary<NodeName, PeerSettings> nodes, ImmutableSortedDictionary<string, FenceDeviceSettings> devices)
+        Section fencing, ImmutableSortedDictionary<NodeName, PeerSettings> nodes,
+        ImmutableSortedDictionary<string, FenceDeviceSettings> devices)
     {
         var levels = ImmutableSortedDictionary.CreateBuilder<NodeName, ImmutableList<ImmutableList<string>>>();
         foreach (var (key, value) in fencing.Values("nodes"))
@@ -41,11 +42,13 @@ internal static class FenceSettingsReader
             : levels.ToImmutable();
     }
 
-    /// <summary>The nodes that are to be on again after a fence.</summary>
+    /// <summary>The nodes that are powered on again after a fence.</summary>
     public static ImmutableSortedSet<NodeName> SwitchedOnAgain(Section root)
     {
         var all = root.Child("fencing").Flag("after-fence");
-        return [.. root.Children("nodes").Where(n => n.Value.Has("after-fence") ? n.Value.Flag("after-fence") : all).Select(n => new NodeName(n.Key))];
+        return [.. root.Children("nodes")
+            .Where(n => n.Value.Has("after-fence") ? n.Value.Flag("after-fence") : all)
+            .Select(n => new NodeName(n.Key))];
     }
 
     private static ImmutableList<ImmutableList<string>> LevelsOf(
@@ -53,7 +56,9 @@ internal static class FenceSettingsReader
     {
         try
         {
-            ImmutableList<ImmutableList<string>> levels = [.. value.GetArray().Select(level => level.GetArray().Select(d => d.GetString() ?? "").ToImmutableList())];
+            ImmutableList<ImmutableList<string>> levels =
+                [.. value.GetArray().Select(level =>
+                    level.GetArray().Select(d => d.GetString() ?? "").ToImmutableList())];
             var unknown = levels.SelectMany(l => l).FirstOrDefault(d => !devices.ContainsKey(d));
             if (unknown is not null)
                 throw fencing.Wrong(

@@ -10,8 +10,8 @@ namespace AkkaHa.Node.Settings;
 public static partial class GuestReader
 {
     /// <summary>Reads a file once, since it may be a pipe.</summary>
-    /// <returns>What puts the file's settings into a definition; what it does not name stays as it is.</returns>
-    /// <exception cref="SettingsException">The file cannot be read, or says something that cannot be.</exception>
+    /// <returns>A function that applies the file to a definition. Omitted settings stay unchanged.</returns>
+    /// <exception cref="SettingsException">The file cannot be read or is invalid.</exception>
     public static Func<ResourceDefinition, ResourceDefinition> ReadFile(string path)
     {
         try
@@ -34,7 +34,9 @@ public static partial class GuestReader
             Disks = guest.Has("disks") ? [.. Ordered(guest, "disks").Select(Disk)] : into.Disks,
             Hardware = into.Hardware with
             {
-                Nics = guest.Has("nics") ? [.. Ordered(guest, "nics").Select((nic, i) => Nic(nic, into.Id, i))] : into.Hardware.Nics,
+                Nics = guest.Has("nics")
+                    ? [.. Ordered(guest, "nics").Select((nic, i) => Nic(nic, into.Id, i))]
+                    : into.Hardware.Nics,
                 Firmware = guest.Has("firmware") ? Firmware(guest.Child("firmware")) : into.Hardware.Firmware,
             },
         };
@@ -53,10 +55,27 @@ public static partial class GuestReader
 
     private static DiskDefinition Disk(Section disk) => new(disk.Text("storage"), disk.Text("path"))
     {
-        Format = disk.Has("format") ? disk.Choice("format", "raw", "qcow2", "vmdk") switch { "qcow2" => DiskFormat.Qcow2, "vmdk" => DiskFormat.Vmdk, _ => DiskFormat.Raw } : DiskDefinition.FormatOfName(disk.Text("path")),
-        Bus = disk.Has("bus") ? disk.Choice("bus", "virtio", "scsi", "ide", "sata") switch { "ide" => DiskBus.Ide, "scsi" => DiskBus.Scsi, "sata" => DiskBus.Sata, _ => DiskBus.Virtio } : DiskBus.Virtio,
-        // There is no mode that caches in the host: it would lose acknowledged writes with the node.
-        Cache = disk.Has("cache") && disk.Choice("cache", "none", "directsync") == "directsync" ? DiskCache.DirectSync : DiskCache.None,
+        Format = disk.Has("format")
+            ? disk.Choice("format", "raw", "qcow2", "vmdk") switch
+            {
+                "qcow2" => DiskFormat.Qcow2,
+                "vmdk" => DiskFormat.Vmdk,
+                _ => DiskFormat.Raw,
+            }
+            : DiskDefinition.FormatOfName(disk.Text("path")),
+        Bus = disk.Has("bus")
+            ? disk.Choice("bus", "virtio", "scsi", "ide", "sata") switch
+            {
+                "ide" => DiskBus.Ide,
+                "scsi" => DiskBus.Scsi,
+                "sata" => DiskBus.Sata,
+                _ => DiskBus.Virtio,
+            }
+            : DiskBus.Virtio,
+        // No mode uses the host's cache, which would lose acknowledged writes when the node fails.
+        Cache = disk.Has("cache") && disk.Choice("cache", "none", "directsync") == "directsync"
+            ? DiskCache.DirectSync
+            : DiskCache.None,
         Options = Options(disk, DeviceOptions.DiskProblem),
     };
 
@@ -71,19 +90,25 @@ public static partial class GuestReader
         var mac = nic.Has("mac") ? nic.Text("mac") : MacOf(id, number);
         if (!IsMac(mac))
             throw nic.Wrong("mac", $"is '{mac}'; expected an address such as 52:54:00:12:34:56");
-        var definition = new NicDefinition(nic.Text("bridge"), mac) { IsUnplugged = nic.Has("unplugged") && nic.Flag("unplugged"), Options = Options(nic, DeviceOptions.CardProblem) };
+        var definition = new NicDefinition(nic.Text("bridge"), mac)
+        {
+            IsUnplugged = nic.Has("unplugged") && nic.Flag("unplugged"),
+            Options = Options(nic, DeviceOptions.CardProblem),
+        };
         return nic.Has("model") ? definition with { Model = nic.Text("model") } : definition;
     }
 
     private static FirmwareDefinition Firmware(Section firmware) =>
         new(firmware.Text("code"), firmware.Has("variables") ? Disk(firmware.Child("variables")) : null);
 
-    /// <summary>A locally administered address that follows from the resource: the same wherever it runs.</summary>
+    /// <summary>
+    /// A locally administered MAC address derived from the resource id, so it is the same on every node.
+    /// </summary>
     public static string MacOf(ResourceId id, int number) =>
         string.Create(System.Globalization.CultureInfo.InvariantCulture,
             $"52:54:{number & 0xff:x2}:{(id.Number >> 16) & 0xff:x2}:{(id.Number >> 8) & 0xff:x2}:{id.Number & 0xff:x2}");
 
-    /// <summary>Whether a text is the address of a network card.</summary>
+    /// <summary>Whether the text is a MAC address.</summary>
     public static bool IsMac(string text) => MacPattern().IsMatch(text);
 
     [GeneratedRegex(@"\A([0-9A-Fa-f]{2}:){5}[0-9A-Fa-f]{2}\z", RegexOptions.CultureInvariant)]

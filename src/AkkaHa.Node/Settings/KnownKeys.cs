@@ -2,7 +2,7 @@ using AkkaHa.Node.Hocon;
 
 namespace AkkaHa.Node.Settings;
 
-/// <summary>Which keys of which object are read. So no list of all settings has to be kept beside the code that reads them.</summary>
+/// <summary>Records the keys read from each object, so that no separate list of valid settings is needed.</summary>
 internal sealed class KnownKeys
 {
     private readonly Dictionary<HoconObject, SortedSet<string>> _keys = new(ReferenceEqualityComparer.Instance);
@@ -14,6 +14,6 @@ internal sealed class KnownKeys
         known.UnionWith(keys);
     }
 
-    /// <summary>The keys that are read of an object; null where nothing looked into it.</summary>
+    /// <summary>The keys read from an object; null if it was never read.</summary>
     public IReadOnlyCollection<string>? Of(HoconObject fields) => _keys.GetValueOrDefault(fields);
 }

@@ -9,11 +9,13 @@ internal static class LeaseSettingsReader
 
     public static LeaseSettings Lease(Section section, TimingSettings timing)
     {
-        TimeSpan Of(string key, int minMilliseconds) => section.Duration(key, TimeSpan.FromMilliseconds(minMilliseconds), GrantLedger.LongestLease);
+        TimeSpan Of(string key, int minMilliseconds) =>
+            section.Duration(key, TimeSpan.FromMilliseconds(minMilliseconds), GrantLedger.LongestLease);
         var (renew, round) = (Of("renew", 100), Of("round-timeout", 50));
+        var ttl = section.DurationOrAuto("node-ttl", TimeSpan.FromMilliseconds(500), GrantLedger.LongestLease)
+            ?? TimeBudget.NodeTtl(renew, round, timing);
         var lease = new LeaseSettings(
-            renew, section.DurationOrAuto("node-ttl", TimeSpan.FromMilliseconds(500), GrantLedger.LongestLease) ?? TimeBudget.NodeTtl(renew, round, timing), round,
-            section.Number("drift-percent", 0, 50) / PercentPerOne, Of("margin", 0));
+            renew, ttl, round, section.Number("drift-percent", 0, 50) / PercentPerOne, Of("margin", 0));
         if (lease.Refuse() is { } reason)
             throw section.Wrong("node-ttl", $"is invalid: {reason}");
         var restart = Of("restart-ttl", 500);
@@ -27,7 +29,8 @@ internal static class LeaseSettingsReader
     public static WatchdogSettings Watchdog(Section section, TimingSettings timing)
     {
         var device = section.Text("device");
-        var timeout = section.DurationOrAuto("timeout", TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5)) ?? TimeBudget.WatchdogTimeout(timing);
+        var timeout = section.DurationOrAuto("timeout", TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5))
+            ?? TimeBudget.WatchdogTimeout(timing);
         if (timeout.Ticks % TimeSpan.TicksPerSecond != 0)
             throw section.Wrong("timeout", $"is {timeout}; expected whole seconds, as watchdog drivers require");
         return new WatchdogSettings(device == "none" ? null : device, timeout)

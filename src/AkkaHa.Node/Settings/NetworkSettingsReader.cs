@@ -9,7 +9,8 @@ internal static class NetworkSettingsReader
     {
         var migration = section.Text("migration");
         if (migration != "cluster" && !IPAddress.TryParse(migration, out _) && !IPNetwork.TryParse(migration, out _))
-            throw section.Wrong("migration", $"is '{migration}'; expected cluster, an address of this node, or a network such as 10.0.2.0/24");
+            throw section.Wrong(
+                "migration", $"is '{migration}'; expected cluster, an address of this node, or a network such as 10.0.2.0/24");
         var cluster = section.Child("cluster");
         var probe = cluster.Duration("probe-interval", TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(10));
         var timeout = cluster.Duration("link-timeout", TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(60));

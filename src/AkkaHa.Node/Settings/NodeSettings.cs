@@ -16,36 +16,39 @@ using AkkaHa.Node.Embedding;
 
 namespace AkkaHa.Node.Settings;
 
-/// <summary>Where a node listens, what it is, and whether it votes.</summary>
+/// <summary>A node's address, role and vote.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="Host">The host name or address that other nodes reach it by.</param>
+/// <param name="Host">The host name or address that other nodes connect to.</param>
 /// <param name="Port">Its TCP port.</param>
 /// <param name="Votes">One vote, or none.</param>
-/// <param name="IsArbiter">It votes and keeps a replica, and runs neither guests nor the CRM.</param>
+/// <param name="IsArbiter">Whether it only votes and keeps a replica, and runs neither guests nor the CRM.</param>
 public sealed record PeerSettings(NodeName Name, string Host, int Port, int Votes, bool IsArbiter = false)
 {
     /// <summary>Its address on the second cluster link; null without one.</summary>
     public IPAddress? SecondAddress { get; init; }
 
-    /// <summary>By what a certificate can name it: its name, then its addresses.</summary>
+    /// <summary>The names that its certificate may carry: its node name, then its addresses.</summary>
     public ImmutableList<string> Names => SecondAddress is null ? [Name.Value, Host] : [Name.Value, Host, SecondAddress.ToString()];
 }
 
-/// <summary>Who decides which members leave the cluster when links are cut.</summary>
-/// <param name="Resolver"><c>vote-majority</c>, or a strategy of the actor runtime.</param>
-/// <param name="LeaseClass">The lease of <c>lease-majority</c>: <c>shared-disk</c>, <c>sql</c>, or a class and its assembly; empty for the others.</param>
+/// <summary>The split-brain resolver, which decides which members stay after a partition.</summary>
+/// <param name="Resolver"><c>vote-majority</c>, or an Akka.NET strategy.</param>
+/// <param name="LeaseClass">
+/// For <c>lease-majority</c>: <c>shared-disk</c>, <c>sql</c>, or an assembly-qualified class name. Otherwise empty.
+/// </param>
 public sealed record QuorumSettings(string Resolver, string LeaseClass)
 {
     /// <summary>The default, which counts the votes of the log's configuration.</summary>
     public const string VoteMajority = "vote-majority";
 
-    /// <summary>What that lease is told.</summary>
+    /// <summary>The settings of that lease.</summary>
     public ImmutableSortedDictionary<string, string> Lease { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
-    /// <summary>The strategies of the actor runtime that can be chosen instead.</summary>
-    public static ImmutableArray<string> RuntimeStrategies { get; } = ["static-quorum", "keep-majority", "keep-oldest", "lease-majority", "down-all"];
+    /// <summary>The Akka.NET strategies that can be chosen instead.</summary>
+    public static ImmutableArray<string> RuntimeStrategies { get; } =
+        ["static-quorum", "keep-majority", "keep-oldest", "lease-majority", "down-all"];
 
-    /// <summary>What is to be known of the resolver before it is relied on; null where it never keeps a side that cannot commit.</summary>
+    /// <summary>The resolver's drawbacks; null for the default, which never keeps a side that cannot commit.</summary>
     public string? Warning => Resolver switch
     {
         "keep-oldest" =>
@@ -70,13 +73,14 @@ public sealed record QuorumSettings(string Resolver, string LeaseClass)
 }
 
 /// <summary>The configured hypervisor.</summary>
-/// <param name="Type"><c>qemu</c>, <c>exec</c>, <c>ocf</c> or <c>embedded</c>.</param>
+/// <param name="Type">The default driver, such as <c>qemu</c> or <c>libvirt</c>.</param>
 /// <param name="RunDirectory">Pidfiles, sockets and logs of the guests.</param>
-/// <param name="Program">QEMU's program.</param>
+/// <param name="Program">The QEMU executable.</param>
 /// <param name="Accelerator"><c>tcg</c> or <c>kvm</c>.</param>
 /// <param name="Machine">QEMU's machine type.</param>
 /// <param name="AllowHostCache">For labs on a file system without O_DIRECT.</param>
-public sealed record HypervisorSettings(string Type, string RunDirectory, string Program, string Accelerator, string Machine, bool AllowHostCache)
+public sealed record HypervisorSettings(
+    string Type, string RunDirectory, string Program, string Accelerator, string Machine, bool AllowHostCache)
 {
     /// <summary>The drivers that run beside the default one.</summary>
     public ImmutableList<string> AdditionalTypes { get; init; } = [];
@@ -90,7 +94,7 @@ public sealed record HypervisorSettings(string Type, string RunDirectory, string
     /// <summary>Whether a driver is configured.</summary>
     public bool Has(string type) => Types.Contains(type);
 
-    /// <summary>The processor model of new guests; null for the highest level that the host has.</summary>
+    /// <summary>The CPU model of new guests; null for the highest level that the host supports.</summary>
     public string? Cpu { get; init; }
 
     /// <summary>The user that QEMU runs as: a name or <c>auto</c>. Null for the daemon's.</summary>
@@ -105,33 +109,33 @@ public sealed record HypervisorSettings(string Type, string RunDirectory, string
     /// <summary>How long the host's platform lets a guest shut down by default; zero if it has no such limit.</summary>
     internal TimeSpan PlatformStopTimeout { get; init; }
 
-    /// <summary>The bounds of live migrations.</summary>
+    /// <summary>The limits of live migrations.</summary>
     public MigrationLimits Migration { get; init; } = new();
 
-    /// <summary>Certificates for migrations over TLS; null for migrations in the clear.</summary>
+    /// <summary>The certificate directory for migrations over TLS; null for unencrypted migrations.</summary>
     public string? MigrationTlsFolder { get; init; }
 
-    /// <summary>What QEMU may take beside a guest's memory where guests are bound by control groups; null for no bounds.</summary>
+    /// <summary>The memory that QEMU's cgroup allows on top of the guest's; null for no cgroup limit.</summary>
     public long? MemoryOverheadBytes { get; init; }
 
-    /// <summary>The own command of <c>exec</c>, or the one that is the agent of <c>ocf</c>.</summary>
+    /// <summary>The command of <c>exec</c>, or the agent of <c>ocf</c>.</summary>
     public ImmutableList<string> Command { get; init; } = [];
 
-    /// <summary>How <c>virsh</c> reaches the libvirt of this host.</summary>
+    /// <summary>The URI of this host's libvirt.</summary>
     public string LibvirtUri { get; init; } = "";
 
-    /// <summary>How the libvirt of another node reaches this one's; null where guests do not move while they run.</summary>
+    /// <summary>The URI at which other nodes reach this host's libvirt; null disables live migration.</summary>
     public string? LibvirtMigrationUri { get; init; }
 
     /// <summary>The parameters of an OCF agent.</summary>
     public ImmutableSortedDictionary<string, string> Parameters { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
-    /// <summary>How long a start by a command may take.</summary>
+    /// <summary>The start timeout of <c>exec</c> and <c>ocf</c> guests.</summary>
     public TimeSpan StartTimeout { get; init; }
 
     internal bool IsStartTimeoutAuto { get; init; }
 
-    /// <summary>How often a command is asked whether its guest still runs.</summary>
+    /// <summary>How often <c>exec</c> and <c>ocf</c> poll whether a guest still runs.</summary>
     public TimeSpan MonitorInterval { get; init; }
 }
 
@@ -148,13 +152,13 @@ public abstract record FenceDeviceSettings(string Name)
     /// <summary>Mailboxes on shared disks.</summary>
     public sealed record Sbd(SbdSettings Settings) : FenceDeviceSettings(Settings.Name);
 
-    /// <summary>The node's own shell.</summary>
+    /// <summary>A command run on the node itself over SSH.</summary>
     public sealed record Ssh(SshSettings Settings) : FenceDeviceSettings(Settings.Name);
 
-    /// <summary>An own command.</summary>
+    /// <summary>A custom command.</summary>
     public sealed record Exec(ExecSettings Settings) : FenceDeviceSettings(Settings.Name);
 
-    /// <summary>A person.</summary>
+    /// <summary>An operator's confirmation.</summary>
     public sealed record Manual(string Name) : FenceDeviceSettings(Name);
 }
 
@@ -163,17 +167,17 @@ public abstract record FenceDeviceSettings(string Name)
 /// <param name="Timeout">Its timeout, whole seconds.</param>
 public sealed record WatchdogSettings(string? Device, TimeSpan Timeout)
 {
-    /// <summary>Whether time proves this node dead although it is a virtual machine, or cannot tell.</summary>
+    /// <summary>Whether time proves this node dead even if it is, or may be, a virtual machine.</summary>
     public bool ProvesOnVirtualHost { get; init; }
 
-    /// <summary>Whether time proves this node dead although its own kernel is all that would fire its watchdog.</summary>
+    /// <summary>Whether time proves this node dead even if its watchdog depends on its own kernel.</summary>
     public bool ProvesWithSoftdog { get; init; }
 
     /// <summary>How often it is fed.</summary>
     public TimeSpan FeedInterval => FeederSettings.FeedIntervalOf(Timeout);
 
-    /// <summary>Why no passing of time proves this node dead though it has a watchdog; null where it does.</summary>
-    /// <param name="identity">What the watchdog's driver calls itself, where that is known already.</param>
+    /// <summary>Why the watchdog provides no time proof; null if it does.</summary>
+    /// <param name="identity">The identity that the watchdog driver reports, if already known.</param>
     public string? Doubt(string? identity = null)
     {
         if (!ProvesOnVirtualHost && HostFacts.MayBeVirtual())
@@ -185,13 +189,13 @@ public sealed record WatchdogSettings(string? Device, TimeSpan Timeout)
     }
 }
 
-/// <summary>The configured times.</summary>
+/// <summary>The configured intervals and timeouts.</summary>
 /// <param name="HeartbeatInterval">How often a node sends heartbeats.</param>
-/// <param name="AcceptablePause">How long heartbeats may fail to come before the node is unreachable.</param>
-/// <param name="StableAfter">How long the picture must be stable before the split-brain resolver decides.</param>
+/// <param name="AcceptablePause">How long heartbeats may be missing before a node is unreachable.</param>
+/// <param name="StableAfter">How long membership must be stable before the split-brain resolver decides.</param>
 /// <param name="GossipInterval">How often nodes gossip and the leader acts.</param>
-/// <param name="RejoinGrace">How long a node that was not downed may be away.</param>
-/// <param name="AuthorityTtl">How long after a majority round a CRM may have effects.</param>
+/// <param name="RejoinGrace">How long a node that was not downed may be absent.</param>
+/// <param name="AuthorityTtl">How long a CRM may act after a majority last confirmed it.</param>
 /// <param name="StopTimeout">How long a guest may take to shut down.</param>
 /// <param name="QuorumTimeout">How long a cluster may be without a majority of the votes.</param>
 public sealed record TimingSettings(
@@ -204,7 +208,7 @@ public sealed record TimingSettings(
     TimeSpan StopTimeout,
     TimeSpan QuorumTimeout)
 {
-    /// <summary>For how long after its own host's boot a CRM waits for nodes that it has not seen yet.</summary>
+    /// <summary>How long after its own host's boot a CRM waits for nodes that it has not seen yet.</summary>
     public TimeSpan BootGrace { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>How long a node that may have power can be silent before it is declared lost.</summary>
@@ -214,17 +218,17 @@ public sealed record TimingSettings(
 
     internal bool IsStopTimeoutAuto { get; init; }
 
-    /// <summary>How long a node may stand still without being taken for dead.</summary>
+    /// <summary>How long a node may be suspended or hung without being treated as dead.</summary>
     public TimeSpan FreezeTolerance { get; init; } = TimeSpan.FromSeconds(2);
 }
 
-/// <summary>A node's whole configuration, checked.</summary>
+/// <summary>A node's complete, validated configuration.</summary>
 public sealed record NodeSettings
 {
     /// <summary>This node.</summary>
     public required NodeName Node { get; init; }
 
-    /// <summary>Where it keeps its journal and lock.</summary>
+    /// <summary>The directory of its journal and lock.</summary>
     public required string DataDirectory { get; init; }
 
     /// <summary>Every node of the cluster.</summary>
@@ -236,19 +240,19 @@ public sealed record NodeSettings
     /// <summary>The file with the machine id.</summary>
     public required string MachineIdFile { get; init; }
 
-    /// <summary>Tells what the firmware calls this machine: its BMC says the same.</summary>
+    /// <summary>The file with the firmware's system UUID, which the host's BMC also reports.</summary>
     public string SystemUuidFile { get; init; } = HostFacts.KernelSystemUuidFile;
 
-    /// <summary>The file by which the kernel ends this machine at once.</summary>
+    /// <summary>The SysRq trigger file, used to reset or power off this host at once.</summary>
     public string SysRqFile { get; init; } = SysRq.KernelTrigger;
 
     /// <summary>Memory for guests in MiB.</summary>
     public required int GuestMemoryMib { get; init; }
 
-    /// <summary>Processors for guests; 0 sets no limit.</summary>
+    /// <summary>CPUs for guests; 0 for no limit.</summary>
     public required int GuestCpus { get; init; }
 
-    /// <summary>Where resources may go.</summary>
+    /// <summary>The placement limits and balancing.</summary>
     public required PlacementSettings Placement { get; init; }
 
     /// <summary>What rolling maintenance may run.</summary>
@@ -258,10 +262,12 @@ public sealed record NodeSettings
     public required HypervisorSettings Hypervisor { get; init; }
 
     /// <summary>The storages by name.</summary>
-    public ImmutableSortedDictionary<string, StorageSettings> Storages { get; init; } = ImmutableSortedDictionary<string, StorageSettings>.Empty;
+    public ImmutableSortedDictionary<string, StorageSettings> Storages { get; init; } =
+        ImmutableSortedDictionary<string, StorageSettings>.Empty;
 
     /// <summary>The commands that health checks of guests may name.</summary>
-    public ImmutableSortedDictionary<string, ImmutableList<string>> HealthCommands { get; init; } = ImmutableSortedDictionary<string, ImmutableList<string>>.Empty;
+    public ImmutableSortedDictionary<string, ImmutableList<string>> HealthCommands { get; init; } =
+        ImmutableSortedDictionary<string, ImmutableList<string>>.Empty;
 
     /// <summary>How storages are probed.</summary>
     public ProbeSettings StorageProbing { get; init; } = new();
@@ -269,13 +275,13 @@ public sealed record NodeSettings
     /// <summary>The fence devices by name.</summary>
     public required ImmutableSortedDictionary<string, FenceDeviceSettings> FenceDevices { get; init; }
 
-    /// <summary>For each node the names of its devices, level by level.</summary>
+    /// <summary>The names of each node's fence devices, by level.</summary>
     public required ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<string>>> FenceLevels { get; init; }
 
-    /// <summary>How nodes and operators know each other; null where everybody is believed.</summary>
+    /// <summary>How nodes and operators authenticate each other; null if they do not.</summary>
     public TlsSettings? Tls { get; init; }
 
-    /// <summary>Whether the file says that there is to be no certificate; one that says nothing may have lost it.</summary>
+    /// <summary>Whether TLS is explicitly disabled. A missing setting may have been lost by mistake.</summary>
     public bool GoesWithoutTls { get; init; }
 
     /// <summary>The API.</summary>
@@ -284,7 +290,7 @@ public sealed record NodeSettings
     /// <summary>The split-brain resolver.</summary>
     public required QuorumSettings Quorum { get; init; }
 
-    /// <summary>The times of leases and of the self-fence bound.</summary>
+    /// <summary>The timing of leases and of the self-fence bound.</summary>
     public required LeaseSettings Lease { get; init; }
 
     /// <summary>The watchdog.</summary>
@@ -293,22 +299,22 @@ public sealed record NodeSettings
     /// <summary>The networks.</summary>
     public NetworkSettings Network { get; init; } = new();
 
-    /// <summary>The times.</summary>
+    /// <summary>The intervals and timeouts.</summary>
     public required TimingSettings Timing { get; init; }
 
-    /// <summary>How people are told of events that need them.</summary>
+    /// <summary>How alerts are sent.</summary>
     public AlertSettings? Alerts { get; init; }
 
     /// <summary>How many events are kept.</summary>
     public int EventRetention { get; init; } = 100_000;
 
-    /// <summary>Whether this node may join others whose times or votes are set differently.</summary>
+    /// <summary>Whether this node may join nodes with different timing or vote settings.</summary>
     public bool SettingsMayDiffer { get; init; }
 
     /// <summary>How many losses within an hour put a node into quarantine; 0 for never.</summary>
     public int FlapLimit { get; init; } = 5;
 
-    /// <summary>How many nodes lost at once are fenced by devices without an operator's word; 0 for any number.</summary>
+    /// <summary>How many nodes lost at once are fenced without an operator's confirmation; 0 for no limit.</summary>
     public int FenceStormLimit { get; init; } = 4;
 
     /// <summary>Whether a node that is alive outside the cluster is fenced, instead of only being reported.</summary>
@@ -317,16 +323,16 @@ public sealed record NodeSettings
     /// <summary>How long a crashed daemon, or a node that is late after a loss of quorum, has to return.</summary>
     internal TimeSpan ReturnGrace => Timing.IsRejoinGraceExplicit ? Timing.RejoinGrace : Lease.RestartTtl;
 
-    /// <summary>The nodes that are switched on again once they were fenced.</summary>
+    /// <summary>The nodes that are powered on again after a fence.</summary>
     public ImmutableSortedSet<NodeName> SwitchedOnAgain { get; init; } = [];
 
     /// <summary>DEBUG, INFO, WARNING or ERROR.</summary>
     public required string LogLevel { get; init; }
 
-    /// <summary>What is to be known of the file although it can be used.</summary>
+    /// <summary>Warnings about unknown Akka.NET settings.</summary>
     public ImmutableList<string> Warnings { get; init; } = [];
 
-    /// <summary>What the file most likely does not mean as it says it. A node runs with it.</summary>
+    /// <summary>Warnings about settings that are valid but probably unintended. They fail <c>node check</c>.</summary>
     public ImmutableList<string> Doubts { get; init; } = [];
 
     /// <summary>What these settings were read from, without the defaults.</summary>
@@ -338,7 +344,7 @@ public sealed record NodeSettings
     /// <summary>The drivers and fence devices that these settings were read with.</summary>
     internal Plugins Plugins { get; init; } = Plugins.BuiltIn;
 
-    /// <summary>What the file says to Akka.NET.</summary>
+    /// <summary>The file's Akka.NET settings.</summary>
     internal Akka.Configuration.Config OwnAkka { get; init; } = Akka.Configuration.ConfigurationFactory.Empty;
 
     /// <summary>The nodes with a vote.</summary>

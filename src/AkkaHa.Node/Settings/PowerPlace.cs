@@ -8,19 +8,19 @@ using AkkaHa.Devices.Fencing.Agents;
 namespace AkkaHa.Node.Settings;
 
 /// <summary>
-/// Where a fence device reaches the power of one node. Two nodes at one place are a slip: one of them would be switched off, and read back as off, as the
-/// proof for the other.
+/// The address at which a fence device controls a node's power. Two nodes must not share one: powering off one of them
+/// would count as proof that the other is dead.
 /// </summary>
 /// <param name="Node">The node.</param>
 /// <param name="Device">The device's name.</param>
-/// <param name="Host">The address or name, in the one way to write it.</param>
-/// <param name="Port">The port; null for one that a device has of its own, whatever it speaks there.</param>
-/// <param name="Plug">The outlet or slot behind the address; empty where there is none.</param>
+/// <param name="Host">The normalized address or host name.</param>
+/// <param name="Port">The port; null for the standard port of any management protocol.</param>
+/// <param name="Plug">The outlet or slot at that address; empty if there is none.</param>
 internal sealed record PowerPlace(NodeName Node, string Device, string Host, int? Port, string Plug)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
-    // ssh, telnet, http, snmp, https, ipmi: a machine's own controller answers on several of them.
+    // ssh, telnet, http, snmp, https, ipmi: one BMC answers on several of them.
     private static readonly int[] _usualPorts = [22, 23, 80, 161, 443, 623];
 
     private static readonly string[] _hostKeys = ["ip", "ipaddr", "hostname"];
@@ -28,16 +28,17 @@ internal sealed record PowerPlace(NodeName Node, string Device, string Host, int
     private static readonly string[] _plugKeys = ["plug", "port"];
     private static readonly string[] _plugAsHostKeys = ["port_as_ip", "port-as-ip"];
 
-    /// <summary>The place of every use of a device that has one.</summary>
+    /// <summary>The addresses of each node's devices, for those that have one.</summary>
     public static ImmutableList<PowerPlace> Of(
-        IReadOnlyDictionary<NodeName, ImmutableList<ImmutableList<string>>> levels, IReadOnlyDictionary<string, FenceDeviceSettings> devices) =>
+        IReadOnlyDictionary<NodeName, ImmutableList<ImmutableList<string>>> levels,
+        IReadOnlyDictionary<string, FenceDeviceSettings> devices) =>
         [.. from node in levels
             from device in node.Value.SelectMany(level => level).Distinct()
             let place = Of(node.Key, devices[device])
             where place is not null
             select place];
 
-    /// <summary>What is wrong with places that are written alike; null if nothing is.</summary>
+    /// <summary>An error if two nodes have the same address; otherwise null.</summary>
     public static string? Clash(IReadOnlyCollection<PowerPlace> places)
     {
         foreach (var same in places.GroupBy(p => (p.Host, p.Port, p.Plug)))
@@ -49,7 +50,9 @@ internal sealed record PowerPlace(NodeName Node, string Device, string Host, int
         return null;
     }
 
-    /// <summary>The same, with names looked up: one that cannot be found within a moment is let be.</summary>
+    /// <summary>
+    /// The same check after a DNS lookup. A name that does not resolve quickly is compared as written.
+    /// </summary>
     public static async Task<string?> ClashByNameAsync(IReadOnlyCollection<PowerPlace> places, CancellationToken stop = default)
     {
         var names = places.Select(p => p.Host).Where(host => !IPAddress.TryParse(host, out _)).Distinct().ToList();
@@ -57,16 +60,19 @@ internal sealed record PowerPlace(NodeName Node, string Device, string Host, int
             return null;
         var found = await Task.WhenAll(names.Select(name => AddressesAsync(name, stop))).ConfigureAwait(false);
         var addresses = names.Zip(found, KeyValuePair.Create).ToDictionary();
-        return Clash([.. places.SelectMany(p => addresses.TryGetValue(p.Host, out var own) ? own.Select(a => p with { Host = a }) : Enumerable.Repeat(p, 1))]);
+        return Clash([.. places.SelectMany(p =>
+            addresses.TryGetValue(p.Host, out var own)
+                ? own.Select(a => p with { Host = a })
+                : Enumerable.Repeat(p, 1))]);
     }
 
-    /// <summary>A host as people write it, with its port behind it or in brackets, as one host and one port.</summary>
+    /// <summary>Splits HOST, HOST:PORT or [IPV6]:PORT, and normalizes the host.</summary>
     public static (string Host, int? Port) Split(string text)
     {
         var host = text.Trim();
         var colon = host.LastIndexOf(':');
         int? port = null;
-        // An IPv6 address has colons of its own, unless it stands in brackets.
+        // An IPv6 address contains colons, so it can have a port only if it is in brackets.
         if (colon > 0 && (host[colon - 1] == ']' || host.IndexOf(':', StringComparison.Ordinal) == colon)
             && int.TryParse(host.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var number))
             (host, port) = (host[..colon], number);
@@ -76,38 +82,47 @@ internal sealed record PowerPlace(NodeName Node, string Device, string Host, int
         return ((address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString(), port);
     }
 
-    /// <summary>How a device is told which node's power is meant, for people; null where nothing is known of that.</summary>
+    /// <summary>Describes how a device addresses a node; null if that is unknown.</summary>
     public static string? Way(NodeName node, FenceDeviceSettings device) =>
         device is FenceDeviceSettings.Exec { Settings.Command: var command } ? $"'{string.Join(' ', command)}'"
-        : Of(node, device) is { } place ? string.Create(CultureInfo.InvariantCulture, $"{place.Host}{(place.Port is { } port ? $" port {port}" : "")}{(place.Plug.Length > 0 ? $" plug {place.Plug}" : "")}")
+        : Of(node, device) is { } place ? string.Create(
+            CultureInfo.InvariantCulture,
+            $"{place.Host}{(place.Port is { } port ? $" port {port}" : "")}{(place.Plug.Length > 0 ? $" plug {place.Plug}" : "")}")
         : null;
 
     private static PowerPlace? Of(NodeName node, FenceDeviceSettings device) => device switch
     {
         FenceDeviceSettings.Ipmi { Settings: var ipmi } => At(node, device.Name, ipmi.Host, ipmi.Port, ""),
-        FenceDeviceSettings.Ssh { Settings: var ssh } => ssh.Hosts.TryGetValue(node, out var host) ? At(node, device.Name, host, ssh.Port, "") : null,
+        FenceDeviceSettings.Ssh { Settings: var ssh } =>
+            ssh.Hosts.TryGetValue(node, out var host) ? At(node, device.Name, host, ssh.Port, "") : null,
         FenceDeviceSettings.Agent { Settings: var agent } => Of(node, agent),
         _ => null,
     };
 
-    // The agents' library takes the plug for the address where port_as_ip is set. Without that, the agent of a BMC ignores a plug.
+    // With port_as_ip, the fence agents use the plug as the address. Without it, a BMC agent ignores the plug.
     private static PowerPlace Of(NodeName node, AgentSettings agent)
     {
         var plug = agent.Plugs.TryGetValue(node, out var own) ? own : Of(agent, _plugKeys) ?? "";
         int? port = int.TryParse(Of(agent, _portKeys), CultureInfo.InvariantCulture, out var number) ? number : null;
         return plug.Length > 0 && Of(agent, _plugAsHostKeys)?.ToLowerInvariant() is "1" or "yes" or "on" or "true"
             ? At(node, agent.Name, plug, port, "")
-            : At(node, agent.Name, Of(agent, _hostKeys) ?? $"({agent.Agent} {string.Join(' ', agent.Parameters)})", port, agent.IsOfBmc ? "" : plug);
+            : At(
+                node, agent.Name, Of(agent, _hostKeys) ?? $"({agent.Agent} {string.Join(' ', agent.Parameters)})", port,
+                agent.IsOfBmc ? "" : plug);
     }
 
     private static PowerPlace At(NodeName node, string device, string text, int? port, string plug)
     {
         var (host, ownPort) = Split(text);
         port = ownPort ?? port;
-        return new PowerPlace(node, device, host, port is { } number && _usualPorts.Contains(number) ? null : port, plug.Trim().TrimStart('0').ToLowerInvariant());
+        var isUsualPort = port is { } number && _usualPorts.Contains(number);
+        return new PowerPlace(
+            node, device, host, isUsualPort ? null : port, plug.Trim().TrimStart('0').ToLowerInvariant());
     }
 
-    private static string? Of(AgentSettings agent, string[] keys) => keys.Select(key => agent.Parameters.GetValueOrDefault(key)).FirstOrDefault(value => !string.IsNullOrWhiteSpace(value));
+    private static string? Of(AgentSettings agent, string[] keys) =>
+        keys.Select(key => agent.Parameters.GetValueOrDefault(key))
+            .FirstOrDefault(value => !string.IsNullOrWhiteSpace(value));
 
     private static string Clash(PowerPlace first, PowerPlace second) =>
         $"{first.Node} (device {first.Device}) and {second.Node} (device {second.Device}) have the same fence "
@@ -120,7 +135,8 @@ internal sealed record PowerPlace(NodeName Node, string Device, string Host, int
         patience.CancelAfter(Patience);
         try
         {
-            return [.. (await Dns.GetHostAddressesAsync(name, patience.Token).ConfigureAwait(false)).Select(address => Split(address.ToString()).Host)];
+            return [.. (await Dns.GetHostAddressesAsync(name, patience.Token).ConfigureAwait(false))
+                .Select(address => Split(address.ToString()).Host)];
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException or ArgumentException)
         {

@@ -4,17 +4,17 @@ using AkkaHa.Node.Hocon;
 
 namespace AkkaHa.Node.Settings;
 
-/// <summary>One object of a configuration, read strictly: every error names the place, the key and what was expected.</summary>
+/// <summary>Reads one configuration object strictly. Errors name the position, key and expected value.</summary>
 internal sealed class Section(HoconObject fields, string path, SettingsFile file)
 {
     private delegate bool TryConvert<T>(string text, [MaybeNullWhen(false)] out T value);
 
     public string Text(string key) => TextOrNone(key) ?? throw Wrong(key, "must not be empty");
 
-    /// <summary>A text; null where it is empty.</summary>
+    /// <summary>A string; null if it is empty.</summary>
     public string? TextOrNone(string key) => Read<string>(key, "a text", AsIs) is { Length: > 0 } text ? text : null;
 
-    /// <summary>One of several words, in whatever letter case it is written.</summary>
+    /// <summary>One of the choices, ignoring case.</summary>
     public string Choice(string key, params string[] choices)
     {
         var value = Text(key);
@@ -24,7 +24,7 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
 
     public bool Flag(string key) => Read<bool>(key, "on or off", TrySwitch);
 
-    /// <summary>Whether the setting is switched off where it usually has a value.</summary>
+    /// <summary>Whether a setting that normally has a value is set to off.</summary>
     public bool IsOff(string key) => Text(key) is var text && TrySwitch(text, out var isOn) && !isOn;
 
     public int Number(string key, int min, int max)
@@ -50,15 +50,19 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
             ? $", which has no unit and is read as milliseconds (write {number}ms or {number}s)"
             : "";
         if (value < min || value > max)
-            throw Wrong(key, unit.Length > 0 ? $"is {number}{unit}; expected a duration from {min} to {max}" : $"is {value}; expected a duration from {min} to {max}");
+            throw Wrong(key, unit.Length > 0
+                ? $"is {number}{unit}; expected a duration from {min} to {max}"
+                : $"is {value}; expected a duration from {min} to {max}");
         if (unit.Length > 0 && value > TimeSpan.Zero)
             Doubt(key, $"is {number}{unit}");
         return value;
     }
 
-    /// <summary>A duration; null where it is left to fit the others.</summary>
+    /// <summary>A duration; null for <c>auto</c>.</summary>
     public TimeSpan? DurationOrAuto(string key, TimeSpan min, TimeSpan max) =>
-        "auto".Equals(Read<string>(key, "a duration such as 500ms or 2s, or auto", AsIs), StringComparison.OrdinalIgnoreCase) ? null : Duration(key, min, max);
+        "auto".Equals(Read<string>(key, "a duration such as 500ms or 2s, or auto", AsIs), StringComparison.OrdinalIgnoreCase)
+            ? null
+            : Duration(key, min, max);
 
     public long Bytes(string key)
     {
@@ -78,11 +82,10 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
         return fields.TryGet(key, out _);
     }
 
-    /// <summary>Says which keys are right here though they are not read now, because another one says that they are of no use.</summary>
+    /// <summary>Accepts keys that are valid but not read, because another setting makes them irrelevant.</summary>
     public void Allow(params IEnumerable<string> keys) => file.Known.Add(fields, keys);
 
-    /// <summary>Refuses what nobody has read of this section.</summary>
-    /// <exception cref="SettingsException">There is such a thing; names each with its line.</exception>
+    /// <summary>Throws a <see cref="SettingsException"/> that lists any unread keys with their lines.</summary>
     public void RefuseUnknown() => file.RefuseUnknown(fields, [.. path.Split('.', StringSplitOptions.RemoveEmptyEntries)]);
 
     public Section Child(string key) => new(Object(key), Full(key), file);
@@ -101,7 +104,7 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
     public ImmutableList<(string Key, Section Value)> Children(string key) =>
         [.. Values(key).Select(f => (f.Key, new Section(Child(key).Object(f.Key), $"{Full(key)}.{f.Key}", file)))];
 
-    /// <summary>The fields of an object that may have any; one that is null is none.</summary>
+    /// <summary>The non-null fields of an object with arbitrary keys.</summary>
     public ImmutableList<(string Key, HoconValue Value)> Values(string key)
     {
         var child = Object(key);
@@ -112,7 +115,7 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
     public ImmutableList<string> Texts(string key) =>
         Read(key, "a list of strings", v => v.GetArray().Select(i => i.GetString() ?? "").ToImmutableList());
 
-    /// <summary>An object whose values are texts, under any keys.</summary>
+    /// <summary>An object with arbitrary keys and string values.</summary>
     public ImmutableSortedDictionary<string, string> TextsByKey(string key)
     {
         var texts = Read(
@@ -127,7 +130,7 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
 
     public SettingsException Wrong(string key, string what) => new($"{Place(key)}: {Full(key)} {what}.");
 
-    /// <summary>Notes what can be used, and most likely means something else than what it says.</summary>
+    /// <summary>Records a warning about a value that is valid but probably unintended.</summary>
     public void Doubt(string key, string what) => file.Doubts.Add($"{Place(key)}: {Full(key)} {what}.");
 
     private static bool AsIs(string text, out string value)
@@ -144,7 +147,8 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
         return number is not null && Conversions.TryDouble(number, out _);
     }
 
-    private string Place(string key) => fields.TryGet(key, out var value) && SettingsFile.Holds(value) ? value.Position.ToString() : file.Name;
+    private string Place(string key) =>
+        fields.TryGet(key, out var value) && SettingsFile.Holds(value) ? value.Position.ToString() : file.Name;
 
     private string Full(string key) => path.Length == 0 ? key : $"{path}.{key}";
 

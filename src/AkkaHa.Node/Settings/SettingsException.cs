@@ -1,15 +1,15 @@
 namespace AkkaHa.Node.Settings;
 
-/// <summary>A configuration that cannot be used. The message is for the person who wrote it: file, place, and what was expected.</summary>
+/// <summary>An invalid configuration. The message names the file, the position and what was expected.</summary>
 public sealed class SettingsException : Exception
 {
-    /// <summary>Says what is wrong.</summary>
+    /// <summary>Creates the exception.</summary>
     public SettingsException(string message)
         : base(message)
     {
     }
 
-    /// <summary>Says what is wrong, and what made it known.</summary>
+    /// <summary>Creates the exception with its cause.</summary>
     public SettingsException(string message, Exception inner)
         : base(message, inner)
     {

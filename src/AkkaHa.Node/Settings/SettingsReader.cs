@@ -10,28 +10,33 @@ using AkkaHa.Node.Hocon;
 
 namespace AkkaHa.Node.Settings;
 
-/// <summary>Reads and checks a node's configuration; what is wrong is told with its place and nothing is started.</summary>
+/// <summary>Reads and validates a node's configuration, without starting anything.</summary>
 public static class SettingsReader
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
-    // Of the leases that come with AkkaHa.
-    private static readonly string[] _leaseKeys = ["heartbeat-timeout", "heartbeat-interval", "lease-operation-timeout", "directory", "connection-string", "provider", "table-name"];
+    // The keys of the built-in leases.
+    private static readonly string[] _leaseKeys =
+    [
+        "heartbeat-timeout", "heartbeat-interval", "lease-operation-timeout", "directory", "connection-string",
+        "provider", "table-name",
+    ];
 
-    /// <summary>Reads a HOCON file over the defaults of <c>reference.conf</c>.</summary>
-    /// <exception cref="SettingsException">The file cannot be read, is no HOCON, or says something that cannot be.</exception>
+    /// <summary>Reads a HOCON file, with the defaults of <c>reference.conf</c>.</summary>
+    /// <exception cref="SettingsException">The file cannot be read or is invalid.</exception>
     public static NodeSettings ReadFile(string path) => Read(Parse(path), path) with { File = Path.GetFullPath(path) };
 
-    /// <summary>Reads settings that are at hand as HOCON, over the defaults of <c>reference.conf</c>.</summary>
+    /// <summary>Reads HOCON text, with the defaults of <c>reference.conf</c>.</summary>
     /// <param name="hocon">The node's own settings.</param>
-    /// <param name="source">What errors call it.</param>
-    /// <exception cref="SettingsException">The text is no HOCON, or says something that cannot be.</exception>
-    public static NodeSettings Read(string hocon, string source) => Read(Parsed(() => HoconConfigurationFactory.ParseString(hocon, source)), source);
+    /// <param name="source">Their name in error messages.</param>
+    /// <exception cref="SettingsException">The text is invalid.</exception>
+    public static NodeSettings Read(string hocon, string source) =>
+        Read(Parsed(() => HoconConfigurationFactory.ParseString(hocon, source)), source);
 
-    /// <summary>Reads a configuration that is parsed already.</summary>
+    /// <summary>Reads a parsed configuration.</summary>
     /// <param name="own">The node's own settings.</param>
-    /// <param name="source">What errors call it, usually a file.</param>
-    /// <exception cref="SettingsException">It says something that cannot be.</exception>
+    /// <param name="source">Their name in error messages, usually a file.</param>
+    /// <exception cref="SettingsException">A setting is invalid.</exception>
     public static NodeSettings Read(Config own, string source) => Read(own, source, Plugins.BuiltIn);
 
     internal static NodeSettings Read(Config own, string source, Plugins plugins)
@@ -43,7 +48,7 @@ public static class SettingsReader
         }
         catch (SettingsException e) when (Doubts.Twins(own).ToList() is { Count: > 0 } twins)
         {
-            // A node that took the place of another is missed elsewhere.
+            // A duplicate name replaces an entry, which may be the cause of this error.
             throw new SettingsException(string.Join('\n', twins.Prepend(e.Message)), e);
         }
     }
@@ -148,28 +153,37 @@ public static class SettingsReader
             var isArbiter = section.Has("role") && section.Choice("role", "node", "arbiter") == "arbiter";
             if (isArbiter && votes == 0)
                 throw section.Wrong("votes", "is 0, but an arbiter must have a vote");
-            nodes[name] = new PeerSettings(name, host, port, votes, isArbiter) { SecondAddress = NetworkSettingsReader.SecondAddress(section, host) };
+            nodes[name] = new PeerSettings(name, host, port, votes, isArbiter)
+            {
+                SecondAddress = NetworkSettingsReader.SecondAddress(section, host),
+            };
         }
 
         var voters = nodes.Values.Count(n => n.Votes > 0);
         if (voters is 0 or > Configuration.MaxVoters)
-            throw root.Wrong("nodes", FormattableString.Invariant($"gives {voters} votes; expected 1 to {Configuration.MaxVoters} nodes with a vote"));
+            throw root.Wrong("nodes", FormattableString.Invariant(
+                $"gives {voters} votes; expected 1 to {Configuration.MaxVoters} nodes with a vote"));
         if (nodes.Values.All(n => n.Votes == 0 || n.IsArbiter))
             throw root.Wrong(
                 "nodes", "gives votes only to arbiters; expected at least one voter that can host the CRM");
         if (nodes.Count > ConnectedSet.MaxMembers)
-            throw root.Wrong("nodes", FormattableString.Invariant($"names {nodes.Count} nodes; expected at most {ConnectedSet.MaxMembers}"));
+            throw root.Wrong("nodes", FormattableString.Invariant(
+                $"names {nodes.Count} nodes; expected at most {ConnectedSet.MaxMembers}"));
         var twice = nodes.Values.GroupBy(n => (n.Host, n.Port)).FirstOrDefault(g => g.Count() > 1);
         return twice is null
             ? nodes.ToImmutable()
-            : throw root.Wrong("nodes", $"gives {string.Join(" and ", twice.Select(n => n.Name))} the same address {twice.Key.Host}:{twice.Key.Port}");
+            : throw root.Wrong(
+                "nodes",
+                $"gives {string.Join(" and ", twice.Select(n => n.Name))} the same address {twice.Key.Host}:{twice.Key.Port}");
     }
 
     private static (string Host, int Port) Endpoint(Section node)
     {
         var address = node.Text("address");
         var colon = address.LastIndexOf(':');
-        return colon > 0 && int.TryParse(address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port is > 0 and < 65536
+        return colon > 0
+            && int.TryParse(address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
+            && port is > 0 and < 65536
             ? (address[..colon], port)
             : throw node.Wrong("address", $"is '{address}'; expected HOST:PORT with a port from 1 to 65535");
     }
@@ -203,7 +217,7 @@ public static class SettingsReader
         if (types.Find(each => !known.Contains(each)) is { } unknown)
             throw section.Wrong(Key, $"names '{unknown}'; expected {string.Join(", ", known[..^1])} or {known[^1]}");
 
-        // The drivers of each pair keep the same files in the run directory.
+        // The two drivers of each pair use the same files in the run directory.
         var clash = types.Prepend(type).GroupBy(each => each switch { "ocf" => "exec", "embedded" => "qemu", _ => each })
             .FirstOrDefault(family => family.Count() > 1);
         return clash is null
@@ -211,10 +225,11 @@ public static class SettingsReader
             : throw section.Wrong(Key, $"gives this node {string.Join(" and ", clash)}; expected only one of them");
     }
 
-    // A later daemon finds the guests of an earlier one there, wherever it is started from.
-    private static string RunDirectory(Section section) => section.Text("run-directory") is var folder && Path.IsPathFullyQualified(folder)
-        ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder))
-        : throw section.Wrong("run-directory", $"is '{folder}'; expected an absolute path");
+    // Must be absolute: a later daemon finds the running guests there, whatever its working directory.
+    private static string RunDirectory(Section section) =>
+        section.Text("run-directory") is var folder && Path.IsPathFullyQualified(folder)
+            ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder))
+            : throw section.Wrong("run-directory", $"is '{folder}'; expected an absolute path");
 
     private static MigrationLimits Migration(Section section) => new()
     {
@@ -229,7 +244,7 @@ public static class SettingsReader
     private static TimeSpan? MigrationTimeout(Section section) =>
         section.DurationOrAuto("timeout", TimeSpan.FromSeconds(1), GuestTimeouts.Max);
 
-    // Whoever has changed downtime alone means it as the limit.
+    // If downtime is changed and max-downtime is not, downtime is the limit.
     private static TimeSpan? MaxDowntime(Section section)
     {
         var downtime = section.Duration("downtime", TimeSpan.FromMilliseconds(1), Hour);
@@ -242,7 +257,9 @@ public static class SettingsReader
         var commands = health.Child("commands");
         return health.Values("commands").ToImmutableSortedDictionary(
             c => c.Key,
-            c => commands.Texts(c.Key) is { IsEmpty: false } command ? command : throw commands.Wrong(c.Key, "is empty; expected a program and its arguments"),
+            c => commands.Texts(c.Key) is { IsEmpty: false } command
+                ? command
+                : throw commands.Wrong(c.Key, "is empty; expected a program and its arguments"),
             StringComparer.Ordinal);
     }
 
@@ -251,7 +268,8 @@ public static class SettingsReader
         var resolver = section.Choice("resolver", [QuorumSettings.VoteMajority, .. QuorumSettings.RuntimeStrategies]);
         var isLease = resolver == "lease-majority";
         var quorum = new QuorumSettings(resolver, isLease ? section.Text("lease-class") : "") { Lease = section.TextsByKey("lease") };
-        return quorum.LeaseClass is "shared-disk" or "sql" && quorum.Lease.Keys.Except(_leaseKeys).FirstOrDefault() is { } unknown
+        var isBuiltIn = quorum.LeaseClass is "shared-disk" or "sql";
+        return isBuiltIn && quorum.Lease.Keys.Except(_leaseKeys).FirstOrDefault() is { } unknown
             ? throw section.Wrong(
                 $"lease.{unknown}",
                 $"is not a setting of the lease {quorum.LeaseClass}; expected any of {string.Join(", ", _leaseKeys)}")
@@ -259,7 +277,8 @@ public static class SettingsReader
     }
 
     private static PlacementSettings Placement(Section section) => new(
-        section.Factor("memory-overcommit", 0.01, 100), section.Factor("cpu-overcommit", 0.01, 1000), section.Number("starts-per-node", 1, 10_000))
+        section.Factor("memory-overcommit", 0.01, 100), section.Factor("cpu-overcommit", 0.01, 1000),
+        section.Number("starts-per-node", 1, 10_000))
     {
         Balance = Balance(section.Child("balance")),
     };
@@ -277,10 +296,11 @@ public static class SettingsReader
         var (pause, stable, rejoin) = (Explicit("acceptable-pause"), Explicit("stable-after"), Explicit("rejoin-grace"));
         var stop = section.DurationOrAuto("stop-timeout", TimeSpan.FromSeconds(1), Hour);
         var timing = new TimingSettings(
-            Of("heartbeat-interval", 50), pause ?? TimeSpan.FromSeconds(2), stable ?? TimeSpan.FromSeconds(2), Of("gossip-interval", 50),
+            Of("heartbeat-interval", 50), pause ?? TimeSpan.FromSeconds(2), stable ?? TimeSpan.FromSeconds(2),
+            Of("gossip-interval", 50),
             rejoin ?? TimeSpan.FromSeconds(10), Of("authority-ttl", 100), stop ?? GuestTimeouts.Shutdown(memoryMib: 0),
             Of("quorum-timeout", 1000));
-        // A file that sets the detection times has chosen when a silent node is fenced.
+        // Explicit detection times determine when a silent node is fenced, so no grace is added by default.
         var grace = pause is null && stable is null ? timing.SilentGrace : TimeSpan.Zero;
         return timing with
         {

@@ -1,23 +1,24 @@
 namespace AkkaHa.Node.Settings;
 
-/// <summary>Finds the word that somebody meant who mistyped it.</summary>
+/// <summary>Suggests corrections for misspelled words.</summary>
 internal static class Spelling
 {
     private const int FarthestDistance = 2;
 
-    /// <summary>The word that is most like what was written; null where none is like it.</summary>
+    /// <summary>The most similar word; null if none is close.</summary>
     public static string? Nearest(string written, IEnumerable<string> words)
     {
         var typed = Plain(written);
-        // A short word is soon as near to any other.
+        // Short words get a lower limit, or they would match anything.
         var farthest = Math.Min(FarthestDistance, (typed.Length + 1) / 2 - 1);
-        var near = words.Select(word => (Word: word, Distance: Distance(typed, Plain(word)))).Where(w => w.Distance <= farthest).ToList();
+        var near = words.Select(word => (Word: word, Distance: Distance(typed, Plain(word))))
+            .Where(w => w.Distance <= farthest).ToList();
         return near.Count > 0 ? near.MinBy(w => w.Distance).Word : null;
     }
 
     private static string Plain(string word) => word.ToLowerInvariant().Replace('_', '-');
 
-    /// <summary>How many letters must be put in, left out, changed, or exchanged with their neighbour to make one word of the other.</summary>
+    /// <summary>The edit distance: insertions, deletions, substitutions and adjacent transpositions.</summary>
     private static int Distance(string one, string other)
     {
         var steps = new int[one.Length + 1, other.Length + 1];

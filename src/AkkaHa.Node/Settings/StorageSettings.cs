@@ -5,7 +5,7 @@ using AkkaHa.Devices.Storage;
 namespace AkkaHa.Node.Settings;
 
 /// <summary>A configured storage.</summary>
-/// <param name="Definition">What it is.</param>
+/// <param name="Definition">Its type and location.</param>
 /// <param name="Nodes">The nodes that have it; empty for all.</param>
 public sealed record StorageSettings(StorageDefinition Definition, ImmutableSortedSet<NodeName> Nodes)
 {

@@ -15,7 +15,8 @@ internal static class StorageSettingsReader
         var storages = sections.ToImmutableSortedDictionary(s => s.Key, s => Storage(s.Key, s.Value, nodes), StringComparer.Ordinal);
         foreach (var (name, storage) in storages)
         {
-            if (storage.Definition.RecordsIn is { } place && RecordsProblem(storage, storages.GetValueOrDefault(place), nodes) is { } problem)
+            if (storage.Definition.RecordsIn is { } place
+                && RecordsProblem(storage, storages.GetValueOrDefault(place), nodes) is { } problem)
                 throw sections[name].Wrong(
                     "records-in",
                     $"is '{place}', {problem}; expected a shared storage with files (nfs, glusterfs, cifs, cephfs, dir) "
@@ -47,7 +48,7 @@ internal static class StorageSettingsReader
 
     private static StorageSettings Storage(string name, Section section, ImmutableSortedSet<NodeName> nodes)
     {
-        // It is written as STORAGE:PATH on the command line.
+        // A disk is written as STORAGE:PATH on the command line.
         if (name.Contains(':', StringComparison.Ordinal))
             throw section.Wrong("type", $"belongs to the storage '{name}', whose name has a ':'; expected a name without one");
         var type = Enum.Parse<StorageType>(

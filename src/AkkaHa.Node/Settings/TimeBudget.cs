@@ -6,33 +6,36 @@ using AkkaHa.Core.Membership;
 namespace AkkaHa.Node.Settings;
 
 /// <summary>
-/// How the configured times must stand to each other. Each is right by itself; together they can make a healthy node look dead, or
-/// let a cluster give up before it has decided. Times that a file leaves out are made to fit those that it has.
+/// Checks the timeouts against each other, and derives those left on <c>auto</c>. Values that are valid alone can
+/// together make a healthy node look dead, or dissolve a cluster before its resolver has decided.
 /// </summary>
 internal static class TimeBudget
 {
-    /// <summary>Time for a process that was frozen to be heard again by all others.</summary>
+    /// <summary>The time that a resumed process needs to become reachable for all nodes again.</summary>
     public static readonly TimeSpan ThawTime = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan ShortestWatchdog = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long a lease lasts, where the file does not say it: two renewals may be lost.</summary>
+    /// <summary>The default lease duration, which tolerates two lost renewals.</summary>
     public static TimeSpan NodeTtl(TimeSpan renew, TimeSpan roundTimeout, TimingSettings timing) =>
         Longer((3 * renew) + roundTimeout, timing.FreezeTolerance + renew + roundTimeout);
 
-    /// <summary>The watchdog's timeout in whole seconds, where the file does not say it.</summary>
+    /// <summary>The default watchdog timeout, in whole seconds.</summary>
     public static TimeSpan WatchdogTimeout(TimingSettings timing) =>
         Longer(ShortestWatchdog, TimeSpan.FromSeconds(Math.Ceiling(timing.FreezeTolerance.TotalSeconds * 5 / 4)));
 
-    /// <summary>What is wrong with the times, as the key it is told under and a sentence with both values; null where they fit.</summary>
-    public static (string Key, string What)? Refuse(TimingSettings timing, LeaseSettings lease, WatchdogSettings watchdog, QuorumSettings quorum, int nodes)
+    /// <summary>The first conflict, as a key and a message with both values; null if there is none.</summary>
+    public static (string Key, string What)? Refuse(
+        TimingSettings timing, LeaseSettings lease, WatchdogSettings watchdog, QuorumSettings quorum, int nodes)
     {
         var unreachable = timing.HeartbeatInterval + timing.AcceptablePause;
         var decided = unreachable + timing.StableAfter;
         var gossip = GossipTime(timing, quorum, nodes);
         if (timing.AcceptablePause < 2 * timing.HeartbeatInterval)
         {
-            return ("timing.acceptable-pause", $"is {Text(timing.AcceptablePause)}; expected at least 2 · heartbeat-interval = {Text(2 * timing.HeartbeatInterval)}, "
+            return (
+                "timing.acceptable-pause",
+                $"is {Text(timing.AcceptablePause)}; expected at least 2 · heartbeat-interval = {Text(2 * timing.HeartbeatInterval)}, "
                 + "or a single lost heartbeat would make a node unreachable");
         }
 
@@ -64,7 +67,9 @@ internal static class TimeBudget
 
         if (timing.QuorumTimeout <= decided)
         {
-            return ("timing.quorum-timeout", $"is {Text(timing.QuorumTimeout)}; expected more than heartbeat-interval + acceptable-pause + stable-after = {Text(decided)}, "
+            return (
+                "timing.quorum-timeout",
+                $"is {Text(timing.QuorumTimeout)}; expected more than heartbeat-interval + acceptable-pause + stable-after = {Text(decided)}, "
                 + "or a cluster would dissolve before it has decided who stays");
         }
 
@@ -90,8 +95,8 @@ internal static class TimeBudget
     }
 
     /// <summary>
-    /// How long it takes until what one node sees has reached all others: gossip doubles those who know in each round, and two rounds are lost
-    /// to the intervals at both ends. The own resolver also needs two looks of its own.
+    /// The time for one node's observation to reach all others. Each gossip round doubles the informed nodes, and the
+    /// intervals at both ends cost two more rounds. The vote-majority resolver also needs at least two ticks.
     /// </summary>
     private static TimeSpan GossipTime(TimingSettings timing, QuorumSettings quorum, int nodes)
     {

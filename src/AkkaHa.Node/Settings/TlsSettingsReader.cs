@@ -2,11 +2,13 @@ using AkkaHa.Devices.Fencing;
 
 namespace AkkaHa.Node.Settings;
 
-/// <summary>Reads <c>akkaha.tls</c>, of a node's file or of an operator's.</summary>
+/// <summary>Reads <c>akkaha.tls</c> from a node's or an operator's file.</summary>
 public static class TlsSettingsReader
 {
-    /// <summary>Reads the section of a file; null where it names no certificate.</summary>
-    /// <exception cref="SettingsException">The file cannot be read, or what it names cannot be used.</exception>
+    /// <summary>Reads the section from a file; null if it names no certificate.</summary>
+    /// <exception cref="SettingsException">
+    /// The file cannot be read, or the files that it names are unusable.
+    /// </exception>
     public static TlsSettings? ReadFile(string path)
     {
         var section = new SettingsFile(path, SettingsReader.Parse(path)).Root.Child("akkaha").Child("tls");
@@ -30,7 +32,7 @@ public static class TlsSettingsReader
                     "is not set, but a password or an authority is; expected the path of a PKCS#12 file");
         }
 
-        // Whoever can read it is a node of the cluster.
+        // Anyone who can read it can act as a node of the cluster.
         if (SecretFile.Problem(certificate) is { } open)
             throw section.Wrong("certificate", $"cannot be used: {open}");
         if (password is not null && SecretFile.Problem(password) is { } problem)

@@ -5,18 +5,14 @@ using AkkaHa.Node.Hocon.Syntax;
 namespace AkkaHa.Node.Settings;
 
 /// <summary>
-/// Finds what a file says and nobody reads. Most of it is a slip, and one in <c>fencing</c> would show only when a node has failed. What a substitution
-/// elsewhere asks for is a value of the file's own, and right.
+/// Finds keys that nothing reads. Most are typos, and one in <c>fencing</c> would otherwise show only when a node
+/// fails. A key that a substitution elsewhere refers to is valid.
 /// </summary>
-/// <param name="known">What was read of the file.</param>
-/// <param name="writing">How it was written.</param>
-/// <param name="defaults">All settings that have a default.</param>
-/// <param name="root">Where those and the file begin.</param>
 internal sealed class UnknownKeys(KnownKeys known, Writing writing, HoconObject defaults, ImmutableList<string> root)
 {
     private readonly ImmutableList<string>.Builder _found = ImmutableList.CreateBuilder<string>();
 
-    /// <summary>One sentence for each such key, with its line.</summary>
+    /// <summary>One message for each unknown key, with its line.</summary>
     public ImmutableList<string> In(HoconObject file)
     {
         _found.Clear();
@@ -39,10 +35,12 @@ internal sealed class UnknownKeys(KnownKeys known, Writing writing, HoconObject 
         }
     }
 
-    /// <summary>Whether a substitution that stands elsewhere asks for this value, or for one in it.</summary>
-    private bool IsAskedFor(ImmutableList<string> place) => writing.References.Any(r => Begins(r.To, place) && !Begins(r.From, place));
+    /// <summary>Whether a substitution outside this value refers to it or to a part of it.</summary>
+    private bool IsAskedFor(ImmutableList<string> place) =>
+        writing.References.Any(r => Begins(r.To, place) && !Begins(r.From, place));
 
-    private static bool Begins(IReadOnlyList<string> path, ImmutableList<string> with) => path.Count >= with.Count && path.Take(with.Count).SequenceEqual(with);
+    private static bool Begins(IReadOnlyList<string> path, ImmutableList<string> with) =>
+        path.Count >= with.Count && path.Take(with.Count).SequenceEqual(with);
 
     private string Instead(ImmutableList<string> place, HashSet<string> siblings)
     {

@@ -6,8 +6,8 @@ namespace AkkaHa.Node.State;
 
 /// <summary>A fully durable SQLite connection whose asynchronous methods do not block their caller.</summary>
 /// <remarks>
-/// Those of Microsoft.Data.Sqlite run synchronously. A hung disk would then hold pool threads, which send the
-/// heartbeats. A dedicated dispatcher is not enough: an actor system cannot restart while an actor is blocked.
+/// Microsoft.Data.Sqlite runs them synchronously, so a hung disk would block the pool threads that send heartbeats. A
+/// dedicated dispatcher is not enough: an actor system cannot restart while an actor is blocked.
 /// </remarks>
 /// <param name="connectionString">The database.</param>
 /// <param name="access">

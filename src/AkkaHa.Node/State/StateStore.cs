@@ -11,12 +11,12 @@ using AkkaHa.Devices.Host;
 
 namespace AkkaHa.Node.State;
 
-/// <summary>What a file with a node's state log holds.</summary>
-/// <param name="Replica">The replica, as it would be found at the next start.</param>
+/// <summary>The content of a journal or backup.</summary>
+/// <param name="Replica">The replica, as the next start would recover it.</param>
 /// <param name="State">The committed state.</param>
 public sealed record StateContent(Replica Replica, ClusterState State)
 {
-    /// <summary>A few lines for people.</summary>
+    /// <summary>A human-readable summary.</summary>
     public string Describe() => string.Create(CultureInfo.InvariantCulture, $"""
         replica {Replica.Id}, started {Replica.StartCounter} times, promised {Replica.PromisedEpoch}
         cluster {State.ClusterId}, {Replica.Configuration?.Describe() ?? "no voters"}
@@ -25,7 +25,7 @@ public sealed record StateContent(Replica Replica, ClusterState State)
         """);
 }
 
-/// <summary>Copies a node's state log to a file and back, and checks one. The journal is SQLite; it may be in use while it is copied.</summary>
+/// <summary>Backs up, verifies and restores a node's SQLite journal. A backup works while it is in use.</summary>
 public static class StateStore
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromMinutes(2);
@@ -34,7 +34,7 @@ public static class StateStore
     public static string JournalIn(string dataDirectory) => Path.Combine(dataDirectory, "journal.db");
 
     /// <summary>Copies the journal of a node, running or not, and checks the copy.</summary>
-    /// <exception cref="StateException">There is no journal, the file is there already, or the copy is damaged.</exception>
+    /// <exception cref="StateException">There is no journal, the file exists, or the copy is damaged.</exception>
     public static async Task<StateContent> BackUp(string dataDirectory, string file, NodeName node)
     {
         StateFile.CopyToNew(JournalIn(dataDirectory), file);
@@ -55,26 +55,29 @@ public static class StateStore
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The backup is good all the same.
+            // The backup is still valid without the marker.
         }
 
         return content;
     }
 
-    /// <summary>When this node's state was last copied to a file that was found sound; null if it never was.</summary>
+    /// <summary>The time of this node's last verified backup; null if there was none.</summary>
     public static DateTimeOffset? LastBackup(string dataDirectory) =>
-        File.Exists(BackupMarkIn(dataDirectory)) ? new DateTimeOffset(File.GetLastWriteTimeUtc(BackupMarkIn(dataDirectory))) : null;
+        File.Exists(BackupMarkIn(dataDirectory))
+            ? new DateTimeOffset(File.GetLastWriteTimeUtc(BackupMarkIn(dataDirectory)))
+            : null;
 
     private static string BackupMarkIn(string dataDirectory) => Path.Combine(dataDirectory, "last-backup");
 
-    /// <summary>Reads a journal from its first event to the last, as a start of the node would; it may be in use.</summary>
-    /// <exception cref="StateException">It is damaged, or no journal of a state log.</exception>
-    public static Task<StateContent> Verify(string file, NodeName node) => StateFile.ReadCopyAsync(file, copy => Read(copy, file, node, _ => []));
+    /// <summary>Replays a whole journal, as a node's start would. The journal may be in use.</summary>
+    /// <exception cref="StateException">The file is damaged or is not a state log.</exception>
+    public static Task<StateContent> Verify(string file, NodeName node) =>
+        StateFile.ReadCopyAsync(file, copy => Read(copy, file, node, _ => []));
 
-    /// <summary>Puts a backup in the place of the journal of a node that is stopped; what was there is kept beside it.</summary>
-    /// <remarks>The node has no vote by it where others could have newer entries: see <see cref="Restoration"/>.</remarks>
-    /// <returns>What it holds, and where the old journal is; null if there was none.</returns>
-    /// <exception cref="StateException">The backup is no state log, or damaged.</exception>
+    /// <summary>Replaces a stopped node's journal with a backup, and keeps the old journal beside it.</summary>
+    /// <remarks>The node gets no vote if others could have newer entries: see <see cref="Restoration"/>.</remarks>
+    /// <returns>The restored content, and the path of the old journal if there was one.</returns>
+    /// <exception cref="StateException">The backup is damaged or is not a state log.</exception>
     public static async Task<(StateContent Content, string? Kept)> Restore(
         string file, string dataDirectory, NodeName node, DateTimeOffset now, bool mayOthersVote = true, bool disarms = false)
     {
@@ -83,7 +86,9 @@ public static class StateStore
         var before = await ReadIfSound(journal, node).ConfigureAwait(false);
         return await StateFile.ReadCopyAsync(file, async copy =>
         {
-            var content = await Read(copy, file, node, backup => Restoration.Of(backup, before, mayOthersVote, disarms, now)).ConfigureAwait(false);
+            var content = await Read(
+                copy, file, node, backup => Restoration.Of(backup, before, mayOthersVote, disarms, now))
+                .ConfigureAwait(false);
             var kept = StateFile.PutAside(journal, string.Create(CultureInfo.InvariantCulture, $".before-{now:yyyyMMdd-HHmmss}"));
             StateFile.Copy(copy, journal);
             return (content, kept);
@@ -102,7 +107,8 @@ public static class StateStore
         }
     }
 
-    private static async Task<StateContent> Read(string copy, string file, NodeName node, Func<Replica, ImmutableArray<JournalEvent>> then)
+    private static async Task<StateContent> Read(
+        string copy, string file, NodeName node, Func<Replica, ImmutableArray<JournalEvent>> then)
     {
         // The condition is a constant for the Native AOT compiler, which therefore leaves the journal's libraries out.
         using var system = RuntimeFeature.IsDynamicCodeSupported
@@ -130,7 +136,7 @@ public static class StateStore
         }
     }
 
-    /// <summary>Asks a reader on behalf of one who is no actor.</summary>
+    /// <summary>Starts a reader that replies to a caller outside the actor system.</summary>
     private sealed class Asking : ReceiveActor
     {
         public Asking(NodeName node, Func<Replica, ImmutableArray<JournalEvent>> then) => Receive<Begin>(_ =>

@@ -4,23 +4,20 @@ using AkkaHa.Node.Settings;
 namespace AkkaHa.Node.State;
 
 /// <summary>
-/// Remembers in the data directory by which certificate a node is known. A daemon that was started without its <c>akkaha.tls</c> reached no other node, and was
-/// fenced with its guests.
+/// Remembers a node's certificate in its data directory. A daemon started without its <c>akkaha.tls</c> would otherwise
+/// reach no other node, and be fenced with its guests.
 /// </summary>
-/// <param name="dataDirectory">The node's data directory.</param>
 internal sealed class TlsMemory(string dataDirectory)
 {
     private string Note => Path.Combine(dataDirectory, "tls");
 
-    /// <summary>The settings with the certificate that the node goes on with, and takes note of it.</summary>
-    /// <param name="settings">The settings as they are written.</param>
-    /// <param name="tell">Told when they are not followed.</param>
+    /// <summary>Records the certificate, or warns and restores the last one if the setting is missing.</summary>
     public NodeSettings Keep(NodeSettings settings, Action<string> tell)
     {
         if (settings.Tls is { } tls)
         {
             string[] now = [Path.GetFullPath(tls.Certificate), Full(tls.PasswordFile), Full(tls.Authority)];
-            // A disk that is full keeps no daemon from starting that wrote the same before.
+            // Writes only a change, so that a full disk does not keep the daemon from starting.
             if (!File.Exists(Note) || !File.ReadAllLines(Note).SequenceEqual(now))
                 File.WriteAllLines(Note, now);
         }
@@ -32,7 +29,7 @@ internal sealed class TlsMemory(string dataDirectory)
         return settings with { Tls = last };
     }
 
-    /// <summary>A sentence if the certificate was left out by mistake; else null.</summary>
+    /// <summary>A message if the certificate was omitted by mistake; otherwise null.</summary>
     public string? Problem(NodeSettings settings) => Missing(settings) is { } last ? Text(settings, last) : null;
 
     private static string Text(NodeSettings settings, TlsSettings last) =>
@@ -42,7 +39,9 @@ internal sealed class TlsMemory(string dataDirectory)
 
     private TlsSettings? Missing(NodeSettings settings)
     {
-        if (settings.Tls is not null || settings.GoesWithoutTls || !File.Exists(Note) || File.ReadAllLines(Note) is not [var certificate, var password, var authority])
+        var isOmitted = settings.Tls is null && !settings.GoesWithoutTls;
+        if (!isOmitted || !File.Exists(Note)
+            || File.ReadAllLines(Note) is not [var certificate, var password, var authority])
             return null;
         var last = new TlsSettings(certificate, OrNull(password), OrNull(authority));
         return CertificateLook.CanBeRead(last.Files) ? last : null;

@@ -3,8 +3,8 @@ using AkkaHa.Node.Hocon.Syntax;
 namespace AkkaHa.Node.Hocon.Resolution;
 
 /// <summary>
-/// A field of the document with everything that was assigned to it, the latest last. A substitution that leads back to a field under evaluation
-/// sees only the layers below the one that is being evaluated; that is how <c>path = ${path}":/bin"</c> works.
+/// A field with all its assignments (layers), the latest last. A substitution that refers back to a field under
+/// evaluation sees only the layers below the current one. That is how <c>path = ${path}":/bin"</c> works.
 /// </summary>
 internal sealed class Cell(string name, params List<Layer> layers)
 {
@@ -26,12 +26,12 @@ internal sealed class Cell(string name, params List<Layer> layers)
 }
 
 /// <summary>
-/// One assignment to a field: an expression of the text, or a field of an object that is merged in. One of an object that was looked back at
-/// sees nothing below this layer but what that object has.
+/// One assignment to a field: an expression, or a link to a field of a merged object. If a self-reference produced that
+/// object (<c>IsLookedBack</c>), the linked field sees only that object, not the layers below this one.
 /// </summary>
 internal readonly record struct Layer(Expression? Expression, Cell? Link, bool IsLookedBack = false)
 {
-    /// <summary>Whether it shows without evaluation that this is no object.</summary>
+    /// <summary>Whether the syntax alone shows that this is not an object.</summary>
     public bool IsNoObject => Expression is not null && IsPlain(Expression);
 
     private static bool IsPlain(Expression expression) => expression switch

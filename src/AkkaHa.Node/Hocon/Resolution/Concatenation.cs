@@ -4,11 +4,11 @@ using AkkaHa.Node.Hocon.Syntax;
 
 namespace AkkaHa.Node.Hocon.Resolution;
 
-/// <summary>Joins the parts of a value that stand beside each other: texts become one text, lists one list, objects one object.</summary>
+/// <summary>Concatenates the adjacent strings, lists or objects of a value.</summary>
 internal sealed class Concatenation(Func<Expression, Value?> evaluate, Func<Cell, Value?> evaluateField)
 {
-    /// <summary>The joined value; null if all parts are substitutions without a value.</summary>
-    /// <exception cref="HoconParserException">Texts, lists and objects are mixed.</exception>
+    /// <summary>The joined value; null if all parts are undefined substitutions.</summary>
+    /// <exception cref="HoconParserException">Strings, lists and objects are mixed.</exception>
     public Value? Join(ConcatenationExpression expression)
     {
         var parts = new List<(Expression Expression, Value? Value)>();
@@ -39,10 +39,12 @@ internal sealed class Concatenation(Func<Expression, Value?> evaluate, Func<Cell
     private ArrayValue JoinArrays(ConcatenationExpression expression, List<(Expression Expression, Value? Value)> values)
     {
         var lists = values.Select(v => AsList(v.Value!)!).ToList();
-        return lists.Sum(l => (long)l.Count) <= HoconValue.MaxSize ? new ArrayValue(expression.Position, [.. lists.SelectMany(l => l)]) : throw TooLong(expression);
+        return lists.Sum(l => (long)l.Count) <= HoconValue.MaxSize
+            ? new ArrayValue(expression.Position, [.. lists.SelectMany(l => l)])
+            : throw TooLong(expression);
     }
 
-    /// <summary>The items of a list, or of an object whose keys are whole numbers (in their order); null for anything else.</summary>
+    /// <summary>The items of a list, or an object's values with integer keys in key order; otherwise null.</summary>
     public IReadOnlyList<Value>? AsList(Value value)
     {
         if (value is ArrayValue array)

@@ -3,10 +3,10 @@ using AkkaHa.Node.Hocon.Syntax;
 
 namespace AkkaHa.Node.Hocon.Resolution;
 
-/// <summary>Resolves the substitutions of one whole document: includes read, nothing merged yet.</summary>
+/// <summary>Resolves the substitutions of a document whose includes are read but not yet merged.</summary>
 internal sealed class Resolver
 {
-    // Far above what a document of a few thousand fields needs; fields that all refer to each other would take time without end.
+    // Ample for thousands of fields. Without a limit, fields that all refer to each other would take forever.
     private const int MaxEvaluations = 1_000_000;
 
     private const int MaxDepth = 1_000;
@@ -18,7 +18,7 @@ internal sealed class Resolver
     private int _depth;
     private int _evaluations;
 
-    /// <summary>The depth of the outermost field that was looked back at since this was last reset.</summary>
+    /// <summary>The depth of the outermost field that a self-reference has reached since the last reset.</summary>
     private int _lookedBackTo = int.MaxValue;
 
     private Resolver(Func<string, string?> environment)
@@ -27,10 +27,8 @@ internal sealed class Resolver
         _concatenation = new Concatenation(e => Evaluate(e, null), Follow);
     }
 
-    /// <summary>The document with every substitution replaced by its value.</summary>
-    /// <param name="root">The document.</param>
-    /// <param name="environment">Gives an environment variable, for what the document does not have.</param>
-    /// <exception cref="HoconParserException">A substitution has no value, or values depend on each other in a circle.</exception>
+    /// <summary>Replaces every substitution by its value, falling back to environment variables.</summary>
+    /// <exception cref="HoconParserException">A substitution is undefined or cyclic.</exception>
     public static HoconObject Resolve(ObjectExpression root, Func<string, string?> environment)
     {
         var resolver = new Resolver(environment);
@@ -88,7 +86,7 @@ internal sealed class Resolver
         var result = Evaluate(cell, cell.Layers.Count);
         _depth--;
 
-        // What a field outside was before is not what it will be, so a result that saw that holds for this one evaluation only.
+        // A result that saw an earlier value of an outer field is valid only for this evaluation, so it is not cached.
         if (_lookedBackTo >= cell.Depth)
             (cell.Result, cell.IsEvaluated, _lookedBackTo) = (result, true, outer);
         else
@@ -96,7 +94,7 @@ internal sealed class Resolver
         return result;
     }
 
-    /// <summary>What the lowest <paramref name="count"/> layers of the field make.</summary>
+    /// <summary>The value of the field's lowest <paramref name="count"/> layers.</summary>
     private Value? Evaluate(Cell cell, int count)
     {
         if (count == 0)
@@ -119,7 +117,10 @@ internal sealed class Resolver
 
     private Value? Follow(Cell cell) => cell.IsInProgress ? LookBack(cell).Value : Evaluate(cell);
 
-    /// <summary>What a field that is being evaluated was before the layer that is being evaluated, and whether nothing more may be seen below that.</summary>
+    /// <summary>
+    /// The value that a field under evaluation had before its current layer, and whether that value hides all lower
+    /// layers.
+    /// </summary>
     private (Value? Value, bool IsAll) LookBack(Cell cell)
     {
         _lookedBackTo = Math.Min(_lookedBackTo, cell.Depth);
@@ -131,7 +132,10 @@ internal sealed class Resolver
         return isAll || layer.IsLookedBack ? (value, true) : (Merge(value, cell, current), false);
     }
 
-    /// <summary>A value over the lowest <paramref name="count"/> layers of its field. What it hides is not evaluated, so errors there do not matter.</summary>
+    /// <summary>
+    /// Merges a value over the field's lowest <paramref name="count"/> layers. Hidden layers are not evaluated, so
+    /// their errors are ignored.
+    /// </summary>
     private Value? Merge(Value? top, Cell cell, int count)
     {
         if (top is null)
@@ -143,17 +147,19 @@ internal sealed class Resolver
         return Evaluate(cell, count) is { } lower ? obj.Over(lower) : obj;
     }
 
-    /// <param name="expression">The expression.</param>
-    /// <param name="cell">The field that the expression is assigned to; null for the root, for items of an array and for parts of a value.</param>
+    // The cell is the field being assigned; null for the root, array items and parts of a concatenation.
     private Value? Evaluate(Expression expression, Cell? cell)
     {
         EnsureDepth(expression.Position);
         if (++_evaluations > MaxEvaluations)
-            throw HoconParserException.At(expression.Position, "the substitutions of this configuration refer to each other too often to be resolved.");
+            throw HoconParserException.At(
+                expression.Position,
+                "the substitutions of this configuration refer to each other too often to be resolved.");
         return expression switch
         {
             ScalarExpression scalar => new ScalarValue(scalar.Scalar),
-            ArrayExpression array => new ArrayValue(array.Position, array.Items.Select(i => Evaluate(i, null)).OfType<Value>().ToList()),
+            ArrayExpression array =>
+                new ArrayValue(array.Position, array.Items.Select(i => Evaluate(i, null)).OfType<Value>().ToList()),
             ObjectExpression obj => Open(obj),
             ReferenceExpression reference => Look(reference),
             ConcatenationExpression concatenation => _concatenation.Join(concatenation),
@@ -162,7 +168,7 @@ internal sealed class Resolver
         };
     }
 
-    /// <summary>The object that a literal is. It is the same one however often its field is looked at, so that a field in it meets itself.</summary>
+    /// <summary>The value of an object literal. Its fields are cached, so that self-references are detected.</summary>
     private ObjectValue Open(ObjectExpression expression)
     {
         if (_opened.TryGetValue(expression, out var opened))
@@ -203,7 +209,7 @@ internal sealed class Resolver
                 return found is ObjectValue obj ? obj.Referenced(passesItself) : found;
         }
 
-        // The specification counts an empty variable as one that is not set.
+        // The specification treats an empty variable as unset.
         if (_environment(string.Join('.', reference.Path)) is { Length: > 0 } variable)
             return new ScalarValue(new HoconText(reference.Position, variable));
         if (reference.IsOptional)

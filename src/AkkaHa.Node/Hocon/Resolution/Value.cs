@@ -2,7 +2,7 @@ using AkkaHa.Node.Hocon.Syntax;
 
 namespace AkkaHa.Node.Hocon.Resolution;
 
-/// <summary>A value of which the outermost shape is known. The fields of an object are evaluated only when they are asked for, so an object may refer into itself.</summary>
+/// <summary>A partly evaluated value. Fields are evaluated lazily, so an object may refer to its own fields.</summary>
 internal abstract class Value
 {
     public abstract SourcePosition Position { get; }
@@ -21,26 +21,26 @@ internal sealed class ArrayValue(SourcePosition position, IReadOnlyList<Value> i
 
     public IReadOnlyList<Value> Items { get; } = items;
 
-    /// <summary>All items resolved, once that is done.</summary>
+    /// <summary>The cached result of resolving all items.</summary>
     public HoconList? Resolved { get; set; }
 }
 
-/// <summary>The fields of an object, shared by all values that are this object.</summary>
+/// <summary>The fields of an object, shared by all references to it.</summary>
 internal sealed class ObjectFields(SourcePosition position, OrderedDictionary<string, Cell> cells)
 {
     public SourcePosition Position { get; } = position;
 
     public OrderedDictionary<string, Cell> Cells { get; } = cells;
 
-    /// <summary>All fields resolved, once that is done.</summary>
+    /// <summary>The cached result of resolving all fields.</summary>
     public OrderedDictionary<string, HoconValue>? Resolved { get; set; }
 
     public bool IsBeingResolved { get; set; }
 }
 
 /// <param name="shared">The fields.</param>
-/// <param name="hidesLower">Whether it was set over a value that is no object, which cleared the field.</param>
-/// <param name="isLookedBack">Whether it is what a field was before the layer that refers back to it.</param>
+/// <param name="hidesLower">Whether it overrides a non-object, which cleared the field.</param>
+/// <param name="isLookedBack">Whether it is a field's earlier value, reached by a self-reference.</param>
 internal sealed class ObjectValue(ObjectFields shared, bool hidesLower = false, bool isLookedBack = false) : Value
 {
     private readonly bool _isLookedBack = isLookedBack;
@@ -53,13 +53,13 @@ internal sealed class ObjectValue(ObjectFields shared, bool hidesLower = false, 
 
     public bool HidesLower { get; } = hidesLower;
 
-    /// <summary>This object as the value of a substitution: that it cleared its own field means nothing for another one.</summary>
+    /// <summary>This object as the value of a substitution, where it no longer hides lower layers.</summary>
     public ObjectValue Referenced(bool isLookedBack) => new(Shared, hidesLower: false, isLookedBack);
 
-    /// <summary>This object over a value that is no object.</summary>
+    /// <summary>This object as the override of a non-object.</summary>
     public ObjectValue WithoutLower() => new(Shared, hidesLower: true, _isLookedBack);
 
-    /// <summary>This object over a lower value of the same field.</summary>
+    /// <summary>Merges this object over a lower value of the same field.</summary>
     public ObjectValue Over(Value lower)
     {
         if (HidesLower)

@@ -1,7 +1,7 @@
 
 namespace AkkaHa.Node.Hocon.Syntax;
 
-/// <summary>Reads one text as an object or array of expressions. Includes are read on the way, because their fields take the place of the include.</summary>
+/// <summary>Parses a text into expressions, and replaces each include by the included fields.</summary>
 internal sealed class DocumentParser
 {
     private static readonly HashSet<TokenKind> EndsValue =
@@ -10,7 +10,7 @@ internal sealed class DocumentParser
     private readonly TokenReader _tokens;
     private readonly IncludeScope _scope;
 
-    /// <summary>The keys from the root of this text to the object that is being read; null inside an array, whose elements have no path.</summary>
+    /// <summary>The path of the current object in this text; null inside an array, whose items have no path.</summary>
     private IReadOnlyList<string>? _path = [];
     private int _depth;
 
@@ -20,8 +20,8 @@ internal sealed class DocumentParser
         _scope = scope;
     }
 
-    /// <summary>The object that the whole text is; an empty text is an empty object.</summary>
-    /// <exception cref="HoconParserException">The text is not HOCON.</exception>
+    /// <summary>Parses the root object. An empty text is an empty object.</summary>
+    /// <exception cref="HoconParserException">The text is not valid HOCON.</exception>
     public static ObjectExpression Parse(string text, IncludeScope scope) =>
         new DocumentParser(new TokenReader(Lexer.Read(text, scope.Source)), scope).ParseDocument();
 
@@ -29,7 +29,9 @@ internal sealed class DocumentParser
     {
         _tokens.SkipBlank();
         var first = _tokens.Current;
-        var root = first.Kind == TokenKind.ObjectStart ? ParseObject() : new ObjectExpression(first.Position, ParseFields(TokenKind.End));
+        var root = first.Kind == TokenKind.ObjectStart
+            ? ParseObject()
+            : new ObjectExpression(first.Position, ParseFields(TokenKind.End));
         _tokens.SkipBlank();
         if (_tokens.Current.Kind != TokenKind.End)
         {
@@ -99,7 +101,8 @@ internal sealed class DocumentParser
                 break;
             default:
                 throw HoconParserException.At(
-                    afterKey.Position, $"expected ':', '=', '+=' or '{{' after the key {PathExpression.Render(path)}, found {afterKey.Describe()}.");
+                    afterKey.Position,
+                    $"expected ':', '=', '+=' or '{{' after the key {PathExpression.Render(path)}, found {afterKey.Describe()}.");
         }
 
         _path = outer;
@@ -152,7 +155,9 @@ internal sealed class DocumentParser
             parts.Add(_tokens.Current.Kind switch
             {
                 TokenKind.Whitespace => new WhitespaceExpression(_tokens.Current.Position, _tokens.Take().Text),
-                TokenKind.Unquoted => new ScalarExpression(new HoconText(_tokens.Current.Position, _tokens.Take().Text is var word and not "null" ? word : null)),
+                TokenKind.Unquoted => new ScalarExpression(
+                    new HoconText(
+                        _tokens.Current.Position, _tokens.Take().Text is var word and not "null" ? word : null)),
                 TokenKind.Quoted => new ScalarExpression(new HoconText(_tokens.Current.Position, _tokens.Take().Text)),
                 TokenKind.Substitution => Reference(_tokens.Take()),
                 TokenKind.ObjectStart => ParseObject(),

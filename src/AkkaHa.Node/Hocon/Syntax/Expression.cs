@@ -15,21 +15,21 @@ internal sealed record ObjectExpression(SourcePosition Position, IReadOnlyList<A
 
 internal sealed record ConcatenationExpression(SourcePosition Position, IReadOnlyList<Expression> Parts) : Expression(Position);
 
-/// <summary>
-/// <c>+=</c>: the list that the field had before, with one item more. <paramref name="Path"/> is that of the field; null in a list, whose items have none.
-/// </summary>
-internal sealed record AppendExpression(SourcePosition Position, Expression Item, IReadOnlyList<string>? Path) : Expression(Position);
+/// <summary><c>+=</c> appends an item. <paramref name="Path"/> is the field's path; null inside a list.</summary>
+internal sealed record AppendExpression(SourcePosition Position, Expression Item, IReadOnlyList<string>? Path)
+    : Expression(Position);
 
 /// <summary>
-/// <c>${path}</c> or <c>${?path}</c>. In an included text the path is first looked up below the place of the include, then above it, so there may be several
-/// <paramref name="Candidates"/>; the last is the path as written.
+/// <c>${path}</c> or <c>${?path}</c>. In an included file the path is tried relative to the include first, then further
+/// out, so there may be several <paramref name="Candidates"/>. The last is the path as written.
 /// </summary>
-internal sealed record ReferenceExpression(SourcePosition Position, IReadOnlyList<IReadOnlyList<string>> Candidates, bool IsOptional) : Expression(Position)
+internal sealed record ReferenceExpression(
+    SourcePosition Position, IReadOnlyList<IReadOnlyList<string>> Candidates, bool IsOptional) : Expression(Position)
 {
     public IReadOnlyList<string> Path => Candidates[^1];
 
     public override string ToString() => $"${{{(IsOptional ? "?" : "")}{PathExpression.Render(Path)}}}";
 }
 
-/// <summary>One field of an object literal. Fields with the same key stay separate: the later ones are merged over the earlier ones.</summary>
+/// <summary>One field of an object literal. Duplicate keys stay separate until the resolver merges them.</summary>
 internal sealed record Assignment(string Key, Expression Value);

@@ -1,19 +1,19 @@
 namespace AkkaHa.Node.Hocon.Syntax;
 
-/// <summary>Where a text stands: what it was read from, from which including text, and below which path of the whole document.</summary>
+/// <summary>Where a text came from, and where it is included in the whole document.</summary>
 /// <param name="Source">Its name in error messages; null for a string.</param>
-/// <param name="Directory">Where its relative includes are looked for; null if it is no file.</param>
+/// <param name="Directory">The base of its relative includes; null if it is not a file.</param>
 /// <param name="Including">The text that includes it, or null.</param>
-/// <param name="Place">The path of the include within the including text; null if it stands in a list, whose items have no path.</param>
+/// <param name="Place">The path of the include in the including text; null inside a list.</param>
 internal sealed record IncludeScope(string? Source, string? Directory, IncludeScope? Including, IReadOnlyList<string>? Place)
 {
     /// <summary>Reads an included file; null if it does not exist.</summary>
     public Func<string, string?> ReadFile { get; init; } = Including?.ReadFile ?? SourceFile.ReadIfThere;
 
-    /// <summary>What this text and its includes include, and is not there.</summary>
+    /// <summary>The missing includes of the whole document.</summary>
     public List<(SourcePosition Position, string File)> Missing { get; } = Including?.Missing ?? [];
 
-    /// <summary>The path in the whole document of a path in this text; null if there is none.</summary>
+    /// <summary>Converts a path in this text to one in the whole document; null if there is none.</summary>
     public IReadOnlyList<string>? Absolute(IReadOnlyList<string>? path)
     {
         if (path is null || Place is null)
@@ -21,7 +21,9 @@ internal sealed record IncludeScope(string? Source, string? Directory, IncludeSc
         return Including is null ? path : Including.Absolute([.. Place, .. path]);
     }
 
-    /// <summary>Where a substitution in this text looks: first below the place of this include, then in the including texts, last at the path as written.</summary>
+    /// <summary>
+    /// The paths that a substitution tries: relative to this include, then to each including text, and last as written.
+    /// </summary>
     public IReadOnlyList<IReadOnlyList<string>> Candidates(IReadOnlyList<string> path)
     {
         var candidates = new List<IReadOnlyList<string>>();

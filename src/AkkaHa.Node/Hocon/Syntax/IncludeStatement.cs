@@ -1,9 +1,6 @@
 namespace AkkaHa.Node.Hocon.Syntax;
 
 /// <summary><c>include "name"</c>, <c>include file("name")</c>, or <c>include required(...)</c> around one of them.</summary>
-/// <param name="Position">Where the word include stands.</param>
-/// <param name="Name">The file.</param>
-/// <param name="IsRequired">Whether it is an error that there is no such file.</param>
 internal sealed record IncludeStatement(SourcePosition Position, string Name, bool IsRequired)
 {
     private const string Forms = "\"name\", file(\"name\") or required(...) around one of them";
@@ -20,12 +17,16 @@ internal sealed record IncludeStatement(SourcePosition Position, string Name, bo
         if (tokens.Current.Kind != TokenKind.Quoted)
             throw tokens.Unexpected($"expected {Forms} after include (a key named include needs quotes)");
         var name = tokens.Take();
-        var after = tokens.Current is { Kind: TokenKind.Unquoted or TokenKind.Whitespace } && before.Length > 0 ? Closers(tokens) : "";
+        var after = tokens.Current is { Kind: TokenKind.Unquoted or TokenKind.Whitespace } && before.Length > 0
+            ? Closers(tokens)
+            : "";
 
         if (before is not ("" or "file(" or "required(" or "required(file("))
             throw HoconParserException.At(at, $"'{before}' is not a supported include type. Expected {Forms}.");
         if (after.Length != before.Count(c => c == '('))
-            throw HoconParserException.At(name.Position, $"the brackets of this include do not match: expected {before}\"{name.Text}\"{new string(')', before.Count(c => c == '('))}.");
+            throw HoconParserException.At(
+                name.Position,
+                $"the brackets of this include do not match: expected {before}\"{name.Text}\"{new string(')', before.Count(c => c == '('))}.");
         if (name.Text.Length == 0)
             throw HoconParserException.At(name.Position, "the name of an include may not be empty.");
         return new IncludeStatement(position, name.Text, before.StartsWith("required(", StringComparison.Ordinal));

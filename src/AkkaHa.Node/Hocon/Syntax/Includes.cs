@@ -18,17 +18,19 @@ internal static class Includes
 
         var file = Path.GetFullPath(Path.Combine(scope.Directory ?? "/", statement.Name));
 
-        // A name without extension stands for all formats, and the last of them wins.
+        // Without an extension all formats are included, and the last one wins.
         string[] candidates = Path.HasExtension(file) ? [file] : [file, .. Extensions.Select(e => file + e)];
         var found = candidates.Select(f => Fields(statement, f, scope, path)).OfType<IReadOnlyList<Assignment>>().ToList();
         if (found.Count == 0 && statement.IsRequired)
-            throw HoconParserException.At(statement.Position, $"the required include \"{statement.Name}\" was not found in {scope.Directory}.");
+            throw HoconParserException.At(
+                statement.Position, $"the required include \"{statement.Name}\" was not found in {scope.Directory}.");
         if (found.Count == 0)
             scope.Missing.Add((statement.Position, file));
         return [.. found.SelectMany(f => f)];
     }
 
-    private static IReadOnlyList<Assignment>? Fields(IncludeStatement statement, string file, IncludeScope scope, IReadOnlyList<string>? path)
+    private static IReadOnlyList<Assignment>? Fields(
+        IncludeStatement statement, string file, IncludeScope scope, IReadOnlyList<string>? path)
     {
         if (scope.Includes(file))
             throw HoconParserException.At(statement.Position, $"\"{statement.Name}\" includes itself: {Chain(scope)} -> {file}.");

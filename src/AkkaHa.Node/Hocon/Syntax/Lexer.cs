@@ -3,7 +3,7 @@ using System.Text;
 
 namespace AkkaHa.Node.Hocon.Syntax;
 
-/// <summary>Splits a text into the tokens of the HOCON grammar. Comments are dropped; white space is kept because concatenation needs it.</summary>
+/// <summary>Splits HOCON into tokens. Comments are dropped; white space is kept for concatenation.</summary>
 internal sealed class Lexer
 {
     private const char EndOfText = '\0';
@@ -22,8 +22,10 @@ internal sealed class Lexer
         _source = source;
     }
 
-    /// <summary>All tokens of the text, ended by one of kind <see cref="TokenKind.End"/>.</summary>
-    /// <exception cref="HoconParserException">A string or substitution is not closed, or a character may not stand where it does.</exception>
+    /// <summary>All tokens of the text. The last is <see cref="TokenKind.End"/>.</summary>
+    /// <exception cref="HoconParserException">
+    /// A string or substitution is unclosed, or a character is invalid.
+    /// </exception>
     public static IReadOnlyList<Token> Read(string text, string? source)
     {
         var lexer = new Lexer(text, source);
@@ -152,7 +154,9 @@ internal sealed class Lexer
         while (Peek() != '"' || AtEnd)
         {
             if (AtEnd || Peek() == '\n')
-                throw HoconParserException.At(position, "this quoted string is not closed on its line. Close it with '\"', or use \"\"\" for text over several lines.");
+                throw HoconParserException.At(
+                    position,
+                    "this quoted string is not closed on its line. Close it with '\"', or use \"\"\" for text over several lines.");
             if (Peek() == '\\')
                 content.Append(ReadEscape());
             else if (char.IsControl(Peek()) && Peek() != '\t')
@@ -184,7 +188,9 @@ internal sealed class Lexer
             case 'r': return '\r';
             case 't': return '\t';
             case 'u' when _offset + 4 <= _text.Length
-                          && ushort.TryParse(_text.AsSpan(_offset, 4), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var code):
+                          && ushort.TryParse(
+                              _text.AsSpan(_offset, 4), NumberStyles.AllowHexSpecifier,
+                              CultureInfo.InvariantCulture, out var code):
                 _offset += 4;
                 return (char)code;
             case 'u':
@@ -212,7 +218,7 @@ internal sealed class Lexer
                 _offset++;
         }
 
-        // Quotes beyond the last three belong to the text.
+        // Only the last three quotes close the string.
         while (Peek(3) == '"')
             _offset++;
         _tokens.Add(new Token(TokenKind.Quoted, position, _text[start.._offset]));

@@ -5,7 +5,7 @@ namespace AkkaHa.Node.Hocon.Syntax;
 /// <summary>Keys with dots: <c>a.b</c> is two elements, <c>"a.b"</c> is one.</summary>
 internal static class PathExpression
 {
-    /// <summary>The elements of a path that the tokens (quoted, unquoted, white space) spell.</summary>
+    /// <summary>Splits quoted, unquoted and white space tokens into the elements of a path.</summary>
     /// <exception cref="HoconParserException">The path is empty or has an empty element.</exception>
     public static List<string> FromTokens(IEnumerable<Token> tokens, SourcePosition position)
     {
@@ -22,7 +22,9 @@ internal static class PathExpression
         void Close()
         {
             if (element.Length == 0 && !hasQuotes)
-                throw HoconParserException.At(at, "a path may not start or end with a dot, nor have two dots in a row. Quote the key if the dot belongs to it.");
+                throw HoconParserException.At(
+                    at,
+                    "a path may not start or end with a dot, nor have two dots in a row. Quote the key if the dot belongs to it.");
             path.Add(element.ToString());
             element.Clear();
             hasQuotes = false;
@@ -51,7 +53,7 @@ internal static class PathExpression
         return path;
     }
 
-    /// <summary>The path as one writes it, with quotes where they are needed.</summary>
+    /// <summary>Formats a path, with quotes where needed.</summary>
     public static string Render(IEnumerable<string> path) => string.Join('.', path.Select(Render));
 
     private static string Render(string key) =>

@@ -18,10 +18,10 @@ internal enum TokenKind
     Substitution,
 }
 
-/// <summary>A word of the grammar. For a quoted string and a substitution <paramref name="Text"/> is the content without quotes or braces.</summary>
+/// <summary>A token. The text of a quoted string or substitution excludes its quotes or braces.</summary>
 internal sealed record Token(TokenKind Kind, SourcePosition Position, string Text, bool IsOptional = false)
 {
-    /// <summary>The offset in the text that follows its last character.</summary>
+    /// <summary>The offset after its last character.</summary>
     public int End { get; set; }
 
     /// <summary>The token as an error message shows it.</summary>

@@ -1,13 +1,13 @@
 namespace AkkaHa.Node.Hocon.Syntax;
 
-/// <summary>A place in the tokens of a text, and the errors that belong to it.</summary>
+/// <summary>A cursor over tokens that reports errors at its position.</summary>
 internal sealed class TokenReader(IReadOnlyList<Token> tokens)
 {
     private int _next;
 
     public Token Current => tokens[_next];
 
-    /// <summary>The current token, which is then left behind. The end is never left.</summary>
+    /// <summary>Consumes the current token, unless it is the end.</summary>
     public Token Take() => Current.Kind == TokenKind.End ? Current : tokens[_next++];
 
     public List<Token> TakeWhile(params ReadOnlySpan<TokenKind> kinds)
@@ -18,7 +18,7 @@ internal sealed class TokenReader(IReadOnlyList<Token> tokens)
         return taken;
     }
 
-    /// <summary>Leaves white space and line ends behind; tells whether there was a line end.</summary>
+    /// <summary>Skips white space and line breaks. Returns whether there was a line break.</summary>
     public bool SkipBlank()
     {
         var newLine = false;
@@ -27,7 +27,7 @@ internal sealed class TokenReader(IReadOnlyList<Token> tokens)
         return newLine;
     }
 
-    /// <summary>Leaves the closing bracket behind. One that is missing is reported at its opener, where one has to look.</summary>
+    /// <summary>Consumes the closing bracket. A missing one is reported at the opening bracket.</summary>
     public void Close(Token opener, TokenKind closer, char text)
     {
         if (Current.Kind == TokenKind.End)
