@@ -74,7 +74,7 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
         using var source = new SourceWatch(files, guest.Domain, limits.OnLeft);
         var migrating = virsh.RunAsync(
             ArrivingDomain.Of(described, target), limits.Timeout + LongestEnd, CancellationToken.None,
-            Command(guest, target, limits));
+            Command(guest, described, target, limits));
         var sending = Task.WhenAny(migrating, source.Left);
         var started = time.GetTimestamp();
         var tuner = new MigrationTuner(id, limits);
@@ -160,7 +160,8 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
         return DomainStates.Of(stats.Output).TryGetValue(guest.Domain, out var state) ? state : null;
     }
 
-    private IReadOnlyList<string> Command(LibvirtGuest guest, LibvirtDestination target, MigrationLimits limits) =>
+    private IReadOnlyList<string> Command(
+        LibvirtGuest guest, string domainXml, LibvirtDestination target, MigrationLimits limits) =>
     [
         "migrate", "--live", "--p2p", "--suspend", "--abort-on-error", "--xml", "/dev/stdin",
         "--migrateuri", $"tcp://{target.Host}", "--listen-address", target.Host.Trim('[', ']'),
@@ -169,6 +170,9 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
             : Array.Empty<string>(),
         .. limits.AutoConverge ? ["--auto-converge"] : Array.Empty<string>(),
         .. settings.MigratesOverTls ? ["--tls"] : Array.Empty<string>(),
+        .. CephFuseDisks.NeedOverride(domainXml, File.ReadLines("/proc/self/mounts"))
+            ? ["--unsafe"]
+            : Array.Empty<string>(),
         guest.Domain, target.Uri,
     ];
 
