@@ -3,12 +3,13 @@ using System.Security.Cryptography;
 namespace AkkaHa.Devices.Fencing;
 
 /// <summary>
-/// Asks a device that may bear one session at a time: this daemon asks one question after the other, and asks again soon what was refused quickly, since the
-/// other nodes ask it too. Orders do not wait here; <see cref="PowerSwitch"/> repeats them.
+/// Serializes this daemon's queries to a device that may allow only one session at a time. A query that is refused
+/// quickly is retried, because other nodes use the device too. Power commands bypass this queue;
+/// <see cref="PowerSwitch"/> retries them.
 /// </summary>
 internal sealed class DeviceQuestions(TimeProvider time)
 {
-    // A device that is out of reach takes longer.
+    // A call to an unreachable device takes longer than this to fail.
     private static readonly TimeSpan Quickly = TimeSpan.FromSeconds(2);
     private const int Repeats = 2;
     private const int ShortestPauseMs = 200;
@@ -17,10 +18,7 @@ internal sealed class DeviceQuestions(TimeProvider time)
     private readonly Lock _gate = new();
     private Task _last = Task.CompletedTask;
 
-    /// <summary>Asks when those who came before have their answers.</summary>
-    /// <param name="ask">Asks once.</param>
-    /// <param name="isAnswer">Whether the device has answered.</param>
-    /// <param name="stop">Ends it early.</param>
+    /// <summary>Runs a query after all earlier ones have finished.</summary>
     public Task<T> AskAsync<T>(Func<Task<T>> ask, Predicate<T> isAnswer, CancellationToken stop)
     {
         lock (_gate)
@@ -41,7 +39,8 @@ internal sealed class DeviceQuestions(TimeProvider time)
             var answer = await ask().ConfigureAwait(false);
             if (isAnswer(answer) || repeats == Repeats || time.GetElapsedTime(started) > Quickly)
                 return answer;
-            await Task.Delay(TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32(ShortestPauseMs, LongestPauseMs)), time, stop).ConfigureAwait(false);
+            var pause = TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32(ShortestPauseMs, LongestPauseMs));
+            await Task.Delay(pause, time, stop).ConfigureAwait(false);
         }
     }
 }

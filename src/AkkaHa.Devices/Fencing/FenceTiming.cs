@@ -2,27 +2,30 @@ using System.Security.Cryptography;
 
 namespace AkkaHa.Devices.Fencing;
 
-/// <summary>How long a fence device may take. Every device has one.</summary>
+/// <summary>The timeouts, retries and delays of a fence device.</summary>
 public sealed record FenceTiming
 {
     private const int Steps = 1000;
 
-    /// <summary>For a whole <c>off</c> or <c>on</c>, reading back included.</summary>
+    /// <summary>The time limit for a whole <c>off</c> or <c>on</c>, including reading the state back.</summary>
     public TimeSpan Deadline { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>For one call of the device's tool.</summary>
+    /// <summary>The time limit for one call of the device's tool.</summary>
     public TimeSpan CallTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Between two readings of the state after an order.</summary>
+    /// <summary>The interval between readings of the state after a command.</summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>How often an order that failed is given again.</summary>
+    /// <summary>How often a failed command is retried.</summary>
     public int Retries { get; init; } = 1;
 
-    /// <summary>Waited before an <c>off</c> is ordered: of two nodes that shoot at each other, the one without a delay wins.</summary>
+    /// <summary>The delay before an <c>off</c>. If two nodes fence each other, the one without a delay wins.</summary>
     public TimeSpan Delay { get; init; } = TimeSpan.Zero;
 
-    /// <summary>Up to so much is added to <see cref="Delay"/>, another time for each order: where one device does not bear many orders at once.</summary>
+    /// <summary>
+    /// The maximum random addition to <see cref="Delay"/>, drawn for each command. For devices that cannot handle many
+    /// commands at once.
+    /// </summary>
     public TimeSpan RandomDelay { get; init; } = TimeSpan.Zero;
 
     /// <summary>Waits before an <c>off</c>.</summary>

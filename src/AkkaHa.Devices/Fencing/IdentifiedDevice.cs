@@ -5,17 +5,15 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Devices.Fencing;
 
 /// <summary>
-/// A fence device that is asked whose power it switches before it switches, and before its "off" counts. Another machine may have got its address since the last test.
+/// Wraps a fence device, and checks which host it controls before it switches and before its "off" counts. Its address
+/// may have passed to another host since the last test.
 /// </summary>
-/// <param name="device">The device.</param>
-/// <param name="owners">Takes what the device tells, and says whether that is the node.</param>
-/// <param name="time">The clock.</param>
 internal sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, TimeProvider time) : IFenceDevice
 {
-    // A fence reads, switches and reads again within a moment: one answer serves them all.
+    // A fence operation reads, switches and reads again in quick succession, so one answer serves all three.
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(3);
 
-    // A silent device must not hold up the next level for long. A slow one is asked again before its "off" counts.
+    // An unresponsive device must not delay the next level for long. A slow one is asked again before its "off" counts.
     private static readonly TimeSpan OrderPatience = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<NodeName, (long At, TimeSpan Took)> _told = new();
@@ -44,19 +42,26 @@ internal sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, 
     /// <inheritdoc />
     public SystemUuid? ExpectedUuid => device.ExpectedUuid;
 
-    /// <summary>The same levels of identified devices. A device that serves several nodes stays one.</summary>
+    /// <summary>Wraps every device in the levels. A device that serves several nodes gets one wrapper.</summary>
     public static ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> InLevels(
-        ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> levels, PowerOwners owners, TimeProvider time)
+        ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> levels,
+        PowerOwners owners,
+        TimeProvider time)
     {
-        var identified = levels.Values.SelectMany(node => node).SelectMany(level => level).Distinct().ToDictionary(d => d, IFenceDevice (d) => new IdentifiedDevice(d, owners, time));
-        return levels.ToImmutableSortedDictionary(node => node.Key, node => node.Value.ConvertAll(level => level.ConvertAll(d => identified[d])));
+        var identified = levels.Values.SelectMany(node => node).SelectMany(level => level).Distinct()
+            .ToDictionary(d => d, IFenceDevice (d) => new IdentifiedDevice(d, owners, time));
+        return levels.ToImmutableSortedDictionary(
+            node => node.Key, node => node.Value.ConvertAll(level => level.ConvertAll(d => identified[d])));
     }
 
     /// <inheritdoc />
-    public Task<IReadOnlyList<string>> CheckAsync(IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default) => device.CheckAsync(nodes, cancellationToken);
+    public Task<IReadOnlyList<string>> CheckAsync(
+        IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default) =>
+        device.CheckAsync(nodes, cancellationToken);
 
     /// <inheritdoc />
-    public Task<SystemUuid?> IdentifyAsync(NodeName node, CancellationToken cancellationToken = default) => device.IdentifyAsync(node, cancellationToken);
+    public Task<SystemUuid?> IdentifyAsync(NodeName node, CancellationToken cancellationToken = default) =>
+        device.IdentifyAsync(node, cancellationToken);
 
     /// <inheritdoc />
     public Task WithdrawAsync(NodeName node) => device.WithdrawAsync(node);
@@ -65,28 +70,38 @@ internal sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, 
     public async Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default)
     {
         var reading = await device.StatusAsync(node, cancellationToken).ConfigureAwait(false);
-        return reading.State == PowerState.Off && await MismatchAsync(node, cancellationToken).ConfigureAwait(false) is { } mismatch ? PowerReading.Unknown(mismatch) : reading;
+        return reading.State == PowerState.Off
+            && await MismatchAsync(node, cancellationToken).ConfigureAwait(false) is { } mismatch
+                ? PowerReading.Unknown(mismatch)
+                : reading;
     }
 
     /// <inheritdoc />
-    public Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default) => SwitchAsync(node, PowerState.Off, device.OffAsync, cancellationToken);
+    public Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default) =>
+        SwitchAsync(node, PowerState.Off, device.OffAsync, cancellationToken);
 
     /// <inheritdoc />
     public Task<FenceOutcome> FenceAsync(Boot boot, CancellationToken cancellationToken = default) =>
         SwitchAsync(boot.Node, PowerState.Off, (_, stop) => device.FenceAsync(boot, stop), cancellationToken);
 
     /// <inheritdoc />
-    public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) => SwitchAsync(node, PowerState.On, device.OnAsync, cancellationToken);
+    public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) =>
+        SwitchAsync(node, PowerState.On, device.OnAsync, cancellationToken);
 
-    private async Task<FenceOutcome> SwitchAsync(NodeName node, PowerState wanted, Func<NodeName, CancellationToken, Task<FenceOutcome>> order, CancellationToken cancellationToken)
+    private async Task<FenceOutcome> SwitchAsync(
+        NodeName node, PowerState wanted, Func<NodeName, CancellationToken, Task<FenceOutcome>> order,
+        CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
         if (await QuickMismatchAsync(node, cancellationToken).ConfigureAwait(false) is { } before)
             return Failure(before);
         var outcome = await order(node, cancellationToken).ConfigureAwait(false);
-        return outcome.IsVerified && await MismatchAsync(node, cancellationToken).ConfigureAwait(false) is { } after ? Failure(after) : outcome;
+        return outcome.IsVerified && await MismatchAsync(node, cancellationToken).ConfigureAwait(false) is { } after
+            ? Failure(after)
+            : outcome;
 
-        FenceOutcome Failure(string mismatch) => new(wanted, FenceVerdict.Failed, IsProof: false, mismatch, time.GetElapsedTime(started));
+        FenceOutcome Failure(string mismatch) =>
+            new(wanted, FenceVerdict.Failed, IsProof: false, mismatch, time.GetElapsedTime(started));
     }
 
     private async Task<string?> QuickMismatchAsync(NodeName node, CancellationToken cancellationToken)

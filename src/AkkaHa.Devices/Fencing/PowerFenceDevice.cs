@@ -41,7 +41,9 @@ public abstract class PowerFenceDevice(FenceDeviceContext context) : IFenceDevic
     public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) =>
         Switch.ToAsync(node, PowerState.On, cancellationToken);
 
-    /// <summary>Reads the state from the hardware. <see cref="PowerState.Off"/> lets other nodes take over.</summary>
+    /// <summary>
+    /// Reads the state from the hardware. <see cref="PowerState.Off"/> lets other nodes start the node's guests.
+    /// </summary>
     protected abstract Task<PowerState> ReadPowerAsync(NodeName node, CancellationToken cancellationToken);
 
     /// <summary>Sends the command to switch, and throws if the device does not accept it.</summary>

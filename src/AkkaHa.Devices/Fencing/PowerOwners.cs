@@ -5,50 +5,61 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Devices.Fencing;
 
-/// <summary>What the devices of nodes that had been away for long read in one round, by the device's name.</summary>
+/// <summary>
+/// One round of readings from the devices of nodes that had long been offline, by node and device name.
+/// </summary>
 public sealed record AwayReadings(ImmutableSortedDictionary<NodeName, ImmutableSortedDictionary<string, PowerState>> Nodes);
 
 /// <summary>
-/// Whose power each fence device switches, as far as devices and nodes have told. The daily tests and each <see cref="IdentifiedDevice"/> write it down; whoever is about to switch a node looks
-/// here first, since a device with crossed cables or a wrong address would switch off another node, and take that for the proof.
+/// Records which host each fence device controls, as reported by devices and nodes. The daily tests and each
+/// <see cref="IdentifiedDevice"/> update it. It is checked before a node is switched: a device with crossed cables or a
+/// wrong address would power off another node, and that would count as a proof.
 /// </summary>
 public sealed class PowerOwners
 {
     private readonly Lock _lock = new();
     private ImmutableSortedDictionary<NodeName, Agreement> _told = ImmutableSortedDictionary<NodeName, Agreement>.Empty;
-    private ImmutableSortedDictionary<NodeName, SystemUuid> _introduced = ImmutableSortedDictionary<NodeName, SystemUuid>.Empty;
-    private ImmutableSortedDictionary<NodeName, NodeRecord> _logged = ImmutableSortedDictionary<NodeName, NodeRecord>.Empty;
-    private ImmutableDictionary<(NodeName Node, string Device), SystemUuid> _named = ImmutableDictionary<(NodeName, string), SystemUuid>.Empty;
+    private ImmutableSortedDictionary<NodeName, SystemUuid> _introduced =
+        ImmutableSortedDictionary<NodeName, SystemUuid>.Empty;
+    private ImmutableSortedDictionary<NodeName, NodeRecord> _logged =
+        ImmutableSortedDictionary<NodeName, NodeRecord>.Empty;
+    private ImmutableDictionary<(NodeName Node, string Device), SystemUuid> _named =
+        ImmutableDictionary<(NodeName, string), SystemUuid>.Empty;
     private bool _doUuidsAgree;
-    private ImmutableDictionary<(NodeName Node, string Device), AwayReadings> _apart = ImmutableDictionary<(NodeName, string), AwayReadings>.Empty;
+    private ImmutableDictionary<(NodeName Node, string Device), AwayReadings> _apart =
+        ImmutableDictionary<(NodeName, string), AwayReadings>.Empty;
 
-    // The log comes first: a proof is for the boot that was admitted, and another machine may answer under its name. A node that is being replaced has no machine.
-    private ImmutableSortedDictionary<NodeName, SystemUuid> Machines => _logged.Values.Where(node => node.SystemUuid is not null).Aggregate(
-        _introduced, (machines, node) => node.Identity.Length == 0 ? machines.Remove(node.Name) : machines.SetItem(node.Name, node.SystemUuid!));
+    // The log takes precedence: a proof applies to the admitted boot, and another host may answer under the node's
+    // name. A node that is being replaced has no host.
+    private ImmutableSortedDictionary<NodeName, SystemUuid> Machines =>
+        _logged.Values.Where(node => node.SystemUuid is not null).Aggregate(
+            _introduced,
+            (machines, node) =>
+                node.Identity.Length == 0 ? machines.Remove(node.Name) : machines.SetItem(node.Name, node.SystemUuid!));
 
-    /// <summary>A node has told what its firmware calls it. That counts where the log has no UUID of the node.</summary>
+    /// <summary>Records the firmware UUID that a node reported. It is used if the log has none for the node.</summary>
     public void Know(NodeName node, SystemUuid uuid)
     {
         lock (_lock)
             _introduced = _introduced.SetItem(node, uuid);
     }
 
-    /// <summary>Takes from the log which machine each node was admitted on.</summary>
+    /// <summary>Reads from the log which host each node was admitted on.</summary>
     public void Follow(ClusterState committed)
     {
         lock (_lock)
             _logged = committed.Nodes;
     }
 
-    /// <summary>A node has told how it reaches the devices of all others.</summary>
+    /// <summary>Records the fence addresses that a node has configured for the other nodes.</summary>
     public void Know(NodeName node, Agreement agreement)
     {
         lock (_lock)
             _told = _told.SetItem(node, agreement);
     }
 
-    /// <summary>A device has told whose power it switches, when it was asked for that of a node.</summary>
-    /// <returns>What is wrong with that, as a sentence; null if nothing is, or nothing is known.</returns>
+    /// <summary>Records the UUID that a node's device reported.</summary>
+    /// <returns>The mismatch as a sentence; null if the UUID matches or is unknown.</returns>
     public string? Note(NodeName node, IFenceDevice device, SystemUuid? told)
     {
         lock (_lock)
@@ -61,17 +72,20 @@ public sealed class PowerOwners
         }
     }
 
-    /// <summary>A device answers and names no machine: the one that named a machine is not at that address any more.</summary>
+    /// <summary>Forgets a device's UUID. If it answers without one, another device now has that address.</summary>
     public void Forget(NodeName node, IFenceDevice device)
     {
         lock (_lock)
             _named = _named.Remove((node, device.Name));
     }
 
-    /// <summary>A device has read a node that answers as on while others had been away for long: what it looks at is none of those.</summary>
-    /// <param name="node">The node that answers.</param>
+    /// <summary>
+    /// Records that a device read a responding node as on while others had long been offline. The device therefore
+    /// controls none of those.
+    /// </summary>
+    /// <param name="node">The responding node.</param>
     /// <param name="device">The device.</param>
-    /// <param name="away">The others, with what their own devices read in the same round.</param>
+    /// <param name="away">The offline nodes, with their own devices' readings from the same round.</param>
     public void NoteOn(NodeName node, IFenceDevice device, AwayReadings away)
     {
         lock (_lock)
@@ -79,33 +93,38 @@ public sealed class PowerOwners
     }
 
     /// <summary>
-    /// Whether what a device looks at, when it is asked for the power of a node, is known not to be another one that is offline: it has read on while the other one
-    /// was off. Where both were on, it may have looked at either. Cables and addresses may have been exchanged since: then the devices of the other one read
-    /// something else than they did.
+    /// Whether a node's device is known not to control another, offline node, because it read on while that node was
+    /// off. If both were on, it may have read either. The other node's readings <paramref name="now"/> must still
+    /// match, or cables or addresses may have been swapped since.
     /// </summary>
-    /// <param name="node">The node.</param>
-    /// <param name="device">The device.</param>
-    /// <param name="other">The other node.</param>
-    /// <param name="now">What the devices of the other one read now.</param>
-    private bool IsApart(NodeName node, IFenceDevice device, NodeName other, IReadOnlyDictionary<string, PowerState> now) =>
+    private bool IsApart(
+        NodeName node, IFenceDevice device, NodeName other, IReadOnlyDictionary<string, PowerState> now) =>
         ReadThen(node, device, other) is { IsEmpty: false } then
-        && then.All(d => d.Value == PowerState.Unknown || (d.Value == PowerState.Off && now.GetValueOrDefault(d.Key, PowerState.Unknown) == PowerState.Off));
+        && then.All(d => d.Value == PowerState.Unknown
+            || (d.Value == PowerState.Off && now.GetValueOrDefault(d.Key, PowerState.Unknown) == PowerState.Off));
 
-    /// <summary>Whether that is known of all devices of a level.</summary>
-    public bool AreApart(NodeName node, IEnumerable<IFenceDevice> level, NodeName other, IReadOnlyDictionary<string, PowerState> now) => level.All(d => IsApart(node, d, other, now));
+    /// <summary>Whether all devices of a level are known not to control another, offline node.</summary>
+    public bool AreApart(
+        NodeName node, IEnumerable<IFenceDevice> level, NodeName other, IReadOnlyDictionary<string, PowerState> now) =>
+        level.All(d => IsApart(node, d, other, now));
 
-    /// <summary>Whether a device of another node gave no answer when each device of a level was last seen to look elsewhere: it has no power then, and nobody waits for it.</summary>
+    /// <summary>
+    /// Whether another node's device was unresponsive at the last <see cref="NoteOn"/> of every device in a level. It
+    /// is then presumed to have no power, and fencing does not wait for it.
+    /// </summary>
     public bool WasSilent(NodeName node, IEnumerable<IFenceDevice> level, NodeName other, IFenceDevice silent) =>
         level.All(d => ReadThen(node, d, other)?.GetValueOrDefault(silent.Name) == PowerState.Unknown);
 
-    /// <summary>What the devices of another node read when this device was last seen to look elsewhere; null where that was never seen.</summary>
+    /// <summary>
+    /// The readings of another node's devices at this device's last <see cref="NoteOn"/>; null if there are none.
+    /// </summary>
     public ImmutableSortedDictionary<string, PowerState>? ReadThen(NodeName node, IFenceDevice device, NodeName other)
     {
         lock (_lock)
             return _apart.TryGetValue((node, device.Name), out var away) ? away.Nodes.GetValueOrDefault(other) : null;
     }
 
-    /// <summary>Why a device must not be used to switch a node; null where nothing speaks against it.</summary>
+    /// <summary>Why a device must not be used to switch a node; null if it may be.</summary>
     /// <param name="self">The node that would use it.</param>
     /// <param name="node">The node that it would switch.</param>
     /// <param name="device">The device.</param>
@@ -123,7 +142,9 @@ public sealed class PowerOwners
         }
     }
 
-    /// <summary>Why a device is not that of a node, by the UUID that it told last; null where nothing says so.</summary>
+    /// <summary>
+    /// Why a device's last reported UUID shows that it does not control the node; null if it does not show that.
+    /// </summary>
     public string? Mismatch(NodeName node, IFenceDevice device)
     {
         lock (_lock)
@@ -132,19 +153,24 @@ public sealed class PowerOwners
                 return null;
             if (Foreign(node, device, told) is { } foreign)
                 return foreign;
-            return IsUuidComparable(device) && Strange(node, device, told) is { } strange ? $"{strange} It is not used for {node} until then." : null;
+            return IsUuidComparable(device) && Strange(node, device, told) is { } strange
+                ? $"{strange} It is not used for {node} until then."
+                : null;
         }
     }
 
-    // Some makers give BMCs UUIDs of their own. A mismatch counts only where another BMC matches a node, or the settings name the UUID.
+    // Some vendors give BMCs their own UUIDs, so a mismatch counts only if another BMC matches a node, or the UUID is
+    // configured.
     private bool IsUuidComparable(IFenceDevice device) =>
-        _doUuidsAgree || device.ExpectedUuid is not null || _named.Values.Any(named => Machines.Values.Any(named.IsSameMachine));
+        _doUuidsAgree
+        || device.ExpectedUuid is not null
+        || _named.Values.Any(named => Machines.Values.Any(named.IsSameMachine));
 
-    /// <summary>Whether all devices of a level have just told that they switch this very node.</summary>
+    /// <summary>Whether the UUIDs that all devices of a level have just reported match this node.</summary>
     public bool AreConfirmed(NodeName node, IReadOnlyCollection<IFenceDevice> level, IReadOnlyCollection<SystemUuid?> told) =>
         told.Count == level.Count && level.Zip(told).All(d => Confirms(node, d.First, d.Second));
 
-    /// <summary>Whether a device is a BMC that named this very node when it was last asked.</summary>
+    /// <summary>Whether a device is a BMC whose last reported UUID matches this node.</summary>
     internal bool IsOwnBmc(NodeName node, IFenceDevice device)
     {
         lock (_lock)
@@ -157,22 +183,30 @@ public sealed class PowerOwners
             return told is not null && Expected(node, device, Machines.Keys)?.IsSameMachine(told) == true;
     }
 
-    // Two machines with one UUID have none.
+    // A UUID that two hosts share identifies neither.
     private SystemUuid? Expected(NodeName node, IFenceDevice device, IEnumerable<NodeName> among) =>
-        device.ExpectedUuid ?? (Machines is var machines && machines.TryGetValue(node, out var own) && !among.Any(other => other != node && machines[other].IsSameMachine(own)) ? own : null);
+        device.ExpectedUuid
+        ?? (Machines is var machines
+            && machines.TryGetValue(node, out var own)
+            && !among.Any(other => other != node && machines[other].IsSameMachine(own))
+                ? own
+                : null);
 
     private string? Foreign(NodeName node, IFenceDevice device, SystemUuid told) =>
-        (device.ExpectedUuid ?? Machines.GetValueOrDefault(node))?.IsSameMachine(told) != true && Machines.Where(n => n.Key != node && n.Value.IsSameMachine(told)).Select(n => n.Key).ToList() is [var other]
+        (device.ExpectedUuid ?? Machines.GetValueOrDefault(node))?.IsSameMachine(told) != true
+        && Machines.Where(n => n.Key != node && n.Value.IsSameMachine(told)).Select(n => n.Key).ToList() is [var other]
             ? $"{device.Kind} device '{device.Name}' controls {other}, not {node}, according to the UUIDs reported by "
                 + $"the device and {other}: their cables or addresses are crossed. "
                 + $"It is not used for {node} until this is fixed."
             : null;
 
-    // An offline node with the same UUID may be one whose machine this node has got.
+    // Offline nodes are ignored: this node may now run on the former host of one of them.
     private string? Strange(NodeName node, IFenceDevice device, SystemUuid told) =>
-        Expected(node, device, Machines.Keys.Where(other => _logged.GetValueOrDefault(other)?.Condition != NodeCondition.Offline)) is { } expected && !expected.IsSameMachine(told)
+        Expected(node, device, Machines.Keys.Where(IsNotOffline)) is { } expected && !expected.IsSameMachine(told)
             ? $"{device.Kind} device '{device.Name}' reports the UUID {told}, but {node} reports {expected}: "
                 + "the device may control another host. Check which host it controls; "
                 + $"if it is {node}, set akkaha.fencing.devices.{device.Name}.uuid = {told}."
             : null;
+
+    private bool IsNotOffline(NodeName node) => _logged.GetValueOrDefault(node)?.Condition != NodeCondition.Offline;
 }

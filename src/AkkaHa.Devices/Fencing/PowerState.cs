@@ -3,7 +3,7 @@ namespace AkkaHa.Devices.Fencing;
 /// <summary>What a fence device reads about a node's power.</summary>
 public enum PowerState
 {
-    /// <summary>The device could not tell; never taken for off.</summary>
+    /// <summary>The state could not be read. This is never treated as off.</summary>
     Unknown,
 
     /// <summary>The node has power.</summary>
@@ -13,7 +13,7 @@ public enum PowerState
     Off,
 }
 
-/// <summary>One reading of a node's power, with a sentence for the person who reads it.</summary>
+/// <summary>One reading of a node's power, with an explanation for the operator.</summary>
 /// <param name="State">What was read.</param>
 /// <param name="Detail">How it was read, or why it could not be; names node and device.</param>
 public sealed record PowerReading(PowerState State, string Detail)

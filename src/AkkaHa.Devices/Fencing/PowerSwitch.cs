@@ -3,16 +3,16 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Fencing;
 
-/// <summary>Whether a device took an order.</summary>
-/// <param name="Taken">Whether it said so.</param>
-/// <param name="Detail">What it said, or why it could not be asked; a sentence naming device and what to check.</param>
-/// <param name="IsBroken">Whether the answer shows that the device's tool itself does not work, so that no state it reads is believed.</param>
-/// <param name="IsUnchanged">Whether the device says that the node is as wanted already, and that it has switched nothing.</param>
+/// <summary>A device's reply to a power command.</summary>
+/// <param name="Taken">Whether it accepted the command.</param>
+/// <param name="Detail">Its reply, or why the call failed: a sentence that names the device and what to check.</param>
+/// <param name="IsBroken">Whether the device's tool itself does not work, so that its readings are not trusted.</param>
+/// <param name="IsUnchanged">Whether it reports that the node was already in the wanted state.</param>
 internal sealed record PowerReply(bool Taken, string Detail, bool IsBroken = false, bool IsUnchanged = false);
 
 /// <summary>
-/// Gives an order and believes only what is read back: a BMC that answers OK and stays on has failed, and one whose answer was lost but
-/// which reads off has not.
+/// Sends a power command, and trusts only the state that is read back. A BMC that answers OK but stays on has failed.
+/// One whose answer was lost but that reads off has succeeded.
 /// </summary>
 internal sealed class PowerSwitch(
     IFenceDevice device,
@@ -20,7 +20,7 @@ internal sealed class PowerSwitch(
     TimeProvider time,
     Func<NodeName, PowerState, CancellationToken, Task<PowerReply>> order)
 {
-    /// <summary>A controller that starts over reads off for some seconds, whatever its machine does.</summary>
+    /// <summary>After a restart, a BMC reads off for some seconds, regardless of its host's state.</summary>
     public static readonly TimeSpan Settling = HostAnswers.BmcSettling;
 
     private static readonly TimeSpan SettlingPause = TimeSpan.FromSeconds(2);
@@ -36,7 +36,7 @@ internal sealed class PowerSwitch(
         if (answer.IsUnchanged && wanted == PowerState.Off)
             answer = await SettledAsync(node, answer, started, cancellationToken).ConfigureAwait(false);
         var reading = await device.StatusAsync(node, cancellationToken).ConfigureAwait(false);
-        // Nobody has said that it switched anything, and what made the order fail may make the reading wrong.
+        // The device has not confirmed the command, and the cause of that failure may also falsify the reading.
         if (!answer.Taken && wanted == PowerState.Off && reading.State == PowerState.Off)
         {
             answer = await SettledAsync(node, answer, started, cancellationToken).ConfigureAwait(false);
@@ -47,7 +47,7 @@ internal sealed class PowerSwitch(
         {
             await Task.Delay(timing.PollInterval, time, cancellationToken).ConfigureAwait(false);
             var next = await device.StatusAsync(node, cancellationToken).ConfigureAwait(false);
-            // A reading that the deadline cut short does not hide that the device lied before.
+            // A failed reading, such as one cut short by the deadline, must not hide an earlier wrong state.
             reading = next.State == PowerState.Unknown && reading.State != PowerState.Unknown ? reading : next;
         }
         var elapsed = time.GetElapsedTime(started);
@@ -73,7 +73,10 @@ internal sealed class PowerSwitch(
         return new FenceOutcome(wanted, FenceVerdict.Failed, false, detail, elapsed) { IsOn = reading.State == PowerState.On };
     }
 
-    /// <summary>The node reads off, though the device has not said that it switched it. It is watched for a while, and switched if it reads on after all.</summary>
+    /// <summary>
+    /// Polls a node that reads off although the device did not report switching it. Powers it off if it reads on after
+    /// all.
+    /// </summary>
     private async Task<PowerReply> SettledAsync(NodeName node, PowerReply answer, long started, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();

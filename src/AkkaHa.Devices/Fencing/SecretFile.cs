@@ -1,6 +1,6 @@
 namespace AkkaHa.Devices.Fencing;
 
-/// <summary>A secret stands in a file that only its owner can read; anything else is refused before it is used.</summary>
+/// <summary>A file with a secret. It is refused if anyone but its owner can read or write it.</summary>
 internal static class SecretFile
 {
     private const UnixFileMode Others =
@@ -42,11 +42,11 @@ internal static class SecretFile
         Processes.DurableFile.SyncFolderOf(target);
     }
 
-    /// <summary>Writes a new one.</summary>
-    /// <exception cref="IOException">There is a file of that name, or it cannot be written.</exception>
+    /// <summary>Creates a new file.</summary>
+    /// <exception cref="IOException">The file exists, or cannot be written.</exception>
     public static void Write(string path, ReadOnlySpan<byte> content)
     {
-        // The mode is given when the file is made: nobody can open it in between.
+        // The mode is set at creation, so that no other user can open the file in between.
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows())
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -6,8 +6,8 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Fencing.Agents;
 
 /// <summary>
-/// Switches nodes with a ClusterLabs fence agent: parameters go to its standard input as <c>key=value</c> lines, the exit code tells the
-/// end (0 done, or on; 2 off, for <c>status</c>; 1 any error).
+/// Switches nodes with a ClusterLabs fence agent. Parameters go to its standard input as <c>key=value</c> lines. Exit
+/// codes: 0 for success or "on", 2 for "off" (<c>status</c> only), 1 for any error.
 /// </summary>
 internal sealed class AgentDevice : IFenceDevice
 {
@@ -19,7 +19,6 @@ internal sealed class AgentDevice : IFenceDevice
     private readonly DeviceQuestions _questions;
     private AgentMetadata? _metadata;
 
-    /// <summary>Makes the device; nothing is called before the first use.</summary>
     public AgentDevice(AgentSettings settings, IToolRunner tools, TimeProvider time)
     {
         _settings = settings;
@@ -41,22 +40,27 @@ internal sealed class AgentDevice : IFenceDevice
     public bool ReadsMachine => _settings.IsOfBmc;
 
     /// <inheritdoc />
-    public bool ProvesOff => _settings.ProvesOff ?? !(PowerlessAgents.Contains(_settings.Agent, _settings.Parameters) || _metadata?.IsForFabric == true);
+    public bool ProvesOff => _settings.ProvesOff ?? !IsKnownNotToReadPower;
+
+    private bool IsKnownNotToReadPower =>
+        PowerlessAgents.Contains(_settings.Agent, _settings.Parameters) || _metadata?.IsForFabric == true;
 
     /// <inheritdoc />
-    public async Task<IReadOnlyList<string>> CheckAsync(IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default)
+    public async Task<IReadOnlyList<string>> CheckAsync(
+        IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default)
     {
         var (metadata, problem) = await MetadataAsync(cancellationToken).ConfigureAwait(false);
         if (metadata is null)
             return [problem];
         var given = _settings.Parameters.Keys.Concat(_settings.SecretFiles.Keys).ToHashSet(StringComparer.Ordinal);
         var problems = metadata.Problems(given).Select(Told).ToList();
+        var hasCommonPlug = given.Contains("plug") || given.Contains("port");
         if (metadata.Plug is { IsRequired: true })
-            problems.AddRange(nodes.Where(node => !_settings.Plugs.ContainsKey(node) && !given.Contains("plug") && !given.Contains("port"))
+            problems.AddRange(nodes.Where(node => !_settings.Plugs.ContainsKey(node) && !hasCommonPlug)
                 .Select(node => Told($"no plug is configured for {node}")));
-        // SNMP before version 3 knows no password, and agents then try the community "private".
+        // SNMP before version 3 has no password, and agents then fall back to the community "private".
         if (metadata.Parameters.ContainsKey("community") && !given.Contains("community") && given.Contains("password")
-            && !_settings.Parameters.Any(parameter => (AgentMetadata.NameOf(parameter.Key), parameter.Value) is ("snmp_version", "3")))
+            && !UsesSnmp3())
             problems.Add(Told(
                 "the SNMP community is missing: set secret-files.community to a file that contains it (a password "
                 + "applies only to snmp_version = 3)"));
@@ -68,7 +72,9 @@ internal sealed class AgentDevice : IFenceDevice
     public async Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default)
     {
         var (result, problem) = await _questions.AskAsync(
-            () => CallAsync(node, "status", cancellationToken), answer => answer.Result is { TimedOut: false, Exit.Code: 0 or StatusOff }, cancellationToken).ConfigureAwait(false);
+            () => CallAsync(node, "status", cancellationToken),
+            answer => answer.Result is { TimedOut: false, Exit.Code: 0 or StatusOff },
+            cancellationToken).ConfigureAwait(false);
         return result switch
         {
             null => PowerReading.Unknown(problem),
@@ -80,7 +86,8 @@ internal sealed class AgentDevice : IFenceDevice
         };
     }
 
-    // Agents, shells and interpreters also end with 2 when they are called wrongly, and complain. Those of ClusterLabs say "Status: OFF".
+    // Agents, shells and interpreters also exit with 2 on a usage error, but then print a message. ClusterLabs agents
+    // print "Status: OFF".
     private static bool SaysOff(ToolResult result) =>
         result.Output.Split('\n').Any(line => line.TrimEnd().EndsWith("OFF", StringComparison.OrdinalIgnoreCase))
         || (string.IsNullOrWhiteSpace(result.Output) && string.IsNullOrWhiteSpace(result.Error));
@@ -93,6 +100,9 @@ internal sealed class AgentDevice : IFenceDevice
     public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) =>
         _switch.ToAsync(node, PowerState.On, cancellationToken);
 
+    private bool UsesSnmp3() =>
+        _settings.Parameters.Any(given => (AgentMetadata.NameOf(given.Key), given.Value) is ("snmp_version", "3"));
+
     private string Told(string problem) => $"Agent device '{Name}' ({_settings.Agent}): {problem}.";
 
     private async Task<(AgentMetadata? Metadata, string Problem)> MetadataAsync(CancellationToken cancellationToken)
@@ -101,7 +111,11 @@ internal sealed class AgentDevice : IFenceDevice
             return (known, "");
         try
         {
-            var command = new ToolCommand(_settings.Agent, [], _settings.Timing.CallTimeout) { Input = "action=metadata\n", OutputLimitBytes = 1024 * 1024 };
+            var command = new ToolCommand(_settings.Agent, [], _settings.Timing.CallTimeout)
+            {
+                Input = "action=metadata\n",
+                OutputLimitBytes = 1024 * 1024,
+            };
             var result = await _tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
             if (!result.Succeeded)
                 return (null, Told($"its metadata could not be read ({Cause(result)})"));
@@ -118,22 +132,28 @@ internal sealed class AgentDevice : IFenceDevice
         var action = wanted == PowerState.Off ? "off" : "on";
         var (result, problem) = await CallAsync(node, action, cancellationToken).ConfigureAwait(false);
         return result is null ? new PowerReply(false, problem)
-            // So says the library of ClusterLabs' agents, which looks first.
-            : result.Succeeded ? new PowerReply(true, "", IsUnchanged: result.Output.Contains("Success: Already", StringComparison.Ordinal))
+            // The ClusterLabs agent library reads the state first, and prints this if it has nothing to switch.
+            : result.Succeeded
+                ? new PowerReply(true, "", IsUnchanged: result.Output.Contains("Success: Already", StringComparison.Ordinal))
             : result is { TimedOut: false, Exit.Code: StatusOff } ? new PowerReply(false, Failure(node, action, result)
                 + " This is also its exit code for the status 'off', so its status is not trusted.", IsBroken: true)
             : new PowerReply(false, Failure(node, action, result));
     }
 
-    private async Task<(ToolResult? Result, string Problem)> CallAsync(NodeName node, string action, CancellationToken cancellationToken)
+    private async Task<(ToolResult? Result, string Problem)> CallAsync(
+        NodeName node, string action, CancellationToken cancellationToken)
     {
-        if (_settings.SecretFiles.Values.Select(SecretFile.Problem).FirstOrDefault(problem => problem is not null) is { } secretProblem)
+        if (_settings.SecretFiles.Values.Select(SecretFile.Problem)
+                .FirstOrDefault(problem => problem is not null) is { } secretProblem)
             return (null, $"{node}: agent device '{Name}' was not called: {secretProblem}.");
-        // Only to learn whether the plug is called plug or port; without metadata the newer name is tried.
+        // Needed only to choose between the parameter names "plug" and "port". The default is the newer "plug".
         var (metadata, _) = await MetadataAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            var command = new ToolCommand(_settings.Agent, [], _settings.Timing.CallTimeout) { Input = Input(node, action, metadata) };
+            var command = new ToolCommand(_settings.Agent, [], _settings.Timing.CallTimeout)
+            {
+                Input = Input(node, action, metadata),
+            };
             return (await _tools.RunAsync(command, cancellationToken).ConfigureAwait(false), "");
         }
         catch (Exception e) when (e is ToolMissingException or Win32Exception)
@@ -145,7 +165,7 @@ internal sealed class AgentDevice : IFenceDevice
     private string Input(NodeName node, string action, AgentMetadata? metadata)
     {
         var lines = new StringBuilder().Append("action=").Append(action).Append('\n');
-        // Settings that were taken over from Pacemaker may name an action: it would switch the node off at every reading.
+        // Settings imported from Pacemaker may include an action, which would power the node off at every reading.
         foreach (var (name, value) in _settings.Parameters.Where(parameter => AgentMetadata.NameOf(parameter.Key) != "action"))
             lines.Append(name).Append('=').Append(value).Append('\n');
         foreach (var (name, path) in _settings.SecretFiles)
@@ -166,12 +186,13 @@ internal sealed class AgentDevice : IFenceDevice
                 $"it timed out after {_settings.Timing.CallTimeout.TotalSeconds:0.#} s and was killed");
         // "2026-01-01 10:00:00,123 ERROR: Failed: …"
         var errors = result.Error.Split('\n')
-            .Where(line => line.Contains("ERROR:", StringComparison.Ordinal) && !line.Contains("for usage", StringComparison.Ordinal))
+            .Where(line => line.Contains("ERROR:", StringComparison.Ordinal)
+                && !line.Contains("for usage", StringComparison.Ordinal))
             .Select(line => line[(line.IndexOf("ERROR:", StringComparison.Ordinal) + 6)..].Trim()).ToList();
         return Redact(errors.Count > 0 ? string.Join("; ", errors) : $"it {result.Exit}, saying '{result.LastWords}'");
     }
 
-    // A talkative agent repeats its parameters; none of the secret ones may reach a log.
+    // A verbose agent echoes its parameters, and secrets must not reach a log.
     private string Redact(string text)
     {
         foreach (var path in _settings.SecretFiles.Values.Where(path => SecretFile.Problem(path) is null))

@@ -2,10 +2,16 @@ using System.Text.RegularExpressions;
 
 namespace AkkaHa.Devices.Fencing.Exec;
 
-/// <summary>Tells which commands stand for the same type of device. Two of one type read two machines; a BMC and a plug may read one.</summary>
+/// <summary>
+/// Classifies commands by device type. Two devices of one type read two hosts, but a BMC and a plug may read the same
+/// host.
+/// </summary>
 internal static partial class CommandType
 {
-    /// <summary>The program. One that only runs others says nothing, so its arguments count too, but for their numbers: those name plugs and nodes.</summary>
+    /// <summary>
+    /// The program's name. For a shell or another wrapper it includes the arguments, without their digits, which
+    /// identify plugs and nodes.
+    /// </summary>
     public static string Of(IReadOnlyList<string> command) =>
         Path.GetFileName(command[0]) is var program && Runner().IsMatch(program)
             ? string.Concat(string.Join(' ', command.Skip(1).Prepend(program)).Where(letter => !char.IsAsciiDigit(letter)))

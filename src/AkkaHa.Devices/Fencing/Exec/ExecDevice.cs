@@ -4,12 +4,13 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Fencing.Exec;
 
-/// <summary>Switches nodes with a command of the operator's own.</summary>
+/// <summary>Switches nodes with a custom command.</summary>
 internal sealed class ExecDevice : IFenceDevice
 {
     private const int StatusOff = 2;
 
-    // What shells, interpreters and tools say when they end with 2 since a script or file is missing, they were called wrongly, or they do not reach their device.
+    // Shells, interpreters and tools also exit with 2 for a missing file, a usage error or an unreachable device. They
+    // then print one of these.
     private static readonly string[] _complaints =
     [
         "usage:", "no such file", "not found", "can't open", "cannot open", "can't read", "permission denied", "unrecognized",
@@ -21,8 +22,9 @@ internal sealed class ExecDevice : IFenceDevice
     private readonly TimeProvider _time;
     private readonly PowerSwitch _switch;
 
-    /// <summary>Makes the device; nothing is called before the first use.</summary>
-    /// <exception cref="ArgumentException">No command is given, or it is to prove off without reading a state.</exception>
+    /// <exception cref="ArgumentException">
+    /// There is no command, or the device is set to prove "off" but has no status action.
+    /// </exception>
     public ExecDevice(ExecSettings settings, IToolRunner tools, TimeProvider time)
     {
         if (settings.Command.Count == 0)
@@ -50,7 +52,8 @@ internal sealed class ExecDevice : IFenceDevice
     public bool ProvesOff => _settings.ProvesOff;
 
     /// <inheritdoc />
-    public Task<IReadOnlyList<string>> CheckAsync(IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default) =>
+    public Task<IReadOnlyList<string>> CheckAsync(
+        IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default) =>
         Task.FromResult<IReadOnlyList<string>>(ToolPath.Find(_settings.Command[0]) is null
             ? [$"Exec device '{Name}': {new ToolMissingException(_settings.Command[0], ToolPath.PackageOf(_settings.Command[0])).Message}"]
             : []);
@@ -72,7 +75,8 @@ internal sealed class ExecDevice : IFenceDevice
         };
     }
 
-    private static bool Complains(ToolResult result) => _complaints.Any(complaint => result.Error.Contains(complaint, StringComparison.OrdinalIgnoreCase));
+    private static bool Complains(ToolResult result) =>
+        _complaints.Any(complaint => result.Error.Contains(complaint, StringComparison.OrdinalIgnoreCase));
 
     /// <inheritdoc />
     public Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default) =>
@@ -106,17 +110,19 @@ internal sealed class ExecDevice : IFenceDevice
         var (result, problem) = await CallAsync(node, action, cancellationToken).ConfigureAwait(false);
         return result is null ? new PowerReply(false, problem)
             : result.Succeeded ? new PowerReply(true, result.LastWords)
-            // A shell that cannot find or read its script exits with 2 whatever it is asked, which as a status means off.
+            // A shell that cannot read its script exits with 2 for every action, and for "status" that means off.
             : result is { TimedOut: false, Exit.Code: StatusOff } ? new PowerReply(false, Failure(node, action, result)
                 + " This is also its exit code for the status 'off', so its status is not trusted.", IsBroken: true)
             : new PowerReply(false, Failure(node, action, result));
     }
 
-    private async Task<(ToolResult? Result, string Problem)> CallAsync(NodeName node, string action, CancellationToken cancellationToken)
+    private async Task<(ToolResult? Result, string Problem)> CallAsync(
+        NodeName node, string action, CancellationToken cancellationToken)
     {
         try
         {
-            var command = new ToolCommand(_settings.Command[0], [.. _settings.Command.Skip(1), action, node.Value], _settings.Timing.CallTimeout)
+            var command = new ToolCommand(
+                _settings.Command[0], [.. _settings.Command.Skip(1), action, node.Value], _settings.Timing.CallTimeout)
             {
                 Environment = _settings.Environment,
             };

@@ -1,19 +1,19 @@
 namespace AkkaHa.Devices.Fencing.Ipmi;
 
 /// <summary>
-/// Tells whether a BMC may have just started over. It was silent then, and needs <see cref="PowerSwitch.Settling"/>. A BMC that was not silent is believed at once,
-/// or every failover would wait that long.
+/// Tracks whether a BMC may have just restarted. One that was unreachable needs <see cref="PowerSwitch.Settling"/>
+/// before it is trusted. Any other is trusted at once, or every failover would wait that long.
 /// </summary>
 internal sealed class BmcRestart(TimeProvider time)
 {
-    // An older silence tells nothing of now.
+    // An older outage does not indicate a recent restart.
     private static readonly TimeSpan Recent = TimeSpan.FromMinutes(2);
 
     private readonly Lock _lock = new();
     private long? _silentAt;
     private long? _backAt;
 
-    /// <summary>Whether its "off" means nothing yet.</summary>
+    /// <summary>Whether a reading of "off" cannot be trusted yet.</summary>
     public bool IsPossible
     {
         get
@@ -29,12 +29,14 @@ internal sealed class BmcRestart(TimeProvider time)
             _silentAt = time.GetTimestamp();
     }
 
-    /// <param name="isOn">Whether it has read on, and so knows of its machine.</param>
+    /// <param name="isOn">Whether it read "on", which shows that it knows its host's state.</param>
     public void NoteAnswer(bool isOn)
     {
         lock (_lock)
         {
-            _backAt = isOn ? null : _silentAt is { } silent && time.GetElapsedTime(silent) < Recent ? time.GetTimestamp() : _backAt;
+            _backAt = isOn ? null
+                : _silentAt is { } silent && time.GetElapsedTime(silent) < Recent ? time.GetTimestamp()
+                : _backAt;
             _silentAt = null;
         }
     }

@@ -4,10 +4,10 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Fencing.Ipmi;
 
-/// <summary>Switches a node through its BMC over IPMI. Proves off: the chassis' power state is read back.</summary>
+/// <summary>Switches a node through its BMC over IPMI. The chassis power state is read back as a proof.</summary>
 internal sealed class IpmiDevice : IFenceDevice
 {
-    // What ipmitool prints for a BMC that lacks a command, as some lack 'mc guid'. Asking again would only delay a fence.
+    // ipmitool prints this if the BMC lacks a command, such as 'mc guid'. A retry would only delay fencing.
     private const string UnknownCommand = "IPMI command failed: Invalid command";
 
     private readonly IpmiSettings _settings;
@@ -18,7 +18,6 @@ internal sealed class IpmiDevice : IFenceDevice
     private readonly BmcRestart _restart;
     private volatile SessionOptions _session;
 
-    /// <summary>Makes the device; nothing is called before the first use.</summary>
     public IpmiDevice(IpmiSettings settings, IToolRunner tools, TimeProvider time, IpmitoolHome? home = null)
     {
         _settings = settings;
@@ -45,11 +44,13 @@ internal sealed class IpmiDevice : IFenceDevice
     private string Address => string.Create(CultureInfo.InvariantCulture, $"{_settings.Host}:{_settings.Port}");
 
     /// <inheritdoc />
-    public Task<IReadOnlyList<string>> CheckAsync(IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default)
+    public Task<IReadOnlyList<string>> CheckAsync(
+        IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default)
     {
         var problems = new List<string>();
         if (ToolPath.Find(_settings.Program) is null)
-            problems.Add($"IPMI device '{Name}': {new ToolMissingException(_settings.Program, ToolPath.PackageOf(_settings.Program)).Message}");
+            problems.Add(
+                $"IPMI device '{Name}': {new ToolMissingException(_settings.Program, ToolPath.PackageOf(_settings.Program)).Message}");
         if (SecretFile.Problem(_settings.PasswordFile) is { } problem)
             problems.Add($"IPMI device '{Name}': {problem}.");
         if (nodes.Count > 1)
@@ -61,7 +62,8 @@ internal sealed class IpmiDevice : IFenceDevice
     /// <inheritdoc />
     public async Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default)
     {
-        var (result, problem) = await AskAsync(node, "status", ["chassis", "power", "status"], cancellationToken).ConfigureAwait(false);
+        var (result, problem) =
+            await AskAsync(node, "status", ["chassis", "power", "status"], cancellationToken).ConfigureAwait(false);
         if (result is null)
         {
             _restart.NoteSilence();
@@ -69,11 +71,13 @@ internal sealed class IpmiDevice : IFenceDevice
         }
 
         var text = result.Output.Trim();
-        // "Chassis Power is off": the last word counts, and nothing but these two.
+        // "Chassis Power is off": the last word must be "on" or "off".
         var isOn = text.EndsWith(" on", StringComparison.OrdinalIgnoreCase);
         _restart.NoteAnswer(isOn);
         return isOn ? new PowerReading(PowerState.On, $"{node} is on, according to the BMC at {Address}.")
-            : !text.EndsWith(" off", StringComparison.OrdinalIgnoreCase) ? PowerReading.Unknown($"{node}: the BMC of device '{Name}' ({Address}) answered '{text}' when asked for the power state.")
+            : !text.EndsWith(" off", StringComparison.OrdinalIgnoreCase)
+                ? PowerReading.Unknown(
+                    $"{node}: the BMC of device '{Name}' ({Address}) answered '{text}' when asked for the power state.")
             : _restart.IsPossible
                 ? PowerReading.Unknown(
                     $"{node}: the BMC of device '{Name}' ({Address}) reports off, but was just unreachable and may "
@@ -85,8 +89,9 @@ internal sealed class IpmiDevice : IFenceDevice
     public async Task<SystemUuid?> IdentifyAsync(NodeName node, CancellationToken cancellationToken = default)
     {
         var (result, _) = await AskAsync(node, "guid", ["mc", "guid"], cancellationToken).ConfigureAwait(false);
-        // "System GUID  : a1b2c3d4-…"; without dashes where the tool cannot tell the order of the bytes.
-        return result?.Output.Split('\n').Where(line => line.Contains("GUID", StringComparison.Ordinal)).Select(line => SystemUuid.Parse(line[(line.IndexOf(':', StringComparison.Ordinal) + 1)..]))
+        // "System GUID  : a1b2c3d4-…", without dashes if ipmitool cannot determine the byte order.
+        return result?.Output.Split('\n').Where(line => line.Contains("GUID", StringComparison.Ordinal))
+            .Select(line => SystemUuid.Parse(line[(line.IndexOf(':', StringComparison.Ordinal) + 1)..]))
             .FirstOrDefault(uuid => uuid is not null);
     }
 
@@ -108,14 +113,21 @@ internal sealed class IpmiDevice : IFenceDevice
         if (result is null)
             return new PowerReply(false, problem);
         _restart.NoteAnswer(isOn: false);
-        // A BMC says OK also where it thinks that there is nothing to switch.
-        return new PowerReply(true, result.Output.Trim(), IsUnchanged: _restart.IsPossible && (await StatusAsync(node, cancellationToken).ConfigureAwait(false)).State != PowerState.On);
+        // A BMC also answers OK if it believes that there is nothing to switch.
+        var mayBeUnchanged = _restart.IsPossible
+            && (await StatusAsync(node, cancellationToken).ConfigureAwait(false)).State != PowerState.On;
+        return new PowerReply(true, result.Output.Trim(), IsUnchanged: mayBeUnchanged);
     }
 
-    private Task<(ToolResult? Result, string Problem)> AskAsync(NodeName node, string question, string[] order, CancellationToken cancellationToken) =>
-        _questions.AskAsync(() => RunAsync(node, question, order, cancellationToken), answer => answer.Result is not null || answer.Problem.Contains(UnknownCommand, StringComparison.Ordinal), cancellationToken);
+    private Task<(ToolResult? Result, string Problem)> AskAsync(
+        NodeName node, string question, string[] order, CancellationToken cancellationToken) =>
+        _questions.AskAsync(
+            () => RunAsync(node, question, order, cancellationToken),
+            answer => answer.Result is not null || answer.Problem.Contains(UnknownCommand, StringComparison.Ordinal),
+            cancellationToken);
 
-    private async Task<(ToolResult? Result, string Problem)> RunAsync(NodeName node, string action, string[] order, CancellationToken cancellationToken)
+    private async Task<(ToolResult? Result, string Problem)> RunAsync(
+        NodeName node, string action, string[] order, CancellationToken cancellationToken)
     {
         if (SecretFile.Problem(_settings.PasswordFile) is { } problem)
             return (null, $"{node}: the BMC of device '{Name}' ({Address}) was not contacted: {problem}.");
@@ -162,7 +174,7 @@ internal sealed class IpmiDevice : IFenceDevice
         Environment = _home?.Environment ?? new Dictionary<string, string?>(),
     };
 
-    // ipmitool prints the same line for a closed port, a wrong password and a wrong cipher: all that is known is what to check.
+    // ipmitool prints the same error for a closed port, a wrong password and a wrong cipher, so list them all.
     private string Failure(NodeName node, string action, ToolResult result) =>
         $"{node}: the BMC of device '{Name}' ({Address}) did not answer '{action}' "
         + string.Create(CultureInfo.InvariantCulture, $"within {result.Elapsed.TotalSeconds:0.0} s. ")

@@ -2,14 +2,14 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Fencing.Ipmi;
 
-/// <summary>A BMC, spoken to with <c>ipmitool</c>.</summary>
+/// <summary>A BMC that is accessed with <c>ipmitool</c>.</summary>
 /// <param name="Name">The name of the device in the configuration.</param>
 /// <param name="Host">Address of the BMC.</param>
 /// <param name="User">User on the BMC.</param>
 /// <param name="PasswordFile">File with the password, mode 0600.</param>
 public sealed record IpmiSettings(string Name, string Host, string User, string PasswordFile)
 {
-    /// <summary>Allows for slow BMCs. ipmitool gives up on a dead one by itself, much sooner.</summary>
+    /// <summary>Allows for slow BMCs. For a dead one, ipmitool's own timeout expires much sooner.</summary>
     public static FenceTiming DefaultTiming { get; } = new() { CallTimeout = TimeSpan.FromSeconds(20) };
 
     /// <summary>UDP port.</summary>
@@ -18,7 +18,7 @@ public sealed record IpmiSettings(string Name, string Host, string User, string 
     /// <summary>ipmitool's interface: <c>lanplus</c> (IPMI 2.0) or <c>lan</c>.</summary>
     public string Interface { get; init; } = "lanplus";
 
-    /// <summary>Cipher suite; named because its negotiation costs ten seconds with some BMCs. Null leaves it to the tool.</summary>
+    /// <summary>Cipher suite. Null lets ipmitool negotiate it, which takes ten seconds with some BMCs.</summary>
     public int? Cipher { get; init; } = 3;
 
     /// <summary>Whether the other one of the suites 3 and 17 is tried when the BMC refuses a session.</summary>
@@ -30,13 +30,13 @@ public sealed record IpmiSettings(string Name, string Host, string User, string 
     /// <summary>Seconds between two packets of one call (<c>-N</c>).</summary>
     public int PacketSeconds { get; init; } = 1;
 
-    /// <summary>How often a packet of one call is sent (<c>-R</c>): with 1 a single lost one would fail the call.</summary>
+    /// <summary>How often each packet is sent (<c>-R</c>). With 1, a single lost packet would fail the call.</summary>
     public int PacketRetries { get; init; } = 2;
 
-    /// <summary>What the BMC calls its machine, where that is not what the machine's kernel says; null where both are the same.</summary>
+    /// <summary>The UUID that the BMC reports; null if the host's kernel reports the same one.</summary>
     public SystemUuid? Uuid { get; init; }
 
-    /// <summary>How long it may take.</summary>
+    /// <summary>The timeouts.</summary>
     public FenceTiming Timing { get; init; } = DefaultTiming;
 
     /// <summary>The program.</summary>

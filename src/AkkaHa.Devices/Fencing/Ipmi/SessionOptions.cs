@@ -3,7 +3,7 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Fencing.Ipmi;
 
-/// <summary>How ipmitool opens a session with one BMC. Learnt from failures, so a quick BMC pays nothing.</summary>
+/// <summary>ipmitool's session options for one BMC. They adapt after failures, so a fast BMC is not slowed.</summary>
 /// <param name="Cipher">The cipher suite; null leaves it to the tool.</param>
 /// <param name="IsPatient">Whether packets are sent less often, and each reply is awaited for longer.</param>
 internal sealed record SessionOptions(int? Cipher, bool IsPatient)
@@ -11,7 +11,7 @@ internal sealed record SessionOptions(int? Cipher, bool IsPatient)
     private const int Sha1Suite = 3;
     private const int Sha256Suite = 17;
 
-    // One wait of 3 s gives up on a dead BMC as soon as two waits of 1 s and 2 s do.
+    // One wait of 3 s detects a dead BMC as quickly as two waits of 1 s and 2 s.
     private const int PatientFactor = 3;
 
     public IEnumerable<string> Arguments(IpmiSettings settings) =>

@@ -3,8 +3,8 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Devices.Fencing.Manual;
 
 /// <summary>
-/// A person. The device itself switches nothing and proves nothing: it says what is to be done, and the operator's word
-/// (<c>akkaha fence confirm</c>) is a proof of its own, committed by the CRM.
+/// Fencing by an operator. The device only returns instructions. The operator's confirmation (<c>akkaha fence
+/// confirm</c>) is a separate proof, which the CRM commits.
 /// </summary>
 internal sealed class ManualDevice(string name) : IFenceDevice
 {

@@ -5,8 +5,8 @@ using AkkaHa.Core.Node;
 namespace AkkaHa.Devices.Fencing.Sbd;
 
 /// <summary>
-/// Orders a node through its mailbox on shared disks to switch itself off. A message hastens the death of a node that can still read its
-/// disks; it proves nothing, for nobody answers (the self-fence bound, or a new boot, is the proof).
+/// Requests a node's power-off through its mailbox on shared disks. This speeds up the death of a node that can still
+/// read them, but proves nothing, because there is no reply. The proof is the self-fence bound or a new boot.
 /// </summary>
 internal sealed class SbdDevice : IFenceDevice
 {
@@ -14,7 +14,6 @@ internal sealed class SbdDevice : IFenceDevice
     private readonly TimeProvider _time;
     private readonly IReadOnlyList<SbdDisk> _disks;
 
-    /// <summary>Makes the device; no disk is touched before the first use.</summary>
     public SbdDevice(SbdSettings settings, TimeProvider time)
     {
         _settings = settings;
@@ -35,7 +34,8 @@ internal sealed class SbdDevice : IFenceDevice
     public bool SwitchesPower => false;
 
     /// <inheritdoc />
-    public async Task<IReadOnlyList<string>> CheckAsync(IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default)
+    public async Task<IReadOnlyList<string>> CheckAsync(
+        IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default)
     {
         var problems = new List<string>();
         SbdHeader? first = null;
@@ -46,12 +46,14 @@ internal sealed class SbdDevice : IFenceDevice
                 problems.Add($"SBD device '{Name}': {result.Problem}");
                 continue;
             }
-            problems.AddRange(nodes.Where(node => !slots.Any(slot => slot.Node.Equals(node.Value, StringComparison.OrdinalIgnoreCase)))
+            problems.AddRange(nodes
+                .Where(node => !slots.Any(slot => slot.Node.Equals(node.Value, StringComparison.OrdinalIgnoreCase)))
                 .Select(node =>
                     $"SBD device '{Name}': {disk.Path} has no slot for {node}; "
                     + $"the slot is allocated when the daemon of {node} starts."));
             if (header.MessageWait < 2 * header.Watchdog)
-                problems.Add(FormattableString.Invariant($"SBD device '{Name}': {disk.Path} has msgwait {header.MessageWait.TotalSeconds:0} s, less than twice its watchdog timeout of {header.Watchdog.TotalSeconds:0} s."));
+                problems.Add(FormattableString.Invariant(
+                    $"SBD device '{Name}': {disk.Path} has msgwait {header.MessageWait.TotalSeconds:0} s, less than twice its watchdog timeout of {header.Watchdog.TotalSeconds:0} s."));
             if (_settings.Watchdog is { } watchdog && header.Watchdog < watchdog)
                 problems.Add(string.Create(
                     CultureInfo.InvariantCulture,
@@ -66,14 +68,17 @@ internal sealed class SbdDevice : IFenceDevice
         }
         return problems;
 
-        static async Task<(SbdHeader Header, IReadOnlyList<SbdSlot> Slots)> Read(SbdDisk disk, CancellationToken cancellation) =>
-            (await disk.ReadHeaderAsync(cancellation).ConfigureAwait(false), await disk.ListAsync(cancellation).ConfigureAwait(false));
+        static async Task<(SbdHeader Header, IReadOnlyList<SbdSlot> Slots)> Read(
+            SbdDisk disk, CancellationToken cancellation) =>
+            (await disk.ReadHeaderAsync(cancellation).ConfigureAwait(false),
+                await disk.ListAsync(cancellation).ConfigureAwait(false));
     }
 
     /// <inheritdoc />
     public async Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default)
     {
-        var found = await OnEachAsync((disk, cancellation) => disk.FindAsync(node.Value, cancellation), cancellationToken).ConfigureAwait(false);
+        var found = await OnEachAsync(
+            (disk, cancellation) => disk.FindAsync(node.Value, cancellation), cancellationToken).ConfigureAwait(false);
         var texts = found.Select(answer => answer.Result.Problem
             ?? $"{answer.Disk.Path}: {(answer.Result.Value is { } slot ? $"mailbox {slot.Message.Command.ToString().ToLowerInvariant()}" : "no slot")}");
         return PowerReading.Unknown(
@@ -84,7 +89,9 @@ internal sealed class SbdDevice : IFenceDevice
     public async Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default)
     {
         var started = _time.GetTimestamp();
-        var sent = await OnEachAsync((disk, cancellation) => SendAsync(disk, node, _settings.FenceCommand, cancellation), cancellationToken).ConfigureAwait(false);
+        var sent = await OnEachAsync(
+            (disk, cancellation) => SendAsync(disk, node, _settings.FenceCommand, cancellation), cancellationToken)
+            .ConfigureAwait(false);
         var headers = sent.Select(answer => answer.Result.Value).OfType<SbdHeader>().ToList();
         var problems = string.Join(" ", sent.Select(answer => answer.Result.Problem).OfType<string>());
         if (headers.Count < _settings.Majority)
@@ -103,16 +110,22 @@ internal sealed class SbdDevice : IFenceDevice
 
     /// <inheritdoc />
     public Task WithdrawAsync(NodeName node) => OnEachAsync(
-        async (disk, cancellation) => await disk.FindAsync(node.Value, cancellation).ConfigureAwait(false) is { } slot && Sentry.IsDeadly(slot.Message.Command)
+        async (disk, cancellation) => await disk.FindAsync(node.Value, cancellation).ConfigureAwait(false) is { } slot
+            && Sentry.IsDeadly(slot.Message.Command)
             ? await SendAsync(disk, node, SbdCommand.Clear, cancellation).ConfigureAwait(false)
             : null,
         CancellationToken.None);
 
-    /// <summary>Clears the node's mailbox, so that it is not ordered off again when it comes up; switching it on is for its power device or a person.</summary>
+    /// <summary>
+    /// Clears the node's mailbox, so that it does not power off again when it starts. A power device or an operator
+    /// must power it on.
+    /// </summary>
     public async Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default)
     {
         var started = _time.GetTimestamp();
-        var sent = await OnEachAsync((disk, cancellation) => SendAsync(disk, node, SbdCommand.Clear, cancellation), cancellationToken).ConfigureAwait(false);
+        var sent = await OnEachAsync(
+            (disk, cancellation) => SendAsync(disk, node, SbdCommand.Clear, cancellation), cancellationToken)
+            .ConfigureAwait(false);
         var taken = sent.Count(answer => answer.Result.Value is not null);
         var problems = string.Join(" ", sent.Select(answer => answer.Result.Problem).OfType<string>());
         return taken >= _settings.Majority
@@ -122,7 +135,13 @@ internal sealed class SbdDevice : IFenceDevice
                 false,
                 $"{node}: its mailbox is clear; SBD device '{Name}' cannot power it on. {problems}".TrimEnd(),
                 _time.GetElapsedTime(started))
-            : new FenceOutcome(PowerState.On, FenceVerdict.Failed, false, $"{node}: its mailbox could not be cleared on {_settings.Majority} disks of SBD device '{Name}'. {problems}".TrimEnd(), _time.GetElapsedTime(started));
+            : new FenceOutcome(
+                PowerState.On,
+                FenceVerdict.Failed,
+                false,
+                $"{node}: its mailbox could not be cleared on {_settings.Majority} disks of SBD device '{Name}'. {problems}"
+                    .TrimEnd(),
+                _time.GetElapsedTime(started));
     }
 
     private async Task<SbdHeader?> SendAsync(SbdDisk disk, NodeName node, SbdCommand command, CancellationToken cancellationToken)
@@ -137,7 +156,8 @@ internal sealed class SbdDevice : IFenceDevice
     private async Task<IReadOnlyList<(SbdDisk Disk, (T? Value, string? Problem) Result)>> OnEachAsync<T>(
         Func<SbdDisk, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {
-        return await Task.WhenAll(_disks.Select(async disk => (disk, await OneAsync(disk).ConfigureAwait(false)))).ConfigureAwait(false);
+        return await Task.WhenAll(_disks.Select(async disk => (disk, await OneAsync(disk).ConfigureAwait(false))))
+            .ConfigureAwait(false);
 
         async Task<(T? Value, string? Problem)> OneAsync(SbdDisk disk)
         {

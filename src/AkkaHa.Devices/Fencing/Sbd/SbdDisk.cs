@@ -3,31 +3,30 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Fencing.Sbd;
 
 /// <summary>
-/// One SBD disk, in the on-disk format of the <c>sbd</c> tool: sector 0 the header, then for each slot a sector with its owner and one
-/// with its mailbox. Every write is read back.
+/// One SBD disk, in the format of the <c>sbd</c> tool. Sector 0 is the header, followed by an owner sector and a
+/// mailbox sector for each slot. Headers and messages are read back after writing.
 /// </summary>
+/// <remarks>
+/// Methods throw <see cref="IOException"/> if I/O fails or the disk is not an SBD disk, and
+/// <see cref="TimeoutException"/> if it does not answer.
+/// </remarks>
 internal sealed class SbdDisk(string path, TimeSpan ioTimeout, TimeProvider time)
 {
     private readonly SectorFile _file = new(path, ioTimeout, time);
 
-    /// <summary>The disk.</summary>
     public string Path => path;
 
-    /// <summary>Writes a new header and empty slots; what was on the disk is lost.</summary>
-    /// <exception cref="IOException">The disk cannot be written.</exception>
-    /// <exception cref="TimeoutException">It does not answer.</exception>
+    /// <summary>Overwrites the disk with a new header and empty slots.</summary>
     public async Task<SbdHeader> CreateAsync(SbdHeader wanted, CancellationToken cancellationToken = default)
     {
         var header = wanted with { SectorSize = await _file.SectorSizeAsync(cancellationToken).ConfigureAwait(false) };
-        await _file.WriteAsync(SlotOffset(0, header.SectorSize), new byte[2 * SbdHeader.Slots * header.SectorSize], cancellationToken).ConfigureAwait(false);
-        // The header last: a disk that was torn in between is none.
+        var emptySlots = new byte[2 * SbdHeader.Slots * header.SectorSize];
+        await _file.WriteAsync(SlotOffset(0, header.SectorSize), emptySlots, cancellationToken).ConfigureAwait(false);
+        // The header is written last, so that an interrupted format does not produce a valid disk.
         await WriteAndCompareAsync(0, header.ToSector(), cancellationToken).ConfigureAwait(false);
         return header;
     }
 
-    /// <summary>Reads the header.</summary>
-    /// <exception cref="IOException">The disk cannot be read, or is no SBD disk.</exception>
-    /// <exception cref="TimeoutException">It does not answer.</exception>
     public async Task<SbdHeader> ReadHeaderAsync(CancellationToken cancellationToken = default)
     {
         var size = await _file.SectorSizeAsync(cancellationToken).ConfigureAwait(false);
@@ -35,7 +34,8 @@ internal sealed class SbdDisk(string path, TimeSpan ioTimeout, TimeProvider time
         {
             var header = SbdHeader.Parse(await _file.ReadAsync(0, size, cancellationToken).ConfigureAwait(false));
             return header.SectorSize == size ? header
-                : throw new FormatException(FormattableString.Invariant($"an SBD header for sectors of {header.SectorSize} bytes; it has sectors of {size}"));
+                : throw new FormatException(FormattableString.Invariant(
+                    $"an SBD header for sectors of {header.SectorSize} bytes; it has sectors of {size}"));
         }
         catch (FormatException e)
         {
@@ -43,9 +43,7 @@ internal sealed class SbdDisk(string path, TimeSpan ioTimeout, TimeProvider time
         }
     }
 
-    /// <summary>The slots that are taken.</summary>
-    /// <exception cref="IOException">The disk cannot be read, or is no SBD disk.</exception>
-    /// <exception cref="TimeoutException">It does not answer.</exception>
+    /// <summary>The allocated slots.</summary>
     public async Task<IReadOnlyList<SbdSlot>> ListAsync(CancellationToken cancellationToken = default)
     {
         var header = await ReadHeaderAsync(cancellationToken).ConfigureAwait(false);
@@ -53,18 +51,18 @@ internal sealed class SbdDisk(string path, TimeSpan ioTimeout, TimeProvider time
         var all = await _file.ReadAsync(size, 2 * SbdHeader.Slots * size, cancellationToken).ConfigureAwait(false);
         return [.. Enumerable.Range(0, SbdHeader.Slots)
             .Where(slot => all[2 * slot * size] != 0)
-            .Select(slot => new SbdSlot(slot, SbdText.Read(all.AsSpan((2 * slot * size) + 1)), SbdMessage.Parse(all.AsSpan(((2 * slot) + 1) * size))))];
+            .Select(slot => new SbdSlot(
+                slot,
+                SbdText.Read(all.AsSpan((2 * slot * size) + 1)),
+                SbdMessage.Parse(all.AsSpan(((2 * slot) + 1) * size))))];
     }
 
     /// <summary>The node's slot; null if it has none.</summary>
-    /// <exception cref="IOException">The disk cannot be read, or is no SBD disk.</exception>
-    /// <exception cref="TimeoutException">It does not answer.</exception>
     public async Task<SbdSlot?> FindAsync(string node, CancellationToken cancellationToken = default) =>
-        (await ListAsync(cancellationToken).ConfigureAwait(false)).FirstOrDefault(slot => slot.Node.Equals(node, StringComparison.OrdinalIgnoreCase));
+        (await ListAsync(cancellationToken).ConfigureAwait(false))
+            .FirstOrDefault(slot => slot.Node.Equals(node, StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>One slot with its mailbox; null if it is not taken.</summary>
-    /// <exception cref="IOException">The disk cannot be read, or is no SBD disk.</exception>
-    /// <exception cref="TimeoutException">It does not answer.</exception>
+    /// <summary>One slot with its mailbox; null if it is not allocated.</summary>
     public async Task<SbdSlot?> ReadSlotAsync(int slot, CancellationToken cancellationToken = default)
     {
         var header = await ReadHeaderAsync(cancellationToken).ConfigureAwait(false);
@@ -73,9 +71,8 @@ internal sealed class SbdDisk(string path, TimeSpan ioTimeout, TimeProvider time
         return both[0] == 0 ? null : new SbdSlot(slot, SbdText.Read(both.AsSpan(1)), SbdMessage.Parse(both.AsSpan(size)));
     }
 
-    /// <summary>The node's slot, taken if it had none.</summary>
-    /// <exception cref="IOException">The disk cannot be read or written, is no SBD disk, or is full.</exception>
-    /// <exception cref="TimeoutException">It does not answer.</exception>
+    /// <summary>The node's slot, which is allocated if necessary.</summary>
+    /// <exception cref="IOException">The disk is full.</exception>
     public async Task<SbdSlot> AllocateAsync(string node, CancellationToken cancellationToken = default)
     {
         var header = await ReadHeaderAsync(cancellationToken).ConfigureAwait(false);
@@ -91,20 +88,22 @@ internal sealed class SbdDisk(string path, TimeSpan ioTimeout, TimeProvider time
             var sector = new byte[header.SectorSize];
             sector[0] = 1;
             SbdText.Write(sector.AsSpan(1), node);
-            await _file.WriteAsync(MailboxOffset(free, header.SectorSize), new byte[header.SectorSize], cancellationToken).ConfigureAwait(false);
+            await _file.WriteAsync(MailboxOffset(free, header.SectorSize), new byte[header.SectorSize], cancellationToken)
+                .ConfigureAwait(false);
             await _file.WriteAsync(SlotOffset(free, header.SectorSize), sector, cancellationToken).ConfigureAwait(false);
-            // Another node may have taken the same one in this moment: whoever wrote last has it, the other looks on.
+            // Another node may have claimed the same slot just now. The last writer keeps it, and the other retries.
             await Task.Delay(header.Allocate, time, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Writes a mailbox and reads it back.</summary>
-    /// <exception cref="IOException">The disk cannot be read or written, or something else stands there afterwards.</exception>
-    /// <exception cref="TimeoutException">It does not answer; the message may still arrive.</exception>
+    /// <summary>Writes a mailbox and reads it back. After a timeout, the message may still arrive.</summary>
+    /// <exception cref="IOException">The data read back differs.</exception>
     public async Task SendAsync(int slot, SbdMessage message, CancellationToken cancellationToken = default)
     {
         var header = await ReadHeaderAsync(cancellationToken).ConfigureAwait(false);
-        await WriteAndCompareAsync(MailboxOffset(slot, header.SectorSize), message.ToSector(header.SectorSize), cancellationToken).ConfigureAwait(false);
+        await WriteAndCompareAsync(
+            MailboxOffset(slot, header.SectorSize), message.ToSector(header.SectorSize), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     private static long SlotOffset(int slot, int sectorSize) => (1 + (2 * slot)) * (long)sectorSize;

@@ -2,9 +2,7 @@ using System.Buffers.Binary;
 
 namespace AkkaHa.Devices.Fencing.Sbd;
 
-/// <summary>What the first sector of an SBD disk says (version 2.1, as the <c>sbd</c> tool writes it).</summary>
-/// <param name="Uuid">The disk's own id.</param>
-/// <param name="SectorSize">Bytes in a sector.</param>
+/// <summary>The first sector of an SBD disk (version 2.1, as the <c>sbd</c> tool writes it).</summary>
 internal sealed record SbdHeader(Guid Uuid, int SectorSize)
 {
     /// <summary>Slots on a disk.</summary>
@@ -16,25 +14,27 @@ internal sealed record SbdHeader(Guid Uuid, int SectorSize)
     /// <summary>The watchdog timeout of every node that watches this disk.</summary>
     public TimeSpan Watchdog { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Waited after taking a free slot, before looking whether another node took it, too.</summary>
+    /// <summary>The delay between claiming a free slot and checking whether another node claimed it too.</summary>
     public TimeSpan Allocate { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>Between two looks into the own mailbox.</summary>
+    /// <summary>The interval at which a node polls its mailbox.</summary>
     public TimeSpan Loop { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>After this a message that was written has been obeyed by a healthy watcher, or the watchdog of a sick one has fired.</summary>
+    /// <summary>
+    /// The time after which a healthy node has obeyed a message, and a hung node's watchdog has fired.
+    /// </summary>
     public TimeSpan MessageWait { get; init; } = TimeSpan.FromSeconds(10);
 
     private static ReadOnlySpan<byte> Magic => "SBD_SBD_"u8;
 
-    /// <summary>Reads a sector.</summary>
-    /// <exception cref="FormatException">It is no header, or one of another version.</exception>
+    /// <exception cref="FormatException">The sector is not a header of this version.</exception>
     public static SbdHeader Parse(ReadOnlySpan<byte> sector)
     {
         if (!sector[..8].SequenceEqual(Magic))
             throw new FormatException("no SBD header; initialise it with 'akkaha fence sbd create' or 'sbd create'");
         if (sector[8] != Version || sector[9] != Slots)
-            throw new FormatException(FormattableString.Invariant($"an SBD header of version {sector[8]} with {sector[9]} slots; version {Version} with {Slots} is expected"));
+            throw new FormatException(FormattableString.Invariant(
+                $"an SBD header of version {sector[8]} with {sector[9]} slots; version {Version} with {Slots} is expected"));
         var seconds = new int[5];
         for (var i = 0; i < seconds.Length; i++)
             seconds[i] = BinaryPrimitives.ReadInt32BigEndian(sector[(12 + (4 * i))..]);
@@ -47,7 +47,6 @@ internal sealed record SbdHeader(Guid Uuid, int SectorSize)
         };
     }
 
-    /// <summary>The sector that says this.</summary>
     public byte[] ToSector()
     {
         var sector = new byte[SectorSize];

@@ -3,15 +3,15 @@ using AkkaHa.Core.Node;
 
 namespace AkkaHa.Devices.Fencing.Sbd;
 
-/// <summary>A node's mailbox on a disk.</summary>
-/// <param name="Command">What it orders.</param>
-/// <param name="Sender">Who wrote it.</param>
+/// <summary>The content of a node's mailbox on a disk.</summary>
+/// <param name="Command">The command.</param>
+/// <param name="Sender">The node that wrote it.</param>
 public sealed record SbdMessage(SbdCommand Command, string Sender)
 {
     /// <summary>Reads a sector.</summary>
     public static SbdMessage Parse(ReadOnlySpan<byte> sector) => new((SbdCommand)sector[0], SbdText.Read(sector[1..]));
 
-    /// <summary>The sector that says this.</summary>
+    /// <summary>Encodes the message as a sector.</summary>
     public byte[] ToSector(int size)
     {
         var sector = new byte[size];
@@ -21,13 +21,10 @@ public sealed record SbdMessage(SbdCommand Command, string Sender)
     }
 }
 
-/// <summary>A taken slot on a disk.</summary>
-/// <param name="Index">Which one.</param>
-/// <param name="Node">Whose it is; compared without regard to case.</param>
-/// <param name="Message">What is in its mailbox.</param>
+/// <summary>An allocated slot on a disk. Node names are compared case-insensitively.</summary>
 internal sealed record SbdSlot(int Index, string Node, SbdMessage Message);
 
-/// <summary>The texts of the format: at most 63 bytes and a closing zero.</summary>
+/// <summary>SBD's string fields: at most 63 bytes and a terminating zero.</summary>
 internal static class SbdText
 {
     private const int Length = 64;

@@ -2,22 +2,24 @@ using AkkaHa.Core.Node;
 
 namespace AkkaHa.Devices.Fencing.Sbd;
 
-/// <summary>Something a node's watcher saw on its SBD disks.</summary>
+/// <summary>An observation that a node made on its SBD disks.</summary>
 public abstract record SbdSight
 {
-    /// <summary>The own mailbox orders something. A deadly order is to be obeyed at once; the watcher does not clear it.</summary>
+    /// <summary>
+    /// This node's mailbox holds a command. A fence command must be obeyed at once, and the watcher does not clear it.
+    /// </summary>
     public sealed record Ordered(SbdMessage Message, string Disk) : SbdSight;
 
-    /// <summary>How many disks could be read in the last round changed.</summary>
+    /// <summary>The set of readable disks has changed.</summary>
     /// <param name="Readable">Disks that were read.</param>
-    /// <param name="HasMajority">Whether they are a strict majority; without one a node cannot be reached through its disks.</param>
+    /// <param name="HasMajority">Whether they are a strict majority, which the node needs to receive messages.</param>
     /// <param name="Problems">One sentence for each disk that could not be read.</param>
     public sealed record Health(int Readable, bool HasMajority, IReadOnlyList<string> Problems) : SbdSight;
 }
 
 /// <summary>
-/// Watches the own mailbox on every disk, as each node does for its life. What was ordered before this boot is cleared at the start,
-/// unless guests of this boot live here already (a restarted daemon): then it is obeyed.
+/// Polls this node's mailbox on every disk. A command from before this boot is cleared at the start, unless guests are
+/// already running, as after a daemon restart. In that case it is obeyed.
 /// </summary>
 internal sealed class SbdWatcher(SbdSettings settings, TimeProvider time, Action<SbdSight> onSight)
 {
@@ -27,14 +29,18 @@ internal sealed class SbdWatcher(SbdSettings settings, TimeProvider time, Action
     private readonly Dictionary<string, string?> _problems = new(StringComparer.Ordinal);
     private string? _told;
 
-    /// <summary>Watches until cancelled. What is seen is told on the watcher's own tasks; the callback must only pass it on.</summary>
+    /// <summary>
+    /// Polls until cancelled. The callback runs on the watcher's own tasks, and must only forward the observation.
+    /// </summary>
     /// <param name="guestsLive">
-    /// Whether guests of this boot live here as the watch begins. A disk may be readable only later, and what stands there then is as old as on the others.
+    /// Whether guests were running when polling began. It also applies to a disk that becomes readable later, whose
+    /// content is as old as that of the others.
     /// </param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="cancellationToken">Stops polling.</param>
     public Task RunAsync(Task<bool> guestsLive, CancellationToken cancellationToken) =>
-        // Each disk at its own pace: one that hangs must not delay a message on another.
-        Task.WhenAll(settings.Disks.Select(path => WatchAsync(new SbdDisk(path, settings.IoTimeout, time), guestsLive, cancellationToken)));
+        // Disks are polled independently, so that a hung one does not delay a message on another.
+        Task.WhenAll(settings.Disks.Select(
+            path => WatchAsync(new SbdDisk(path, settings.IoTimeout, time), guestsLive, cancellationToken)));
 
     private async Task WatchAsync(SbdDisk disk, Task<bool> guestsLive, CancellationToken cancellationToken)
     {
@@ -45,11 +51,13 @@ internal sealed class SbdWatcher(SbdSettings settings, TimeProvider time, Action
         {
             try
             {
-                // Header, slot and mailbox are read anew each time: a disk may be replaced, or created again.
+                // Header, slot and mailbox are reread each time, because a disk may be replaced or reformatted.
                 pause = (await disk.ReadHeaderAsync(cancellationToken).ConfigureAwait(false)).Loop;
                 var slot = await OwnSlotAsync(disk, slotIndex, cancellationToken).ConfigureAwait(false);
                 slotIndex = slot.Index;
-                await ActAsync(disk, slot, Sentry.Judge(slot.Message.Command, isFirst, isFirst && await guestsLive.ConfigureAwait(false)), cancellationToken).ConfigureAwait(false);
+                var act = Sentry.Judge(
+                    slot.Message.Command, isFirst, isFirst && await guestsLive.ConfigureAwait(false));
+                await ActAsync(disk, slot, act, cancellationToken).ConfigureAwait(false);
                 isFirst = false;
                 Tell(disk, null);
             }
@@ -77,7 +85,8 @@ internal sealed class SbdWatcher(SbdSettings settings, TimeProvider time, Action
         if (act is SentryAct.Mention or SentryAct.Obey)
             onSight(new SbdSight.Ordered(slot.Message, disk.Path));
         if (act is SentryAct.Mention or SentryAct.Forget)
-            await disk.SendAsync(slot.Index, new SbdMessage(SbdCommand.Clear, settings.Self.Value), cancellationToken).ConfigureAwait(false);
+            await disk.SendAsync(slot.Index, new SbdMessage(SbdCommand.Clear, settings.Self.Value), cancellationToken)
+                .ConfigureAwait(false);
     }
 
     private void Tell(SbdDisk disk, string? problem)

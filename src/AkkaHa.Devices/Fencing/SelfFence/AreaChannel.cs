@@ -20,7 +20,7 @@ internal sealed class AreaChannel(IHeartbeatArea area, Func<TimeSpan> bootTime)
 
     /// <summary>Reads the area, and passes on its content and the time at which the read started.</summary>
     /// <param name="cluster">The cluster.</param>
-    /// <param name="newId">Makes the id of an area that is missing; null to leave it missing.</param>
+    /// <param name="newId">Generates the id for a missing area; null to leave it missing.</param>
     /// <param name="onRead">Called only after a successful read.</param>
     public async Task ReadAsync(Guid cluster, Func<Guid>? newId, Action<HeartbeatImage, TimeSpan> onRead)
     {

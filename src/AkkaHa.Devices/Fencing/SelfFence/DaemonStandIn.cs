@@ -9,7 +9,7 @@ namespace AkkaHa.Devices.SelfFence;
 /// <param name="store">What the daemon has saved.</param>
 /// <param name="open">Opens the area in a directory.</param>
 /// <param name="bootTime">CLOCK_BOOTTIME.</param>
-/// <param name="extend">Told until when the watchdog may be fed.</param>
+/// <param name="extend">Receives the time until which the watchdog may be fed.</param>
 internal sealed class DaemonStandIn(
     IFreezeStore store, Func<string, IHeartbeatArea> open, Func<TimeSpan> bootTime, Action<TimeSpan> extend)
 {

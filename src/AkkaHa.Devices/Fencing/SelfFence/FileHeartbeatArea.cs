@@ -5,8 +5,6 @@ using AkkaHa.Devices.Storage;
 namespace AkkaHa.Devices.SelfFence;
 
 /// <summary>A heartbeat area in a file under <c>.akkaha</c> on a shared file system.</summary>
-/// <param name="storage">The storage.</param>
-/// <param name="time">The clock.</param>
 internal sealed class FileHeartbeatArea(StorageDefinition storage, TimeProvider time) : IHeartbeatArea
 {
     private readonly DeviceThread _thread = new($"heartbeat {storage.Name}");

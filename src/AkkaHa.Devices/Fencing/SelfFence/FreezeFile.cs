@@ -21,7 +21,6 @@ public interface IFreezeStore
 }
 
 /// <summary>The file <c>freeze</c> in the run directory.</summary>
-/// <param name="directory">The run directory.</param>
 internal sealed class FreezeFile(string directory) : IFreezeStore
 {
     private const int Version = 1;

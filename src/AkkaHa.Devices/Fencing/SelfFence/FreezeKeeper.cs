@@ -16,8 +16,8 @@ public sealed record FreezeSettings(
     IReadOnlyList<string> Directories);
 
 /// <summary>
-/// Holds a boot's <see cref="FreezeState"/>, and tells the lease guard whether guests outlive the lease. It belongs to
-/// the process, because actor systems end when quorum is lost.
+/// Holds a boot's <see cref="FreezeState"/>, and decides for the lease guard whether guests outlive the lease. It
+/// belongs to the process, because actor systems terminate when quorum is lost.
 /// </summary>
 public sealed class FreezeKeeper
 {
@@ -38,7 +38,7 @@ public sealed class FreezeKeeper
     private TimeSpan _awakeSince;
     private LogPosition? _endedAsOf;
 
-    /// <summary>Takes over the state of an earlier daemon of this boot, unless its terms were looser.</summary>
+    /// <summary>Inherits the state of an earlier daemon of this boot, unless its terms were looser.</summary>
     public FreezeKeeper(
         FreezeSettings settings, IFreezeStore store, StorageHeartbeat heartbeat, Func<TimeSpan> bootTime)
     {
@@ -61,7 +61,7 @@ public sealed class FreezeKeeper
     /// <summary>The node's heartbeat areas.</summary>
     public StorageHeartbeat Heartbeat { get; }
 
-    /// <summary>What is to be reported to people.</summary>
+    /// <summary>The events that are still to be reported to operators.</summary>
     public FreezeNotices Notices { get; } = new();
 
     /// <summary>The present state.</summary>
@@ -131,14 +131,14 @@ public sealed class FreezeKeeper
         }
     }
 
-    /// <summary>Checks the voters in force against those that have said that they can read freeze terms.</summary>
+    /// <summary>Checks whether all current voters have reported that they support freeze terms.</summary>
     public void CheckVoters(Configuration voters)
     {
         lock (_lock)
             VotersKnowFreeze = _state.Permit is not null || _capableVoters.IsSupersetOf(voters.Voters.Keys);
     }
 
-    /// <summary>Asked before a lease is used. A late grant must not start guests after a known denial.</summary>
+    /// <summary>Whether a lease may be used. A late grant must not start guests after a known denial.</summary>
     public bool AllowsLease(TimeSpan until, Guid cluster)
     {
         lock (_lock)
@@ -182,7 +182,7 @@ public sealed class FreezeKeeper
             return _bootTime() >= _leaseUntil && _endedAsOf is null ? _state.DeniedAsOf : null;
     }
 
-    /// <summary>No guest ran, and no write was pending, after that denial was known.</summary>
+    /// <summary>Records that no guest ran, and no write was pending, after the denial became known.</summary>
     internal void Acknowledge(LogPosition denial)
     {
         lock (_lock)

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace AkkaHa.Devices.SelfFence;
 
-/// <summary>What is still to be reported of a freeze. It outlives the actor systems that report it.</summary>
+/// <summary>The freeze events that are still to be reported. They outlive the actor systems that report them.</summary>
 public sealed class FreezeNotices
 {
     /// <summary>The names of guests that were killed for lack of a lease, each with the reason as a phrase.</summary>

@@ -62,7 +62,7 @@ internal sealed class FrozenGuests(FreezeKeeper keeper, ILeaseGuard guard, IVmHo
                 keeper.Notices.Killed.Enqueue((guest.Name, "this copy does not belong to the node"));
         }
 
-        // Some hypervisors list a guest that was started by hand only after this.
+        // Some hypervisors list a manually started guest only after this scan.
         await host.FindStrangersAsync().ConfigureAwait(true);
     }
 

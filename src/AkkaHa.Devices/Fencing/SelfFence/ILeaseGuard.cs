@@ -4,78 +4,91 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Devices.SelfFence;
 
 /// <summary>
-/// Enforces this boot's lease: at its end the gate of the VM host closes, every guest is killed, and the watchdog is fed no more. It belongs to
-/// the process, as the VM host does, so that it holds while the actor system is dead or starts anew.
+/// Enforces this boot's lease. At expiry the VM host's gate closes, every guest is killed, and the watchdog is no
+/// longer fed. Like the VM host, the guard belongs to the process, so it works while the actor system is dead or
+/// restarting.
 /// </summary>
 public interface ILeaseGuard
 {
-    /// <summary>The boot whose lease it is.</summary>
+    /// <summary>The boot that holds the lease.</summary>
     Boot Boot { get; }
 
-    /// <summary>What an admission is told of this node's self-fence.</summary>
+    /// <summary>The self-fence terms that this node reports for its admission.</summary>
     LeaseTerms Terms { get; }
 
-    /// <summary>When what runs here must be dead, on CLOCK_BOOTTIME.</summary>
+    /// <summary>The expiry of the lease, on CLOCK_BOOTTIME. The guests must be dead by then.</summary>
     TimeSpan Until { get; }
 
     /// <summary>
-    /// A lease is held: the watchdog may be fed and guests may be started until it ends. One of another cluster keeps no guest alive that the cluster before may start elsewhere.
+    /// Applies a granted lease: the watchdog may be fed and guests may start until it expires. A lease from another
+    /// cluster does not keep alive guests that the previous cluster may start elsewhere.
     /// </summary>
-    /// <param name="until">Its end on CLOCK_BOOTTIME.</param>
+    /// <param name="until">Its expiry on CLOCK_BOOTTIME.</param>
     /// <param name="grantedBy">The voters.</param>
-    /// <returns>Null if the gate is open now; else why it is not, as a sentence.</returns>
+    /// <returns>Null if the gate is now open; otherwise the reason, as a sentence.</returns>
     Task<string?> HoldAsync(TimeSpan until, Configuration grantedBy);
 
     /// <summary>Decides whether guests outlive the lease; null if they never do.</summary>
     FreezeKeeper? Freeze => null;
 
-    /// <summary>Has the watchdog fed beyond the lease. The gate stays closed.</summary>
+    /// <summary>Keeps the watchdog fed beyond the lease. The gate stays closed.</summary>
     /// <param name="until">The end of the extension on CLOCK_BOOTTIME.</param>
     Task ExtendAsync(TimeSpan until) => Task.CompletedTask;
 
-    /// <summary>The disarming under which guests live here without a lease; null where they go by it.</summary>
+    /// <summary>
+    /// The log index of the disarm command under which guests run without a lease; null if the lease applies.
+    /// </summary>
     long? LeaseFreeSince { get; }
 
-    /// <summary>The highest log index with which this process was told that the cluster is armed; -1 before the first.</summary>
+    /// <summary>The highest log index at which this process learned that the cluster is armed; initially -1.</summary>
     long ArmedAt { get; }
 
     /// <summary>
-    /// The cluster is disarmed, and the log says that this boot may run guests without a lease: it gives itself one after the other from here on,
-    /// over restarts of the daemon as well. Nothing can be started by that.
+    /// Lets guests run without a lease from the voters, once the log allows it for this boot of a disarmed cluster. The
+    /// guard then renews the lease itself, also across daemon restarts. This does not authorize any start.
     /// </summary>
-    /// <param name="disarming">The log index of the disarming; one that this process has heard the end of is not followed.</param>
-    /// <returns>Null if guests live on without a lease now; else why not, as a sentence.</returns>
+    /// <param name="disarming">
+    /// The log index of the disarm command. It is ignored if this process knows that the cluster was armed later.
+    /// </param>
+    /// <returns>Null if guests now run without a lease; otherwise the reason, as a sentence.</returns>
     Task<string?> GoLeaseFreeAsync(long disarming);
 
-    /// <summary>The cluster is armed again: the last lease that this boot gave itself runs out, and no earlier disarming is followed any more.</summary>
-    /// <param name="index">The log index that it was told with.</param>
-    /// <returns>Null if it goes by the lease now; else why not, as a sentence.</returns>
+    /// <summary>
+    /// Records that the cluster is armed again. The last self-granted lease runs out, and earlier disarm commands are
+    /// ignored.
+    /// </summary>
+    /// <param name="index">The log index at which the cluster is known to be armed.</param>
+    /// <returns>Null if the lease now applies; otherwise the reason, as a sentence.</returns>
     Task<string?> ArmAsync(long index);
 
     /// <summary>
-    /// Cuts a lease that is longer than those of the present terms, as one for a restart is. Before these terms are told: from their admission on the voters
-    /// count no longer one, neither for this daemon nor for one after it.
+    /// Shortens a lease that exceeds the current terms, such as a restart lease. Call it before reporting these terms:
+    /// once they are admitted, the voters assume that neither this daemon nor a later one holds a longer lease.
     /// </summary>
-    /// <returns>Null if none is longer now; else why not, as a sentence.</returns>
+    /// <returns>Null if the lease is now within the terms; otherwise the reason, as a sentence.</returns>
     Task<string?> TakeOverAsync();
 
     /// <summary>
-    /// The daemon is about to be restarted while guests live here: the terms say so from now on, with leases that are long enough for it. One is held only
-    /// once the voters know of these terms.
+    /// Prepares for a daemon restart with running guests, by changing the terms to a lease that is long enough for it.
+    /// That lease is held only after the voters know the new terms.
     /// </summary>
-    /// <param name="ttl">How long the last lease shall be.</param>
-    /// <returns>Null if the terms have changed; else why not, as a sentence.</returns>
+    /// <param name="ttl">The length of the restart lease.</param>
+    /// <returns>Null if the terms have changed; otherwise the reason, as a sentence.</returns>
     Task<string?> PrepareRestartAsync(TimeSpan ttl);
 
     /// <summary>
-    /// Ends the lease for good if nothing runs here: the gate closes and is not opened again in this process. What a clean leave is told after.
+    /// Releases the lease if no guest runs here, and closes the gate for the rest of this process. A clean leave is
+    /// reported only after this.
     /// </summary>
     /// <returns>Whether nothing runs, and nothing can be started any more.</returns>
     Task<bool> RetireAsync();
 
-    /// <summary>The names of the guests that were killed before this daemon had a lease, each once. Somebody may have brought them here by hand, and nobody else tells of their end.</summary>
+    /// <summary>
+    /// Returns, once each, the names of guests killed before this daemon's first lease. They may have been moved here
+    /// manually, and nothing else reports that they were killed.
+    /// </summary>
     IReadOnlyList<string> TakeKilledBeforeFirstLease() => [];
 
-    /// <summary>Lets go of the watchdog; only once it is committed that the node has left.</summary>
+    /// <summary>Disarms the watchdog. Call it only after the node's departure is committed.</summary>
     Task DisarmAsync();
 }

@@ -3,22 +3,29 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.SelfFence;
 
 /// <summary>
-/// Where the end of a lease is kept a second time: on a disk, which service managers do not empty, and which may hang while the lease goes on.
+/// A second copy of the lease file, on disk, where service managers do not delete it. That disk may hang without
+/// affecting the lease.
 /// </summary>
-/// <param name="folder">A folder of this boot.</param>
+/// <param name="folder">A directory for this boot.</param>
 /// <param name="time">The clock.</param>
 public sealed class LeaseCopy(string folder, TimeProvider time)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
-    // One at a time, so that no older one comes after a newer.
+    // One write at a time, so that an older lease cannot overwrite a newer one.
     private readonly DeviceThread _thread = new("the copy of the lease", abandonedLimit: 1);
 
     internal string Folder => folder;
 
-    /// <summary>Begins to write. Where the one before is still under way it is left out: the next renewal brings a newer one.</summary>
+    /// <summary>
+    /// Starts a write, or skips it if the previous one is still running. The next renewal writes again.
+    /// </summary>
     internal void Begin(Action<string> write) =>
-        _ = WriteAsync(write).ContinueWith(task => task.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+        _ = WriteAsync(write).ContinueWith(
+            task => task.Exception,
+            CancellationToken.None,
+            TaskContinuationOptions.OnlyOnFaulted,
+            TaskScheduler.Default);
 
     internal Task WriteAsync(Action<string> write) => _thread.RunAsync(
         () =>

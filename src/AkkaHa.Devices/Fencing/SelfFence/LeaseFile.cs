@@ -4,23 +4,23 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.SelfFence;
 
-/// <summary>What is left of a boot's lease for a later daemon.</summary>
-/// <param name="Until">Its end on CLOCK_BOOTTIME; zero if there is none.</param>
-/// <param name="LeaseFreeSince">The disarming under which guests need none; null where they do.</param>
-/// <param name="Grantor">Who has granted it; null under a disarming, and from a daemon of an earlier version.</param>
+/// <summary>The lease that a daemon inherits from an earlier daemon of the same boot.</summary>
+/// <param name="Until">Its expiry on CLOCK_BOOTTIME; zero if there is none.</param>
+/// <param name="LeaseFreeSince">The index of the disarm command under which guests need no lease; else null.</param>
+/// <param name="Grantor">The cluster that granted it; null while disarmed, or if an older version wrote it.</param>
 public readonly record struct LeaseLeft(TimeSpan Until, long? LeaseFreeSince, LeaseGrantor? Grantor = null);
 
 /// <summary>
-/// The end of this boot's lease, where a later daemon of the same boot finds it: the guests that it adopts live on borrowed time. It need not
-/// survive the boot, so it is not synced.
+/// Stores the lease expiry for a later daemon of the same boot, which inherits the guests and their deadline. The file
+/// need not survive the boot, so it is not synced.
 /// </summary>
-/// <param name="folder">A folder of this boot, usually the run directory of the guests.</param>
-/// <param name="copy">A copy that a later daemon finds where the folder was emptied meanwhile; null without one.</param>
+/// <param name="folder">A directory for this boot, usually the guests' run directory.</param>
+/// <param name="copy">A copy in case that directory is emptied; null for none.</param>
 public sealed class LeaseFile(string folder, LeaseCopy? copy = null)
 {
     private const string Name = "lease";
 
-    /// <summary>What an earlier daemon of this boot left; nothing if none did.</summary>
+    /// <summary>The lease that an earlier daemon of this boot left; the default value if there is none.</summary>
     public LeaseLeft Read(BootId boot)
     {
         var left = Read(folder, boot);
@@ -32,11 +32,15 @@ public sealed class LeaseFile(string folder, LeaseCopy? copy = null)
     {
         try
         {
-            return File.ReadAllText(Path.Combine(folder, Name)).Split(' ') is [var id, var ticks, .. var rest] && id == boot.Value
+            return File.ReadAllText(Path.Combine(folder, Name)).Split(' ') is [var id, var ticks, .. var rest]
+                && id == boot.Value
                 && long.TryParse(ticks, NumberStyles.None, CultureInfo.InvariantCulture, out var until)
                 ? new LeaseLeft(
                     TimeSpan.FromTicks(until),
-                    rest is [var disarming] && long.TryParse(disarming, NumberStyles.None, CultureInfo.InvariantCulture, out var since) ? since : null,
+                    rest is [var disarming]
+                        && long.TryParse(disarming, NumberStyles.None, CultureInfo.InvariantCulture, out var since)
+                            ? since
+                            : null,
                     rest is [var grantor] ? LeaseGrantor.Parse(grantor) : null)
                 : default;
         }
@@ -46,7 +50,9 @@ public sealed class LeaseFile(string folder, LeaseCopy? copy = null)
         }
     }
 
-    /// <summary>Writes it; the copy follows by itself, since a lease waits for no disk.</summary>
+    /// <summary>
+    /// Writes the file. The copy is written in the background, because a lease must not wait for a disk.
+    /// </summary>
     /// <exception cref="IOException">It could not be written.</exception>
     public void Write(BootId boot, TimeSpan until, long? leaseFreeSince = null, LeaseGrantor? grantor = null)
     {
@@ -54,7 +60,9 @@ public sealed class LeaseFile(string folder, LeaseCopy? copy = null)
         copy?.Begin(to => Write(to, boot, until, leaseFreeSince, grantor));
     }
 
-    /// <summary>Writes it and ends when the copy is written, too: for what a later daemon must not read any more.</summary>
+    /// <summary>
+    /// Writes the file and waits for the copy too. Use it when a later daemon must not read the old content.
+    /// </summary>
     /// <exception cref="IOException">One of them could not be written.</exception>
     /// <exception cref="TimeoutException">The disk of the copy does not answer.</exception>
     public async Task WriteAllAsync(BootId boot, TimeSpan until, long? leaseFreeSince = null, LeaseGrantor? grantor = null)
@@ -76,7 +84,7 @@ public sealed class LeaseFile(string folder, LeaseCopy? copy = null)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException && File.Exists(path))
         {
-            // A full run directory has no room for a new file, and must not end the lease: the old one has its room.
+            // A full run directory must not cost the lease. Overwriting the old file needs no new space.
             using var file = new StreamWriter(path, new FileStreamOptions { Mode = FileMode.Open, Access = FileAccess.Write });
             file.Write(text);
             file.Flush();

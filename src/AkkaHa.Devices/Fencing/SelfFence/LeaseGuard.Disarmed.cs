@@ -1,6 +1,6 @@
 namespace AkkaHa.Devices.SelfFence;
 
-/// <summary>The time in which the cluster is disarmed and guests live without a lease of the voters.</summary>
+/// <summary>While the cluster is disarmed, guests run without a lease from the voters.</summary>
 public sealed partial class LeaseGuard
 {
     private readonly Lock _fileTurn = new();
@@ -59,7 +59,8 @@ public sealed partial class LeaseGuard
 
         try
         {
-            // A later daemon must not find the disarming: only what is written down may be answered.
+            // A later daemon must not find the disarm command, so arming is confirmed only after both files are
+            // written.
             Task written;
             lock (_fileTurn)
                 written = _file.WriteAllAsync(Boot.Id, until, grantor: _grantor);
@@ -80,7 +81,7 @@ public sealed partial class LeaseGuard
         return null;
     }
 
-    // No longer than a lease of the voters: so that what they count from this node's answer on covers the last one.
+    // No longer than a normal lease, so that the bound that voters count from this node's reply covers the last one.
     private async Task<string?> GiveItselfOne()
     {
         TimeSpan until;
@@ -106,7 +107,7 @@ public sealed partial class LeaseGuard
         return problem;
     }
 
-    // What the watchdog or the disk does not take is tried again; without them the lease ends as any other.
+    // Retries after the feeder or the disk has failed. If they keep failing, the lease expires like any other.
     private void Retry()
     {
         lock (_state)

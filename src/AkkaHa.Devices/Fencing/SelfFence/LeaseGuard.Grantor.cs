@@ -2,7 +2,10 @@ using AkkaHa.Core.Membership;
 
 namespace AkkaHa.Devices.SelfFence;
 
-/// <summary>A node that has lost its journal may found or join another cluster. The one before still takes the end of its own lease for the end of the guests.</summary>
+/// <summary>
+/// A node that has lost its journal may found or join another cluster. The previous cluster still assumes that the
+/// guests die when its own lease expires.
+/// </summary>
 public sealed partial class LeaseGuard
 {
     private volatile LeaseGrantor? _grantor;
@@ -14,12 +17,17 @@ public sealed partial class LeaseGuard
         await _turn.WaitAsync().ConfigureAwait(false);
         try
         {
-            var next = grantedBy.ClusterId == Guid.Empty ? null : new LeaseGrantor(grantedBy.ClusterId, [.. grantedBy.Voters.Keys]);
-            // A cluster that is disarmed counts on no lease.
-            _whyOtherClusterWaits = next is not null && LeaseFreeSince is null && _grantor?.LeftBehind(Boot.Node, next) is { IsEmpty: false } left
+            var next = grantedBy.ClusterId == Guid.Empty
+                ? null
+                : new LeaseGrantor(grantedBy.ClusterId, [.. grantedBy.Voters.Keys]);
+            // A disarmed cluster does not rely on leases.
+            _whyOtherClusterWaits = next is not null && LeaseFreeSince is null
+                && _grantor?.LeftBehind(Boot.Node, next) is { IsEmpty: false } left
                 ? $"{Boot.Node} was in another cluster. It takes no new lease until the old one and its guests have ended: {string.Join(", ", left)} may start them elsewhere."
                 : null;
-            if (_whyOtherClusterWaits is { } why && (_bootTime() < Until || !(await CloseAsync("this node is in another cluster now").ConfigureAwait(false)).AllDead))
+            if (_whyOtherClusterWaits is { } why
+                && (_bootTime() < Until
+                    || !(await CloseAsync("this node is in another cluster now").ConfigureAwait(false)).AllDead))
                 return why;
             _whyOtherClusterWaits = null;
             _grantor = next ?? _grantor;

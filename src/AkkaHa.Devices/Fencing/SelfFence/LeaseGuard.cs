@@ -13,7 +13,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
 
     private readonly Lock _state = new();
 
-    // One at a time puts an end of the lease into force: else a longer one that is under way would undo a cut.
+    // Serializes changes of the expiry. Otherwise a longer lease in progress could undo a shortening.
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly IVmHost _vmHost;
     private readonly LeaseFile _file;
@@ -24,7 +24,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     private readonly TimeSpan _ttl;
     private readonly SortedSet<string> _killedBeforeFirstLease = new(StringComparer.Ordinal);
 
-    // The end of the lease that was over when this daemon started; null where it took one over.
+    // The expiry of a lease that had already expired when this daemon started; null if it inherited a valid one.
     private readonly TimeSpan? _endedBefore;
     private LeaseTerms _terms;
     private TimeSpan _until;
@@ -34,19 +34,21 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     private int _ends;
     private bool _retired;
 
-    /// <summary>Takes over the lease of an earlier daemon of this boot, if one is left; it is enforced from here on.</summary>
+    /// <summary>
+    /// Inherits the lease of an earlier daemon of this boot, if there is one, and starts to enforce it.
+    /// </summary>
     /// <param name="boot">The boot.</param>
-    /// <param name="terms">What the node says of its self-fence.</param>
+    /// <param name="terms">The node's self-fence terms.</param>
     /// <param name="vmHost">The owner of the guests.</param>
-    /// <param name="file">Where the end of the lease is kept.</param>
+    /// <param name="file">Stores the lease expiry.</param>
     /// <param name="feeder">The feeder of the watchdog; null without one.</param>
     /// <param name="bootTime">CLOCK_BOOTTIME.</param>
     /// <param name="time">Timers.</param>
-    /// <param name="tell">Told what people should read.</param>
+    /// <param name="tell">Receives messages for the operator.</param>
     /// <param name="freeze">Decides whether guests outlive the lease; null if they never do.</param>
     public LeaseGuard(
-        Boot boot, LeaseTerms terms, IVmHost vmHost, LeaseFile file, IDeadlineFeeder? feeder, Func<TimeSpan> bootTime, TimeProvider time, Action<string> tell,
-        FreezeKeeper? freeze = null)
+        Boot boot, LeaseTerms terms, IVmHost vmHost, LeaseFile file, IDeadlineFeeder? feeder, Func<TimeSpan> bootTime,
+        TimeProvider time, Action<string> tell, FreezeKeeper? freeze = null)
     {
         Boot = boot;
         Freeze = freeze;
@@ -95,9 +97,9 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         }
     }
 
-    /// <summary>Holds a lease that no voters have granted, as this node does while the cluster is disarmed.</summary>
-    /// <param name="until">Its end on CLOCK_BOOTTIME.</param>
-    /// <returns>Null if the gate is open now; else why it is not, as a sentence.</returns>
+    /// <summary>Applies a self-granted lease, as this node does while the cluster is disarmed.</summary>
+    /// <param name="until">Its expiry on CLOCK_BOOTTIME.</param>
+    /// <returns>Null if the gate is now open; otherwise the reason, as a sentence.</returns>
     public async Task<string?> HoldAsync(TimeSpan until)
     {
         await _turn.WaitAsync().ConfigureAwait(false);
@@ -151,7 +153,8 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
                 until = _until;
         }
 
-        // The watchdog first: a gate that is open longer than it is fed would lose the node, one that is not opened loses a moment.
+        // The watchdog comes first. A gate that stays open past the feeder's deadline would get the node reset, while a
+        // gate that opens late costs only a moment.
         if (_feeder is not null && !await _feeder.SendDeadlineAsync(until.Ticks * NanosPerTick).ConfigureAwait(false))
             return $"{Boot.Node}: the watchdog feeder did not accept the deadline; "
                 + "the lease is not used until it does.";
@@ -171,7 +174,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
                 return $"{Boot.Node} has released its lease because its daemon is stopping.";
             if (until > _until)
                 _until = until;
-            // A killing that is under way goes on to its end; the gate opens again after it.
+            // If guests are being killed, that finishes first. The gate reopens afterwards.
             var isOpen = _vmHost.OpenGate(_until);
             if (isOpen)
                 _enforced = false;
@@ -188,7 +191,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         var until = _bootTime() + _ttl;
         if (Until <= until)
             return null;
-        // What a later daemon and the watchdog go by comes first: should this process end in between, nothing is longer than this one takes it for.
+        // Update the feeder and the file first, so that after a crash neither holds a longer lease than this process.
         if (await ShortenAsync(until).ConfigureAwait(false) is { } problem)
             return $"{Boot.Node}: the previous daemon's longer lease cannot be shortened ({problem}).";
         lock (_state)
@@ -203,7 +206,8 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     /// <inheritdoc />
     public async Task<string?> PrepareRestartAsync(TimeSpan ttl)
     {
-        // Its limit keeps a deadline of this daemon that comes late from the next one, whose leases are short again.
+        // Raise the feeder's limit, which otherwise keeps a late deadline of this daemon from extending the next
+        // daemon's short leases.
         if (_feeder is not null && !await _feeder.AllowAsync(ttl + _ttl).ConfigureAwait(false))
             return $"{Boot.Node}: the watchdog feeder did not accept a longer lease.";
         lock (_state)
@@ -244,7 +248,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
                 + "It is still fed as long as no guest runs here.");
     }
 
-    /// <summary>Ends with the process; guests and watchdog go on by themselves.</summary>
+    /// <summary>Called when the process exits. The guests and the watchdog keep running.</summary>
     public void Dispose()
     {
         _disposed.Cancel();
@@ -296,8 +300,10 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         }
     }
 
-    // From the end of a lease to the next one: what somebody starts here by hand meanwhile may start elsewhere at any moment, since the others take this node for empty.
-    // It begins under the lock: else a lease that comes just now opens the gate before it is closed, and what starts under that lease is killed.
+    // Runs from the expiry until the next lease. The other nodes treat this one as empty, so a guest that is started
+    // here manually may start elsewhere at any moment.
+    // It must begin under the lock. Otherwise a new lease could open the gate just before it is closed, and guests
+    // started under that lease would be killed.
     private async Task Enforce()
     {
         _enforced = true;
@@ -311,7 +317,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         }
     }
 
-    // Until everything is dead: what the lease's return cannot undo is not left half done.
+    // Repeats until all guests are dead, even if the lease returns: a kill cannot be undone, so it is completed.
     private async Task EndAllAsync(Task<GateClosed> closing)
     {
         var isBeforeFirstLease = Until == _endedBefore;
@@ -338,7 +344,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
             return _enforced && _ends == end;
     }
 
-    // Under the lock: no new lease opens the gate for guests that would be killed then.
+    // Under the lock, so that a new lease cannot open the gate for guests that would then be killed.
     private Task<GateClosed>? CloseAgain(int end)
     {
         lock (_state)
@@ -350,7 +356,8 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         try
         {
             // Some hypervisors list only what they have started.
-            return (await _vmHost.ListAsync().ConfigureAwait(false)).Any(guest => guest.Id is not null) || (await _vmHost.FindStrangersAsync().ConfigureAwait(false)).Count > 0;
+            return (await _vmHost.ListAsync().ConfigureAwait(false)).Any(guest => guest.Id is not null)
+                || (await _vmHost.FindStrangersAsync().ConfigureAwait(false)).Count > 0;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -371,6 +378,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         }
     }
 
-    // The timer may count a clock that stands still while the host sleeps; the lease's clock does not.
-    private static TimeSpan SleepFor(TimeSpan left) => left <= TimeSpan.Zero ? TimeSpan.Zero : left < LongestSleep ? left : LongestSleep;
+    // Sleeps are capped, because the timer's clock may pause while the host is suspended. The lease's clock does not.
+    private static TimeSpan SleepFor(TimeSpan left) =>
+        left <= TimeSpan.Zero ? TimeSpan.Zero : left < LongestSleep ? left : LongestSleep;
 }

@@ -6,16 +6,19 @@ using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Devices.SelfFence;
 
-/// <summary>Tells what a node sees on the shared disks that hold its mailbox.</summary>
+/// <summary>Reports a node's observations of the shared disks that hold its mailbox.</summary>
 public interface ISentry
 {
-    /// <summary>Calls back for all that is seen from now on, and for how the disks stand now; the callback must only pass it on. Dispose to end it.</summary>
+    /// <summary>
+    /// Subscribes to the disks' current health and all later observations, which the callback must only forward.
+    /// Dispose the result to unsubscribe.
+    /// </summary>
     IDisposable Watch(Action<SbdSight> onSight);
 }
 
 /// <summary>
-/// Watches the mailboxes of this node for the life of the daemon, and ends the machine when one orders it. It belongs to the process, so that an
-/// actor system that hangs or starts anew obeys as well.
+/// Watches this node's mailboxes while the daemon runs, and powers off or resets the host on request. It belongs to the
+/// process, so it also works while the actor system hangs or restarts.
 /// </summary>
 public sealed class SbdSentry : ISentry, IAsyncDisposable
 {
@@ -30,12 +33,12 @@ public sealed class SbdSentry : ISentry, IAsyncDisposable
     private readonly SbdSight.Health?[] _health;
     private ImmutableList<Action<SbdSight>> _listeners = [];
 
-    /// <summary>Begins to watch. Each disk gives the node a slot if it has none there.</summary>
+    /// <summary>Starts watching, and allocates a slot on each disk where the node has none.</summary>
     /// <param name="devices">The SBD devices that fence this node.</param>
     /// <param name="vmHost">The owner of the guests.</param>
-    /// <param name="machine">Ends the machine.</param>
+    /// <param name="machine">Powers off or resets the host.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="tell">Told what people should read though the machine may end.</param>
+    /// <param name="tell">Receives messages for the operator, possibly just before the host goes down.</param>
     public SbdSentry(IReadOnlyList<SbdSettings> devices, IVmHost vmHost, SysRq machine, TimeProvider time, Action<string> tell)
     {
         _vmHost = vmHost;
@@ -43,7 +46,8 @@ public sealed class SbdSentry : ISentry, IAsyncDisposable
         _tell = tell;
         _health = new SbdSight.Health?[devices.Count];
         var guestsLive = GuestsLive();
-        _watching = Task.WhenAll(devices.Select((device, i) => new SbdWatcher(device, time, sight => OnSight(i, sight)).RunAsync(guestsLive, _stopped.Token)));
+        _watching = Task.WhenAll(devices.Select((device, i) =>
+            new SbdWatcher(device, time, sight => OnSight(i, sight)).RunAsync(guestsLive, _stopped.Token)));
     }
 
     /// <inheritdoc />
@@ -89,7 +93,8 @@ public sealed class SbdSentry : ISentry, IAsyncDisposable
             _tell(
                 $"this host failed to self-fence as requested: {problem}. Its guests are being killed; "
                 + "power it off manually.");
-        // A kernel that does not end at once still ends them, again with every look while the order stands.
+        // In case the kernel does not halt at once, kill the guests. This repeats at each poll until the mailbox is
+        // cleared.
         _ = Kill();
     }
 
@@ -109,7 +114,7 @@ public sealed class SbdSentry : ISentry, IAsyncDisposable
         }
         catch (Exception e) when (e is IOException or InvalidOperationException or TimeoutException)
         {
-            // Who cannot tell must not clear an order.
+            // Without certainty, a fence request must not be cleared.
             return true;
         }
     }

@@ -5,10 +5,10 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Devices.SelfFence;
 
-/// <summary>Reads and writes a node's heartbeat areas, and answers what they show of the other nodes.</summary>
+/// <summary>Reads and writes a node's heartbeat areas, and reports what they show about the other nodes.</summary>
 /// <param name="areas">One area for each shared storage.</param>
 /// <param name="bootTime">CLOCK_BOOTTIME.</param>
-/// <param name="newId">Makes the id of a new area.</param>
+/// <param name="newId">Generates the id of a new area.</param>
 public sealed class StorageHeartbeat(IEnumerable<IHeartbeatArea> areas, Func<TimeSpan> bootTime, Func<Guid> newId)
 {
     // A storage that stays down leaves the terms, or it would stop the guests of all others at the next loss of quorum.
@@ -25,7 +25,7 @@ public sealed class StorageHeartbeat(IEnumerable<IHeartbeatArea> areas, Func<Tim
     /// <summary>This node's replica has a new committed state.</summary>
     public void Follow(ClusterState committed, LogPosition position) => _denials = _denials.Follow(committed, position);
 
-    /// <summary>The position at which a node is denied for good; null if it may still return with its guests.</summary>
+    /// <summary>The position of a node's final denial; null if it may still return with its guests.</summary>
     public LogPosition? FinalDenialOf(NodeName node) =>
         _denials is var known && known.Nodes.GetValueOrDefault(node) is { IsFinal: true } ? known.AsOf : null;
 

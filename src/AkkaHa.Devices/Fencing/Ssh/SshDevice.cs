@@ -5,7 +5,9 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Fencing.Ssh;
 
-/// <summary>Switches a node off from within. Never a proof: silence says nothing about a node that hangs or is cut off.</summary>
+/// <summary>
+/// Powers a node off by a command on the node itself. Never a proof: a silent node may be hung or cut off.
+/// </summary>
 internal sealed class SshDevice(SshSettings settings, IToolRunner tools, TimeProvider time) : IFenceDevice
 {
     // ssh's own exit code for "no connection"; the remote command's code otherwise.
@@ -24,11 +26,13 @@ internal sealed class SshDevice(SshSettings settings, IToolRunner tools, TimePro
     public bool SwitchesPower => false;
 
     /// <inheritdoc />
-    public Task<IReadOnlyList<string>> CheckAsync(IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default)
+    public Task<IReadOnlyList<string>> CheckAsync(
+        IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default)
     {
         var problems = new List<string>();
         if (ToolPath.Find(settings.Program) is null)
-            problems.Add($"SSH device '{Name}': {new ToolMissingException(settings.Program, ToolPath.PackageOf(settings.Program)).Message}");
+            problems.Add(
+                $"SSH device '{Name}': {new ToolMissingException(settings.Program, ToolPath.PackageOf(settings.Program)).Message}");
         if (SecretFile.Problem(settings.KeyFile) is { } problem)
             problems.Add($"SSH device '{Name}': {problem}.");
         if (!File.Exists(settings.KnownHostsFile))
@@ -53,9 +57,10 @@ internal sealed class SshDevice(SshSettings settings, IToolRunner tools, TimePro
         var started = time.GetTimestamp();
         await settings.Timing.WaitAsync(time, cancellationToken).ConfigureAwait(false);
         var (result, problem) = await RunAsync(node, settings.OffCommand, cancellationToken).ConfigureAwait(false);
-        // A node that obeys at once takes the connection with it: once connected, a lost connection is what obeying looks like.
+        // A node that powers off at once drops the connection, so losing an established one counts as acceptance.
         var taken = result is { TimedOut: false, Exit.Code: 0 }
-            || (result is { Exit.Code: NoConnection } && result.Error.Contains("closed by remote host", StringComparison.Ordinal));
+            || (result is { Exit.Code: NoConnection }
+                && result.Error.Contains("closed by remote host", StringComparison.Ordinal));
         var elapsed = time.GetElapsedTime(started);
         return taken
             ? new FenceOutcome(
@@ -68,11 +73,15 @@ internal sealed class SshDevice(SshSettings settings, IToolRunner tools, TimePro
     }
 
     /// <inheritdoc />
-    /// <remarks>A node that starts anew answers over SSH before its daemon has joined. That boot is the only proof that may come.</remarks>
+    /// <remarks>
+    /// A rebooted node answers over SSH before its daemon has joined. It is spared, because its new boot may be the
+    /// only proof available.
+    /// </remarks>
     public async Task<FenceOutcome> FenceAsync(Boot boot, CancellationToken cancellationToken = default)
     {
         var started = time.GetTimestamp();
-        return settings.HasKernelBootIds && await ReasonToSpareAsync(boot, cancellationToken).ConfigureAwait(false) is { } reason
+        return settings.HasKernelBootIds
+            && await ReasonToSpareAsync(boot, cancellationToken).ConfigureAwait(false) is { } reason
             ? new FenceOutcome(PowerState.Off, FenceVerdict.Failed, false, reason, time.GetElapsedTime(started))
             : await OffAsync(boot.Node, cancellationToken).ConfigureAwait(false);
     }
@@ -83,10 +92,11 @@ internal sealed class SshDevice(SshSettings settings, IToolRunner tools, TimePro
             $"{node} cannot be powered on over SSH (device '{Name}'); use its power device, or power it on manually.",
             TimeSpan.Zero));
 
-    // A user that may only switch the node off cannot read the boot id: the order is given then.
+    // A user that is restricted to powering off cannot read the boot id. The node is then not spared.
     private async Task<string?> ReasonToSpareAsync(Boot boot, CancellationToken cancellationToken)
     {
-        var (result, problem) = await RunAsync(boot.Node, $"cat {HostFacts.KernelBootIdFile}", cancellationToken).ConfigureAwait(false);
+        var (result, problem) =
+            await RunAsync(boot.Node, $"cat {HostFacts.KernelBootIdFile}", cancellationToken).ConfigureAwait(false);
         if (result is null or { TimedOut: true } or { Exit.Code: NoConnection })
             return problem;
         return Guid.TryParse(result.Output, out var told) && told.ToString() != boot.Id.Value
@@ -95,7 +105,8 @@ internal sealed class SshDevice(SshSettings settings, IToolRunner tools, TimePro
             : null;
     }
 
-    private async Task<(ToolResult? Result, string Problem)> RunAsync(NodeName node, string command, CancellationToken cancellationToken)
+    private async Task<(ToolResult? Result, string Problem)> RunAsync(
+        NodeName node, string command, CancellationToken cancellationToken)
     {
         var host = settings.Hosts.GetValueOrDefault(node, node.Value);
         if (SecretFile.Problem(settings.KeyFile) is { } secret)
@@ -111,7 +122,9 @@ internal sealed class SshDevice(SshSettings settings, IToolRunner tools, TimePro
         ];
         try
         {
-            var result = await tools.RunAsync(new ToolCommand(settings.Program, arguments, settings.Timing.CallTimeout), cancellationToken).ConfigureAwait(false);
+            var result = await tools
+                .RunAsync(new ToolCommand(settings.Program, arguments, settings.Timing.CallTimeout), cancellationToken)
+                .ConfigureAwait(false);
             var cause = result.TimedOut
                 ? FormattableString.Invariant($"no answer within {settings.Timing.CallTimeout.TotalSeconds:0.#} s")
                 : result.LastWords.Length > 0 ? result.LastWords : result.Exit.ToString();

@@ -5,8 +5,8 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Watchdog;
 
 /// <summary>
-/// The watchdog of a lab machine: a file that says when it was fed last, read by a process outside of the machine that resets it. Like a real
-/// one it goes on running when nobody holds it any more.
+/// The watchdog of a lab machine: a file with its deadline, read by an outside process that resets the machine. Like a
+/// real watchdog, it keeps running after it is closed.
 /// </summary>
 internal sealed class EmulatedWatchdog : IWatchdog
 {
@@ -31,18 +31,21 @@ internal sealed class EmulatedWatchdog : IWatchdog
     public static EmulatedWatchdog Open(string file, TimeSpan timeout)
     {
         var folder = Path.GetDirectoryName(file)!;
-        // As the kernel's devices, it can be held once.
-        var held = LockFile.TryTake(file + ".lock") ?? throw new IOException($"The watchdog {file} is held by another process.");
-        var watchdog = new EmulatedWatchdog(file, timeout, HostFacts.ReadBootId(Path.Combine(folder, "boot-id")).Value, held);
+        // Like a kernel device, it can have only one holder.
+        var held = LockFile.TryTake(file + ".lock")
+            ?? throw new IOException($"The watchdog {file} is held by another process.");
+        var boot = HostFacts.ReadBootId(Path.Combine(folder, "boot-id"));
+        var watchdog = new EmulatedWatchdog(file, timeout, boot.Value, held);
         watchdog.Feed();
         return watchdog;
     }
 
-    public void Feed() => Write(string.Create(CultureInfo.InvariantCulture, $"{_boot} {HostClock.BoottimeNanos() + (long)(Timeout.TotalMilliseconds * 1_000_000)}"));
+    public void Feed() => Write(string.Create(
+        CultureInfo.InvariantCulture,
+        $"{_boot} {HostClock.BoottimeNanos() + (long)(Timeout.TotalMilliseconds * 1_000_000)}"));
 
     public void Disarm() => Write("disarmed");
 
-    /// <summary>Lets go of it; it goes on running, as a real one does.</summary>
     public void Dispose() => _held.Dispose();
 
     private void Write(string text) => WholeFile.Write(_file, text);

@@ -7,17 +7,17 @@ using AkkaHa.Devices.SelfFence;
 
 namespace AkkaHa.Devices.Watchdog;
 
-/// <summary>What the feeder says of itself.</summary>
+/// <summary>The status that the feeder reports.</summary>
 /// <param name="IsFed">Whether the watchdog is being fed.</param>
 /// <param name="Reason"><c>lease</c>, <c>no-guests</c> or <c>lease-ended</c>.</param>
-/// <param name="DeadlineNanos">The end of the lease it was last sent (CLOCK_BOOTTIME).</param>
-/// <param name="Timeout">The watchdog's timeout, read back from the driver.</param>
-/// <param name="Identity">What the driver calls itself.</param>
+/// <param name="DeadlineNanos">The last lease expiry that it received (CLOCK_BOOTTIME).</param>
+/// <param name="Timeout">The watchdog's timeout.</param>
+/// <param name="Identity">The name that the driver reports.</param>
 public sealed record FeederStatus(bool IsFed, string Reason, long DeadlineNanos, TimeSpan Timeout, string Identity);
 
 /// <summary>The daemon's side of the feeder process.</summary>
 /// <param name="settings">The feeder.</param>
-/// <param name="command">Program and leading arguments that end in <see cref="WatchdogFeeder.RunAsync"/>.</param>
+/// <param name="command">Program and leading arguments that invoke <see cref="WatchdogFeeder.RunAsync"/>.</param>
 /// <param name="time">The clock.</param>
 public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> command, TimeProvider time) : IDeadlineFeeder
 {
@@ -26,13 +26,15 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
     private static readonly TimeSpan StartPause = TimeSpan.FromMilliseconds(20);
 
     /// <summary>
-    /// The timeout of the watchdog, as the driver read it back. One that an earlier daemon of this boot has armed keeps its own, whatever is configured now: to end
-    /// for that would cost the node its guests.
+    /// The watchdog timeout that the running feeder reports. A watchdog armed by an earlier daemon of this boot keeps
+    /// its timeout, whatever is configured now. Exiting over the difference would cost the node its guests.
     /// </summary>
     public TimeSpan ArmedTimeout { get; private set; } = settings.Timeout;
 
-    /// <summary>Starts the feeder, and thereby arms the watchdog, unless one runs already (from an earlier daemon of this boot).</summary>
-    /// <exception cref="InvalidOperationException">It did not start; says why.</exception>
+    /// <summary>
+    /// Starts the feeder, which arms the watchdog, unless an earlier daemon of this boot has started one.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The feeder did not start.</exception>
     public async Task<FeederStatus> EnsureRunningAsync(CancellationToken cancellationToken = default)
     {
         if (await TryStatusAsync(cancellationToken).ConfigureAwait(false) is { } running)
@@ -45,7 +47,7 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
             Error = ChildStream.AppendTo(settings.Log),
         });
         var started = time.GetTimestamp();
-        // One that holds the watchdog already, and whose socket is gone with the run directory, is back there with its next feeding.
+        // A running feeder whose socket was deleted with the run directory recreates it after its next feed.
         var back = settings.FeedInterval + settings.FeedInterval;
         while (time.GetElapsedTime(started) is var waited && (child.Process.HasExited ? waited < back : waited < StartTimeout))
         {
@@ -56,9 +58,12 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
         throw new InvalidOperationException($"The watchdog feeder did not start: {LastWords(logged)}");
     }
 
-    /// <summary>Tells a feeder that has had no lease yet of the one that an earlier daemon has left without a watchdog. Else it would reset the node before that is in a cluster again.</summary>
-    /// <param name="until">The end of that lease (CLOCK_BOOTTIME).</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>
+    /// Sends the lease of an earlier daemon that ran without a watchdog to a feeder that has no deadline yet. Otherwise
+    /// the node would be reset before it rejoins the cluster.
+    /// </summary>
+    /// <param name="until">The expiry of that lease (CLOCK_BOOTTIME).</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task InheritAsync(TimeSpan until, CancellationToken cancellationToken = default)
     {
         var left = until - HostClock.BootTime();
@@ -71,15 +76,18 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
 
     /// <inheritdoc />
     public async Task<bool> SendDeadlineAsync(long deadlineNanos, CancellationToken cancellationToken = default) =>
-        await AskAsync(string.Create(CultureInfo.InvariantCulture, $"deadline {deadlineNanos}"), cancellationToken).ConfigureAwait(false) == "ok";
+        await AskAsync(string.Create(CultureInfo.InvariantCulture, $"deadline {deadlineNanos}"), cancellationToken)
+            .ConfigureAwait(false) == "ok";
 
     /// <inheritdoc />
     public async Task<bool> AllowAsync(TimeSpan ahead, CancellationToken cancellationToken = default) =>
-        await AskAsync(string.Create(CultureInfo.InvariantCulture, $"limit {ahead.TotalSeconds}"), cancellationToken).ConfigureAwait(false) == "ok";
+        await AskAsync(string.Create(CultureInfo.InvariantCulture, $"limit {ahead.TotalSeconds}"), cancellationToken)
+            .ConfigureAwait(false) == "ok";
 
-    /// <summary>What the feeder does now; null if none runs.</summary>
+    /// <summary>The feeder's status; null if no feeder is running.</summary>
     public async Task<FeederStatus?> TryStatusAsync(CancellationToken cancellationToken = default) =>
-        (await AskAsync("status", cancellationToken).ConfigureAwait(false))?.Split(' ', 5) is [var fed, var reason, var deadline, var timeout, var identity]
+        (await AskAsync("status", cancellationToken).ConfigureAwait(false))?.Split(' ', 5)
+            is [var fed, var reason, var deadline, var timeout, var identity]
             ? new FeederStatus(fed == "fed", reason, long.Parse(deadline, CultureInfo.InvariantCulture),
                 TimeSpan.FromSeconds(double.Parse(timeout, CultureInfo.InvariantCulture)), identity)
             : null;
@@ -91,7 +99,7 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
         return answer == "ok" ? null : answer ?? "the feeder does not answer";
     }
 
-    // One that an earlier daemon has started knows the leases of then, and would refuse longer ones.
+    // A feeder started by an earlier daemon still has that daemon's limit, and would refuse longer leases.
     private async Task<FeederStatus> AgreedAsync(FeederStatus status, CancellationToken cancellationToken)
     {
         await AllowAsync(settings.LeaseLimit, cancellationToken).ConfigureAwait(false);

@@ -6,35 +6,40 @@ namespace AkkaHa.Devices.Watchdog;
 /// <summary>The feeder process of a node's watchdog.</summary>
 /// <param name="Device">The watchdog device.</param>
 /// <param name="Timeout">Its timeout, whole seconds.</param>
-/// <param name="Folder">Where its lock and its socket are. Kept short: a socket's path has at most 107 bytes.</param>
-/// <param name="RunDirectory">The run directory of the node's guests: by it the feeder sees whether any lives.</param>
+/// <param name="Folder">The directory for its lock and socket. A socket's path is limited to 107 bytes.</param>
+/// <param name="RunDirectory">The guests' run directory, which shows the feeder whether any is alive.</param>
 public sealed record FeederSettings(string Device, TimeSpan Timeout, string Folder, string RunDirectory)
 {
-    /// <summary>The control groups of the node's guests, one in each hierarchy: whatever lives in one of them or below is a guest, however it is called.</summary>
+    /// <summary>
+    /// The guests' control groups, one per hierarchy. Any process in or below them counts as a guest, whatever its
+    /// name.
+    /// </summary>
     public IReadOnlyList<string> Cgroups { get; init; } = [];
 
-    /// <summary>Where the records of guests are kept as well; null where they are in the run directory alone.</summary>
+    /// <summary>A directory with copies of the guests' records; null if they are only in the run directory.</summary>
     public string? SecondDirectory { get; init; }
 
-    /// <summary>The node, if its guests are libvirt's: they are found by it.</summary>
+    /// <summary>The node's name, which identifies its libvirt guests; null if it does not use libvirt.</summary>
     public NodeName? LibvirtNode { get; init; }
 
-    /// <summary>No deadline further ahead is taken: a daemon gone wrong must not feed for ever.</summary>
+    /// <summary>
+    /// Deadlines further ahead are refused, so that a faulty daemon cannot keep the watchdog fed forever.
+    /// </summary>
     public TimeSpan LeaseLimit { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>The feeder's socket.</summary>
     public string Socket => Path.Combine(Folder, "feeder.sock");
 
-    /// <summary>Locked by the feeder for its life.</summary>
+    /// <summary>The file that the feeder locks while it runs.</summary>
     public string LockFile => Path.Combine(Folder, "feeder.lock");
 
-    /// <summary>What the feeder itself says.</summary>
+    /// <summary>The feeder's log file.</summary>
     public string Log => Path.Combine(Folder, "feeder.log");
 
     /// <summary>How often the watchdog is fed.</summary>
     public TimeSpan FeedInterval => FeedIntervalOf(Timeout);
 
-    /// <summary>Several feedings fit into the timeout, so that one that is late does no harm.</summary>
+    /// <summary>The feed interval for a timeout. Several feeds fit into it, so a late one does no harm.</summary>
     public static TimeSpan FeedIntervalOf(TimeSpan timeout) => timeout / 5;
 
     internal IReadOnlyList<string> ToArguments() =>
@@ -51,7 +56,8 @@ public sealed record FeederSettings(string Device, TimeSpan Timeout, string Fold
 
     internal static FeederSettings? FromArguments(IReadOnlyList<string> arguments)
     {
-        var values = arguments.Chunk(2).Where(pair => pair.Length == 2).ToDictionary(pair => pair[0], pair => pair[1], StringComparer.Ordinal);
+        var values = arguments.Chunk(2).Where(pair => pair.Length == 2)
+            .ToDictionary(pair => pair[0], pair => pair[1], StringComparer.Ordinal);
         string Of(string name) => values.GetValueOrDefault(name, "");
         if (Of("--device").Length == 0 || Of("--folder").Length == 0
             || !double.TryParse(Of("--timeout"), CultureInfo.InvariantCulture, out var timeout) || timeout < 1

@@ -1,21 +1,21 @@
 namespace AkkaHa.Devices.Watchdog;
 
-/// <summary>A timer that resets the node unless it is fed. Armed by being opened.</summary>
+/// <summary>A timer that resets the node unless it is fed. Opening it arms it.</summary>
 internal interface IWatchdog : IDisposable
 {
-    /// <summary>What the driver calls itself.</summary>
+    /// <summary>The name that the driver reports.</summary>
     string Identity { get; }
 
-    /// <summary>The time after the last feeding at which it fires, as the driver reads it back.</summary>
+    /// <summary>The time from the last feed until it fires, as read back from the driver.</summary>
     TimeSpan Timeout { get; }
 
     /// <summary>Whether it can be disarmed; with <c>nowayout</c> it cannot.</summary>
     bool CanDisarm { get; }
 
-    /// <summary>Starts its time anew.</summary>
+    /// <summary>Restarts the timer.</summary>
     /// <exception cref="IOException">The driver refused.</exception>
     void Feed();
 
-    /// <summary>Ends it without a reset. Closing without this leaves it running.</summary>
+    /// <summary>Stops the timer without a reset. Merely closing the watchdog leaves it running.</summary>
     void Disarm();
 }

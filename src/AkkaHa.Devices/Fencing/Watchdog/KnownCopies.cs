@@ -4,8 +4,8 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Watchdog;
 
 /// <summary>
-/// Copies of HA's guests that somebody has started past its hypervisor, under whatever name. The daemon leaves word of what they are recognized by, and what was
-/// learned once holds when the daemon is dead and its files are gone.
+/// Finds copies of HA guests that were started outside their driver, under any name. The daemon writes the guests'
+/// fingerprints to a file. They stay in memory here, even if the daemon dies and its files are deleted.
 /// </summary>
 internal sealed class KnownCopies(TraitFile file)
 {
@@ -14,10 +14,10 @@ internal sealed class KnownCopies(TraitFile file)
     private bool _isBehind;
     private volatile bool _mayRespawn;
 
-    /// <summary>The guests of HA, wherever they run.</summary>
+    /// <summary>All HA guests, wherever they run.</summary>
     public IReadOnlyList<GuestTraits> Guests { get; private set; } = [];
 
-    /// <summary>Takes up what the daemon has written since.</summary>
+    /// <summary>Reloads the fingerprints if the daemon has changed them.</summary>
     public void Learn()
     {
         try
@@ -36,10 +36,12 @@ internal sealed class KnownCopies(TraitFile file)
     }
 
     /// <summary>
-    /// Notes whether a copy lives that may respawn. One that the end of the lease has killed counts as alive until there is a lease again: it could come back
-    /// after time has proven this node dead.
+    /// Records whether a copy that may respawn is alive. One that was killed at lease expiry counts as alive until the
+    /// next lease, because it could respawn after time has proven this node dead.
     /// </summary>
-    /// <param name="hasLease">Whether the lease runs. It is asked last, since the daemon kills as soon as the lease has ended.</param>
+    /// <param name="hasLease">
+    /// Called after the scan, because the daemon kills guests as soon as the lease expires.
+    /// </param>
     public void Notice(Func<bool> hasLease)
     {
         var lives = Guests.SelectMany(guest => guest.MayRespawn).Any(process => KnownProcess.Of(process.Id) == process);
@@ -47,6 +49,9 @@ internal sealed class KnownCopies(TraitFile file)
             _mayRespawn = lives;
     }
 
-    /// <summary>Whether any lives on this node, or may.</summary>
-    public bool AnyLives() => _isBehind || _mayRespawn || (!_book.IsEmpty && ProcessStat.ReadAll().Any(process => !process.IsDead && _book.Of(process.Id, process.Arguments()) is not null));
+    /// <summary>Whether any copy may be alive on this node.</summary>
+    public bool AnyLives() => _isBehind || _mayRespawn || (!_book.IsEmpty && ProcessStat.ReadAll().Any(IsLiveCopy));
+
+    private bool IsLiveCopy(ProcessStat process) =>
+        !process.IsDead && _book.Of(process.Id, process.Arguments()) is not null;
 }

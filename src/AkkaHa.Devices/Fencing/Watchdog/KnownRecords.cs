@@ -4,14 +4,16 @@ using AkkaHa.Devices.Hypervisors;
 namespace AkkaHa.Devices.Watchdog;
 
 /// <summary>
-/// Whether guests of commands may live, by their records. Records that are gone say that their guests have ended only as long as a folder stands that nobody has emptied.
-/// A new daemon makes a lost folder anew, so the feeder knows its own by a mark.
+/// Decides from their records whether guests run by commands may be alive. Missing records show that the guests have
+/// stopped only if the directory was not emptied. A new daemon recreates a lost directory, so the feeder recognizes the
+/// original by a marker file.
 /// </summary>
-/// <param name="runDirectory">Where the records are, and which service managers empty.</param>
-/// <param name="secondDirectory">Where their copies are; null where there are none.</param>
+/// <param name="runDirectory">Holds the records. Service managers may empty it.</param>
+/// <param name="secondDirectory">Holds their copies; null if there are none.</param>
 internal sealed class KnownRecords(string runDirectory, string? secondDirectory)
 {
-    // A daemon that has had a lease for so long was asked for every guest that the log places on its node, and has written their records anew.
+    // A daemon that has held a lease this long has searched for every guest that the log places on its node, and has
+    // rewritten their records.
     private const long RelearnedAfterNanos = 60_000_000_000;
 
     private static readonly TimeSpan RemovalTakes = TimeSpan.FromMilliseconds(250);
@@ -24,7 +26,7 @@ internal sealed class KnownRecords(string runDirectory, string? secondDirectory)
 
     private string MarkFile => Path.Combine(secondDirectory!, "known-to-feeder");
 
-    /// <summary>Takes the second folder as it is now for complete.</summary>
+    /// <summary>Marks the second directory's current content as complete.</summary>
     public void Mark()
     {
         try
@@ -36,11 +38,11 @@ internal sealed class KnownRecords(string runDirectory, string? secondDirectory)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Without a mark it counts while it is there.
+            // Without a marker, the directory counts as complete as long as it exists.
         }
     }
 
-    /// <summary>Looks into the run directory while the lease runs: both folders may be gone when it has ended.</summary>
+    /// <summary>Scans the run directory during the lease, because both directories may be gone by its expiry.</summary>
     public void Notice()
     {
         try
@@ -49,18 +51,18 @@ internal sealed class KnownRecords(string runDirectory, string? secondDirectory)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The next look tells.
+            // The next scan retries.
         }
     }
 
-    /// <summary>The daemon has sent the end of a lease.</summary>
+    /// <summary>Called when the daemon has sent a deadline.</summary>
     public void Leased()
     {
         var now = HostClock.BoottimeNanos();
         if (secondDirectory is null || now - _checkedAtNanos < RelearnedAfterNanos || !_checking.IsCompleted)
             return;
         _checkedAtNanos = now;
-#pragma warning disable RS0030 // Aside: the disk of the data directory may hang, and a lease must not wait for it.
+#pragma warning disable RS0030 // In the background: the data directory's disk may hang, and a lease must not wait.
         _checking = Task.Run(() =>
         {
             var isMissed = !File.Exists(MarkFile);
@@ -71,22 +73,23 @@ internal sealed class KnownRecords(string runDirectory, string? secondDirectory)
 #pragma warning restore RS0030
     }
 
-    /// <summary>Whether any may live. What cannot be read throws.</summary>
+    /// <summary>Whether any guest may be alive. Throws if the records cannot be read.</summary>
     public bool MayAnyLive()
     {
-        if (LivingGuests.AnyRecorded(runDirectory) || (secondDirectory is not null && LivingGuests.AnyRecorded(secondDirectory)))
+        if (LivingGuests.AnyRecorded(runDirectory)
+            || (secondDirectory is not null && LivingGuests.AnyRecorded(secondDirectory)))
             _sawAny = true;
         else if (_sawAny && (secondDirectory is null || StaysWhole()))
             _sawAny = false;
         return _sawAny;
     }
 
-    // A folder is removed file by file: its records may go before its mark does.
+    // A directory is deleted file by file, so its records may disappear before its marker does.
     private bool StaysWhole()
     {
         if (!IsWhole())
             return false;
-#pragma warning disable RS0030 // The feeder's own thread: it has nothing else to do, and no answer yet.
+#pragma warning disable RS0030 // This is the feeder's own thread, which has nothing to do until it has the answer.
         Thread.Sleep(RemovalTakes);
 #pragma warning restore RS0030
         return IsWhole();

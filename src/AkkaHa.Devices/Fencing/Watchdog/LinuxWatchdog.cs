@@ -5,7 +5,7 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Watchdog;
 
-/// <summary>A watchdog device of the kernel (<c>/dev/watchdog</c>; Documentation/watchdog/watchdog-api.rst): hardware, or <c>softdog</c>.</summary>
+/// <summary>A kernel watchdog device, hardware or <c>softdog</c> (Documentation/watchdog/watchdog-api.rst).</summary>
 internal sealed unsafe class LinuxWatchdog : IWatchdog
 {
     private const nuint GetSupport = 0x80285700;
@@ -17,7 +17,7 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
     private const int IdentityOffset = 8;
     private const int IdentityLength = 32;
 
-    // Hardware does not take every timeout: iTCO_wdt refuses less than 4 or 5 s, by its version.
+    // Hardware does not accept every timeout: iTCO_wdt refuses less than 4 or 5 s, depending on its version.
     private const int MostSecondsAdded = 5;
 
     private readonly string _path;
@@ -39,9 +39,12 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
     /// <inheritdoc />
     public bool CanDisarm { get; private set; }
 
-    /// <summary>Opens and thereby arms a watchdog with the given timeout, or the next longer one that its driver takes.</summary>
+    /// <summary>
+    /// Opens and arms a watchdog with the given timeout, or the next longer one that its driver accepts.
+    /// </summary>
     /// <exception cref="IOException">
-    /// There is none, another process has it, or it does not take the timeout. In the last case it is disarmed again, if it can be.
+    /// It is missing, is held by another process, or refuses the timeout. In the last case it is disarmed again, if
+    /// possible.
     /// </exception>
     public static LinuxWatchdog Open(string path, TimeSpan timeout)
     {
@@ -72,7 +75,7 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
     /// <inheritdoc />
     public void Feed()
     {
-        // The kernel ignores the argument, but its number announces one, and drivers outside the kernel write to it.
+        // The kernel ignores the argument, but the ioctl number declares one, and out-of-tree drivers write to it.
         int ignored;
         Control(KeepAlive, &ignored, "accept the keepalive");
     }
@@ -87,7 +90,7 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
         Dispose();
     }
 
-    /// <summary>Closes the device. It goes on running and fires, unless it was disarmed.</summary>
+    /// <summary>Closes the device. It keeps running and fires, unless it was disarmed.</summary>
     public void Dispose()
     {
         if (_descriptor < 0)

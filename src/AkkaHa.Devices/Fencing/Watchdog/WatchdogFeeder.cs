@@ -11,8 +11,8 @@ using AkkaHa.Devices.Storage;
 namespace AkkaHa.Devices.Watchdog;
 
 /// <summary>
-/// The feeder process: it holds the watchdog for the whole boot and feeds it as long as the lease deadline it was last sent has not
-/// passed, or no guest lives here. A daemon that is frozen, dead or crash-looping sends no deadlines, and so starves it.
+/// The feeder process. It holds the watchdog for the whole boot, and feeds it until the last lease deadline, or while
+/// no guest is alive. A hung, dead or crash-looping daemon sends no deadlines, so the watchdog fires.
 /// </summary>
 internal sealed class WatchdogFeeder : IDisposable
 {
@@ -43,13 +43,19 @@ internal sealed class WatchdogFeeder : IDisposable
         _records = new KnownRecords(settings.RunDirectory, settings.SecondDirectory);
     }
 
-    /// <summary>Feeds until it is disarmed; called by the hidden sub-command that the daemon starts, with the arguments it gives.</summary>
-    /// <returns>The exit code: 0 disarmed, 1 the watchdog or the socket could not be had, 2 wrong arguments.</returns>
+    /// <summary>
+    /// Feeds until disarmed. This is the entry point of the hidden subcommand that the daemon starts.
+    /// </summary>
+    /// <returns>
+    /// The exit code: 0 if disarmed, 1 if the watchdog or socket is unavailable, 2 for bad arguments.
+    /// </returns>
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments)
     {
         if (FeederSettings.FromArguments(arguments) is not { } settings)
         {
-            await Console.Error.WriteLineAsync("usage: --device D --timeout S --folder F --run-directory R --cgroup C --lease-limit S").ConfigureAwait(false);
+            await Console.Error
+                .WriteLineAsync("usage: --device D --timeout S --folder F --run-directory R --cgroup C --lease-limit S")
+                .ConfigureAwait(false);
             return 2;
         }
         try
@@ -69,14 +75,14 @@ internal sealed class WatchdogFeeder : IDisposable
         }
     }
 
-    /// <summary>Lets go of the lock and ends.</summary>
     public void Dispose()
     {
         _lock?.Dispose();
         _ending.Dispose();
     }
 
-    private static LockFile Lock(FeederSettings settings) => LockFile.TryTake(settings.LockFile) ?? throw new IOException($"Another feeder holds {settings.LockFile}.");
+    private static LockFile Lock(FeederSettings settings) =>
+        LockFile.TryTake(settings.LockFile) ?? throw new IOException($"Another feeder holds {settings.LockFile}.");
 
     private static void ProtectFromMemoryShortage()
     {
@@ -86,7 +92,7 @@ internal sealed class WatchdogFeeder : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Without the right to it, a shortage that kills the feeder resets the node: safe, only sooner.
+            // Without this privilege, the OOM killer may kill the feeder. That resets the node, which is safe.
         }
     }
 
@@ -167,7 +173,7 @@ internal sealed class WatchdogFeeder : IDisposable
         }
         catch (OperationCanceledException)
         {
-            // Disarmed, or nobody finds it there any more.
+            // The watchdog was disarmed, or the socket file was deleted.
         }
     }
 
@@ -176,7 +182,7 @@ internal sealed class WatchdogFeeder : IDisposable
         while (!_ending.Token.WaitHandle.WaitOne(_settings.FeedInterval))
         {
             FeedOnce();
-            // After it, since a folder that hangs must not keep a node from being fed that has its lease.
+            // These follow the feed, so that a hung directory does not delay it on a node with a valid lease.
             _copies.Learn();
             _copies.Notice(HasLease);
             _records.Notice();
@@ -200,7 +206,7 @@ internal sealed class WatchdogFeeder : IDisposable
         }
         catch (ObjectDisposedException)
         {
-            // It listens anew already.
+            // That listener has already been replaced.
         }
     }
 
@@ -211,11 +217,12 @@ internal sealed class WatchdogFeeder : IDisposable
             if (_ending.IsCancellationRequested)
                 return;
             var decision = FeedDecision.Of(HostClock.BoottimeNanos(), Math.Max(_deadlineNanos, _extensionNanos), NoGuests);
-            // First, since a log that hangs must not stand between the decision and what follows from it.
+            // Feed before logging, so that a hung log cannot separate the decision from the feed.
             if (decision.IsFed)
                 _watchdog.Feed();
             if (decision != _last)
-                Log(FormattableString.Invariant($"{HostClock.BoottimeNanos() / 1e9:0.000} {(decision.IsFed ? "feeding" : "not feeding")} ({decision.Reason})"));
+                Log(FormattableString.Invariant(
+                    $"{HostClock.BoottimeNanos() / 1e9:0.000} {(decision.IsFed ? "feeding" : "not feeding")} ({decision.Reason})"));
             _last = decision;
         }
     }
@@ -228,7 +235,7 @@ internal sealed class WatchdogFeeder : IDisposable
         }
         catch (IOException)
         {
-            // A disk that is full must not end who feeds the watchdog.
+            // A full disk must not stop the feeder.
         }
     }
 
@@ -236,7 +243,8 @@ internal sealed class WatchdogFeeder : IDisposable
     {
         try
         {
-            // The records first: they must remember a guest for which the node starves, since its folders may go before the next look.
+            // Records come first: they must remember a guest that prevents feeding, because its directories may be
+            // deleted before the next scan.
             return !_records.MayAnyLive()
                 && !LivingGuests.AnyIn(_settings.RunDirectory, _settings.LibvirtNode)
                 && !GuestGroup.AnyLivesIn(_settings.Cgroups)
@@ -246,7 +254,7 @@ internal sealed class WatchdogFeeder : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // What cannot be read is not empty.
+            // An unreadable directory may contain guests.
             return false;
         }
     }
@@ -266,7 +274,7 @@ internal sealed class WatchdogFeeder : IDisposable
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {
-            // The daemon hung up or died: what it sent last is what counts.
+            // The daemon disconnected or died. Its last deadline still applies.
         }
     }
 
@@ -274,7 +282,8 @@ internal sealed class WatchdogFeeder : IDisposable
     {
         switch (line.Split(' '))
         {
-            case ["deadline", var text] when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var deadline):
+            case ["deadline", var text]
+                when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var deadline):
                 var limit = HostClock.BoottimeNanos() + (long)(_leaseLimit.TotalSeconds * NanosPerSecond);
                 if (deadline > limit)
                     return "refused: the deadline is further ahead than a lease can be";
@@ -282,7 +291,9 @@ internal sealed class WatchdogFeeder : IDisposable
                     (_deadlineNanos, _daemonHeardAt) = (deadline, HostClock.BootTime());
                 _records.Leased();
                 return "ok";
-            case ["limit", var text] when double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds) && seconds <= LongestLimit.TotalSeconds:
+            case ["limit", var text]
+                when double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
+                    && seconds <= LongestLimit.TotalSeconds:
                 _leaseLimit = TimeSpan.FromSeconds(seconds);
                 return "ok";
             case ["status"]:
@@ -300,7 +311,7 @@ internal sealed class WatchdogFeeder : IDisposable
 
     private string Disarm()
     {
-        // A daemon asks for this once the log has its word that nothing runs here.
+        // The daemon requests this only after its report that nothing runs here is committed.
         _records.Mark();
         _copies.Notice(HasLease);
         lock (_feeding)

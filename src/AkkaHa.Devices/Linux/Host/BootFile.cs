@@ -2,24 +2,27 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Host;
 
-/// <summary>A file of the run directory that a later daemon of the same boot must find. It has a copy in the <see cref="BootFolder"/>.</summary>
-/// <param name="name">Its name in both.</param>
-/// <param name="runDirectory">The run directory of the node's guests.</param>
-/// <param name="copy">A folder of this boot that service managers do not empty, and the clock; null where no copy is kept.</param>
+/// <summary>
+/// A file in the run directory that a later daemon of the same boot must find. If <c>copy</c> is given, it has a copy
+/// in the <see cref="BootFolder"/>, which service managers do not empty.
+/// </summary>
 internal sealed class BootFile(string name, string runDirectory, (string Folder, TimeProvider Time)? copy)
 {
     private volatile string _text = "";
 
-    /// <summary>Where it is in the run directory.</summary>
+    /// <summary>Its path in the run directory.</summary>
     public string Path => System.IO.Path.Combine(runDirectory, name);
 
-    /// <summary>Where the daemon before has left it, also if the run directory was emptied; null where it has left none.</summary>
+    /// <summary>The path of the previous daemon's file, or else of its copy; null if it left neither.</summary>
     public string? Left =>
-        ((string?[])[runDirectory, copy?.Folder]).OfType<string>().Select(folder => System.IO.Path.Combine(folder, name)).FirstOrDefault(file => new FileInfo(file) is { Exists: true, Length: > 0 });
+        ((string?[])[runDirectory, copy?.Folder]).OfType<string>()
+            .Select(folder => System.IO.Path.Combine(folder, name))
+            .FirstOrDefault(file => new FileInfo(file) is { Exists: true, Length: > 0 });
 
-    private CopyRounds<bool> Copies => LazyInitializer.EnsureInitialized(ref field, () => new("the copy of " + name, Copy, copy!.Value.Time));
+    private CopyRounds<bool> Copies =>
+        LazyInitializer.EnsureInitialized(ref field, () => new("the copy of " + name, Copy, copy!.Value.Time));
 
-    /// <summary>Replaces it as a whole. The copy follows when its disk answers.</summary>
+    /// <summary>Replaces the file atomically. The copy is written in the background.</summary>
     /// <exception cref="IOException">It cannot be written; it is left empty.</exception>
     public void Write(string text)
     {
@@ -33,7 +36,7 @@ internal sealed class BootFile(string name, string runDirectory, (string Folder,
         }
         catch (IOException)
         {
-            // The old text would pass for the newest. An empty file needs no room, and tells its reader that it is behind.
+            // The old text would look current. An empty file needs no space, and shows readers that it is stale.
             File.WriteAllBytes(Path, []);
             throw;
         }
@@ -48,7 +51,7 @@ internal sealed class BootFile(string name, string runDirectory, (string Folder,
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The next change tries it again.
+            // The next write retries.
             return false;
         }
     }

@@ -2,15 +2,17 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Host;
 
-/// <summary>The exclusive lock of a node's daemon on its data directory: two daemons of one node never run at once. Ends with the process.</summary>
+/// <summary>
+/// An exclusive lock on the data directory, which prevents two daemons of one node from running at once. It is released
+/// when the process exits.
+/// </summary>
 internal sealed class DaemonLock : IDisposable
 {
     private readonly LockFile _file;
 
     private DaemonLock(LockFile file) => _file = file;
 
-    /// <summary>Takes the lock.</summary>
-    /// <param name="dataDirectory">The node's data directory; made if it is missing.</param>
+    /// <summary>Takes the lock, and creates the directory if it is missing.</summary>
     /// <exception cref="InvalidOperationException">Another daemon holds it, or the directory cannot be written.</exception>
     public static DaemonLock Take(string dataDirectory)
     {
@@ -29,7 +31,7 @@ internal sealed class DaemonLock : IDisposable
         throw new InvalidOperationException($"Another daemon of this node holds {path}; stop it first.");
     }
 
-    /// <summary>Whether a daemon runs that holds the lock.</summary>
+    /// <summary>Whether a running daemon holds the lock.</summary>
     public static bool IsHeld(string dataDirectory)
     {
         try

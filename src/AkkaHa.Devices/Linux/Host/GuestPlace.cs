@@ -8,20 +8,22 @@ using AkkaHa.Devices.Watchdog;
 namespace AkkaHa.Devices.Host;
 
 /// <summary>
-/// Where the guests of this boot are kept track of. A daemon whose configuration names another hypervisor or another run directory than the one
-/// before it would find none of them, and have all started a second time elsewhere.
+/// Records which drivers and run directory track this boot's guests. A daemon configured with other ones would not find
+/// the guests, and they would be started a second time elsewhere.
 /// </summary>
-/// <param name="dataDirectory">The node's data directory.</param>
 internal sealed class GuestPlace(string dataDirectory)
 {
     private const string Note = "guests";
 
-    /// <summary>Takes note of the place, unless guests still live in another one.</summary>
-    /// <param name="boot">This boot: nothing lives of an earlier one.</param>
+    /// <summary>Records the settings, unless guests are still running under other ones.</summary>
+    /// <param name="boot">This boot. The guests of earlier boots are dead.</param>
     /// <param name="hypervisor">The driver types, joined by '+', the default one first.</param>
     /// <param name="runDirectory">The run directory.</param>
-    /// <param name="node">The node, by which processes tell of guests where the data directory is new; null to go by the note alone.</param>
-    /// <exception cref="InvalidOperationException">Guests live in another place.</exception>
+    /// <param name="node">
+    /// The node's name, for finding its guests' processes if the data directory is new; null to rely on the record
+    /// alone.
+    /// </param>
+    /// <exception cref="InvalidOperationException">Guests are running under other settings.</exception>
     public void Enter(BootId boot, string hypervisor, string runDirectory, NodeName? node = null)
     {
         if (Problem(boot, hypervisor, runDirectory, node) is { } problem)
@@ -35,23 +37,27 @@ internal sealed class GuestPlace(string dataDirectory)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // A run directory that is full keeps no daemon from starting.
+            // A full run directory must not prevent the daemon from starting.
         }
     }
 
     /// <summary>Why a daemon with this configuration may not start now; null if it may.</summary>
     public string? Problem(BootId boot, string hypervisor, string runDirectory, NodeName? node = null) =>
-        NotedIn(boot, runDirectory) is (var type, var folder) && (folder != runDirectory || !Keeps(hypervisor, type)) && MayAnyLive(boot, type, folder, hypervisor, node)
+        NotedIn(boot, runDirectory) is (var type, var folder)
+        && (folder != runDirectory || !Keeps(hypervisor, type))
+        && MayAnyLive(boot, type, folder, hypervisor, node)
             ? $"Guests are still running with akkaha.hypervisor.type = {type} and run-directory = {folder}, "
                 + $"but {hypervisor} and {runDirectory} are now configured. This daemon would not find them, and they "
                 + "would run twice. Restore both settings, and move or stop the guests before changing them."
-        : node is { } own && (GuestProcess.OtherDirectory(runDirectory, own) ?? OtherDirectoryOfCommands(boot, runDirectory, own)) is { } other
+        : node is { } own
+            && (GuestProcess.OtherDirectory(runDirectory, own) ?? OtherDirectoryOfCommands(boot, runDirectory, own))
+                is { } other
             ? $"Guests are still running with akkaha.hypervisor.run-directory = {other}, "
                 + $"but {runDirectory} is now configured. This daemon would not find them, and they would run twice. "
                 + "Restore the setting, and move or stop the guests before changing it."
         : null;
 
-    /// <summary>Why an arbiter's daemon may not start now; null if it may. It would neither report guests nor end them.</summary>
+    /// <summary>Why an arbiter may not start now; null if it may. It would neither report nor stop guests.</summary>
     public string? ArbiterProblem(BootId boot, string runDirectory, NodeName node) =>
         NotedIn(boot, runDirectory) is (var type, var folder) && MayAnyLive(boot, type, folder, hypervisor: "", node)
             ? $"Guests are still running here, but {node} now has role = arbiter. They would not be monitored, "
@@ -64,13 +70,20 @@ internal sealed class GuestPlace(string dataDirectory)
         $"{types}+".StartsWith($"{earlier}+", StringComparison.Ordinal);
 
     private (string Hypervisor, string RunDirectory)? NotedIn(BootId boot, string runDirectory) =>
-        (Noted(dataDirectory) is [var noted, ..] kept && noted == boot.Value ? kept : Noted(runDirectory)) is [var earlier, var type, var folder, ..] && earlier == boot.Value ? (type, folder) : null;
+        (Noted(dataDirectory) is [var noted, ..] kept && noted == boot.Value ? kept : Noted(runDirectory))
+            is [var earlier, var type, var folder, ..] && earlier == boot.Value
+            ? (type, folder)
+            : null;
 
-    // With both directories new, only what the starts have left running tells of the old ones.
-    private static string? OtherDirectoryOfCommands(BootId boot, string runDirectory, NodeName node) => InheritedStart.RunDirectories().FirstOrDefault(other =>
-        other != runDirectory && Noted(other) is [var earlier, _, _, var noted] && (earlier, noted) == (boot.Value, node.Value) && LivingGuests.AnyRecorded(other));
+    // If both directories are new, only the processes left by start commands reveal the old ones.
+    private static string? OtherDirectoryOfCommands(BootId boot, string runDirectory, NodeName node) =>
+        InheritedStart.RunDirectories().FirstOrDefault(other =>
+            other != runDirectory
+            && Noted(other) is [var earlier, _, _, var noted] && (earlier, noted) == (boot.Value, node.Value)
+            && LivingGuests.AnyRecorded(other));
 
-    private static string[] Noted(string directory) => Path.Combine(directory, Note) is var note && File.Exists(note) ? File.ReadAllLines(note) : [];
+    private static string[] Noted(string directory) =>
+        Path.Combine(directory, Note) is var note && File.Exists(note) ? File.ReadAllLines(note) : [];
 
     private static void Keep(string directory, string[] place)
     {
@@ -81,7 +94,8 @@ internal sealed class GuestPlace(string dataDirectory)
         File.WriteAllLines(Path.Combine(directory, Note), place);
     }
 
-    // The run directory may have been emptied since: what commands run is recorded in the boot's folder as well, and libvirt's guests are processes.
+    // The run directory may have been emptied. Guests run by commands are also recorded in the boot directory, and
+    // libvirt's guests are found by their processes.
     private bool MayAnyLive(BootId boot, string type, string folder, string hypervisor, NodeName? node) =>
         LivingGuests.AnyIn(folder, type.Split('+').Contains("libvirt") ? node : null)
         || (type != hypervisor && LivingGuests.AnyRecorded(BootFolder.Of(dataDirectory, boot)))

@@ -2,7 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace AkkaHa.Devices.Host;
 
-/// <summary>CLOCK_BOOTTIME: monotonic, counts sleep, the same for every process of a kernel boot. It orders the sessions of a boot.</summary>
+/// <summary>
+/// CLOCK_BOOTTIME: monotonic, includes suspend, and is the same for all processes. It orders the sessions of a boot.
+/// </summary>
 internal static partial class HostClock
 {
     private const int ClockBoottime = 7;
@@ -11,7 +13,7 @@ internal static partial class HostClock
     private const int TimexBytes = 256;
     private const int TimeError = 5;
 
-    /// <summary>Whether something keeps this host's clock in time, as the kernel was told.</summary>
+    /// <summary>Whether the kernel considers the wall clock synchronized.</summary>
     public static unsafe bool IsSynchronized
     {
         get
@@ -29,15 +31,15 @@ internal static partial class HostClock
         public long Nanoseconds;
     }
 
-    /// <summary>Nanoseconds since the kernel's boot, time asleep included.</summary>
+    /// <summary>Nanoseconds since the kernel booted, including time suspended.</summary>
     public static long BoottimeNanos()
     {
         if (GetTime(ClockBoottime, out var time) != 0)
-            throw new PlatformNotSupportedException($"CLOCK_BOOTTIME cannot be read (errno {Marshal.GetLastPInvokeError()}); Linux is needed.");
+            throw new PlatformNotSupportedException(
+                $"CLOCK_BOOTTIME cannot be read (errno {Marshal.GetLastPInvokeError()}); Linux is needed.");
         return checked((time.Seconds * 1_000_000_000) + time.Nanoseconds);
     }
 
-    /// <summary>The same as a time.</summary>
     public static TimeSpan BootTime() => TimeSpan.FromTicks(BoottimeNanos() / 100);
 
     [LibraryImport("libc", EntryPoint = "adjtimex")]

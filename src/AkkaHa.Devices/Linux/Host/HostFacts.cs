@@ -3,21 +3,19 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Host;
 
-/// <summary>What this host says of itself.</summary>
+/// <summary>Reads this host's identity and hardware properties.</summary>
 internal static class HostFacts
 {
-    /// <summary>The kernel's own file.</summary>
     public const string KernelBootIdFile = "/proc/sys/kernel/random/boot_id";
 
-    /// <summary>Where the kernel tells what the firmware calls this machine; for root alone.</summary>
+    /// <summary>The firmware's UUID of this host. Only root can read it.</summary>
     public const string KernelSystemUuidFile = "/sys/class/dmi/id/product_uuid";
 
     /// <summary>
-    /// Whether this host may be a virtual machine itself. One can be paused with all of its clocks and its watchdog, and go on later as if nothing had
-    /// been. Only processors that have flags, as those of x86 have, and not the one of a hypervisor, say that it is none: who cannot tell must not be
-    /// proven dead by time.
+    /// Whether this host may itself be a VM. A VM can be suspended with its clocks and watchdog and resume unaware, so
+    /// time must not prove it dead. A host counts as physical only if its CPUs list flags, as on x86, and
+    /// <c>hypervisor</c> is not among them.
     /// </summary>
-    /// <param name="processors">Usually <c>/proc/cpuinfo</c>.</param>
     public static bool MayBeVirtual(string processors = "/proc/cpuinfo")
     {
         try
@@ -31,17 +29,18 @@ internal static class HostFacts
         }
     }
 
-    /// <summary>Whether guests can run on this host's own processor.</summary>
     public static bool HasKvm => File.Exists("/dev/kvm");
 
-    /// <summary>The memory of this host in MiB; null where it does not say.</summary>
-    /// <param name="memory">Usually <c>/proc/meminfo</c>.</param>
+    /// <summary>This host's memory in MiB; null if it is unknown.</summary>
     public static int? MemoryMib(string memory = "/proc/meminfo")
     {
         try
         {
             var total = File.ReadLines(memory).FirstOrDefault(line => line.StartsWith("MemTotal:", StringComparison.Ordinal));
-            return total?.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, var kib, "kB"] && long.TryParse(kib, CultureInfo.InvariantCulture, out var count) ? (int)(count / 1024) : null;
+            return total?.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, var kib, "kB"]
+                && long.TryParse(kib, CultureInfo.InvariantCulture, out var count)
+                    ? (int)(count / 1024)
+                    : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -49,7 +48,7 @@ internal static class HostFacts
         }
     }
 
-    /// <summary>What the firmware calls this machine; null where it cannot be read, or is no machine's own.</summary>
+    /// <summary>The firmware's UUID of this host; null if it is unreadable or a placeholder.</summary>
     /// <param name="path">The kernel's file, or a lab machine's.</param>
     public static SystemUuid? ReadSystemUuid(string path)
     {

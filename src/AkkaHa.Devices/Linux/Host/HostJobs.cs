@@ -43,7 +43,8 @@ public sealed class HostJobs(Func<MaintenanceSettings> settings, string bootDire
     private string PidPath => Path.Combine(bootDirectory, "job.pid");
 
     /// <inheritdoc />
-    public Task<HostJobResult?> PollAsync(HostJob job) => _thread.RunAsync(() => Poll(job), TimeSpan.FromSeconds(10), time);
+    public Task<HostJobResult?> PollAsync(HostJob job) =>
+        _thread.RunAsync(() => Poll(job), TimeSpan.FromSeconds(10), time);
 
     private HostJobResult? Poll(HostJob job)
     {

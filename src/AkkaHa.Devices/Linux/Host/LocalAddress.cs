@@ -6,8 +6,8 @@ namespace AkkaHa.Devices.Host;
 /// <summary>Which of this host's addresses others see.</summary>
 internal static class LocalAddress
 {
-    /// <summary>The address that this host's traffic to another one comes from. Nothing is sent.</summary>
-    /// <exception cref="InvalidOperationException">There is no way to the host.</exception>
+    /// <summary>The source address of this host's traffic to another host. Nothing is sent.</summary>
+    /// <exception cref="InvalidOperationException">There is no route to the host.</exception>
     public static string Toward(string host, int port)
     {
         try
@@ -23,7 +23,7 @@ internal static class LocalAddress
         }
     }
 
-    /// <summary>Whether an address is one of this host.</summary>
+    /// <summary>Whether an address belongs to this host.</summary>
     internal static bool IsOwn(System.Net.IPAddress address) => System.Net.IPAddress.IsLoopback(address)
         || IPGlobalProperties.GetIPGlobalProperties().GetUnicastAddresses().Any(own => own.Address.Equals(address));
 

@@ -2,12 +2,13 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Host;
 
-/// <summary>Tells the processes of one machine from those of another, where several machines of a lab share a table of processes.</summary>
+/// <summary>Distinguishes the processes of lab machines that share a process table.</summary>
 internal static class MachineMark
 {
-    /// <summary>Set in the environment of every process of such a machine, to the machine's folder; unset on a host of its own.</summary>
+    /// <summary>Set to the machine's directory in each of its processes; unset on a real host.</summary>
     public const string Variable = "AKKAHA_MACHINE";
 
     /// <summary>Whether a process belongs to another machine than this one.</summary>
-    internal static bool IsOfAnother(int pid) => ProcessStat.VariableOf(pid, Variable) is { } machine && machine != Environment.GetEnvironmentVariable(Variable);
+    internal static bool IsOfAnother(int pid) =>
+        ProcessStat.VariableOf(pid, Variable) is { } machine && machine != Environment.GetEnvironmentVariable(Variable);
 }

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaHa.Devices.Host;
 
-/// <summary>What this process may do. Root in a container or a user namespace has only some of it.</summary>
+/// <summary>The capabilities of this process. Root in a container or a user namespace has only some.</summary>
 internal static class Privileges
 {
     private const ulong Chown = 1 << 0;

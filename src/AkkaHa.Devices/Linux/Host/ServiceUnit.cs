@@ -5,7 +5,7 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Host;
 
 /// <summary>
-/// The systemd unit that the daemon runs in. Its guests and the feeder of its watchdog outlive the daemon, which systemd allows only to a unit that says so
+/// The daemon's systemd unit. Guests and the watchdog feeder outlive the daemon only if the unit is configured for that
 /// (systemd.kill(5), systemd.exec(5), systemd.service(5)).
 /// </summary>
 internal static class ServiceUnit
@@ -17,17 +17,17 @@ internal static class ServiceUnit
         ["KillMode", "Delegate", "RuntimeDirectory", "RuntimeDirectoryPreserve", "After", "Wants"];
 
     /// <summary>The service that a process belongs to; null if it belongs to none.</summary>
-    /// <param name="cgroups">What <c>/proc/PID/cgroup</c> says: a line <c>0::/system.slice/akkaha.service</c>, or <c>1:name=systemd:…</c>.</param>
+    /// <param name="cgroups">
+    /// The content of <c>/proc/PID/cgroup</c>, with a line such as <c>0::/system.slice/akkaha.service</c> or
+    /// <c>1:name=systemd:…</c>.
+    /// </param>
     public static string? NameIn(string cgroups) => cgroups.Split('\n')
-        .Where(line => line.StartsWith("0::", StringComparison.Ordinal) || line.Contains(":name=systemd:", StringComparison.Ordinal))
+        .Where(line => line.StartsWith("0::", StringComparison.Ordinal)
+            || line.Contains(":name=systemd:", StringComparison.Ordinal))
         .SelectMany(line => line[(line.LastIndexOf(':') + 1)..].Split('/'))
         .LastOrDefault(part => part.EndsWith(".service", StringComparison.Ordinal));
 
-    /// <summary>What is wrong with the unit that this process runs in, one sentence each; nothing if it runs in none.</summary>
-    /// <param name="runDirectory">The run directory of the guests.</param>
-    /// <param name="usesLibvirt">Whether the node has the libvirt driver.</param>
-    /// <param name="tools">Runs <c>systemctl</c>.</param>
-    /// <param name="cancellationToken">Ends the question.</param>
+    /// <summary>The problems of this process's unit, one sentence each; empty if it runs in no unit.</summary>
     public static async Task<IReadOnlyList<string>> ProblemsAsync(
         string runDirectory, bool usesLibvirt, IToolRunner tools, CancellationToken cancellationToken = default)
     {
@@ -35,7 +35,8 @@ internal static class ServiceUnit
             return [];
         try
         {
-            var result = await tools.RunAsync(new ToolCommand("systemctl", ["show", "--property=" + string.Join(',', Asked), unit], Timeout), cancellationToken).ConfigureAwait(false);
+            var show = new ToolCommand("systemctl", ["show", "--property=" + string.Join(',', Asked), unit], Timeout);
+            var result = await tools.RunAsync(show, cancellationToken).ConfigureAwait(false);
             return result.Succeeded
                 ? Problems(unit, result.Output, runDirectory, usesLibvirt)
                 : [
@@ -51,17 +52,17 @@ internal static class ServiceUnit
     }
 
     /// <summary>
-    /// Whether the host is being shut down or rebooted, and not only the daemon stopped: its guests end with it. Systemd has a job for the target that it is going to
-    /// (systemd.special(7)).
+    /// Whether the host is shutting down or rebooting, which stops its guests; null if only the daemon is stopping.
+    /// systemd has a job for the target that it is entering (systemd.special(7)).
     /// </summary>
-    /// <param name="tools">Runs <c>systemctl</c>.</param>
-    /// <returns>How it goes; null where it stays.</returns>
     public static async Task<LeaveKind?> HostGoesAsync(IToolRunner tools)
     {
         try
         {
-            var jobs = (await tools.RunAsync(new ToolCommand("systemctl", ["list-jobs", "--full", "--no-legend"], Timeout)).ConfigureAwait(false)).Output;
-            var units = jobs.Split('\n').Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)).Where(job => job.Length > 1).Select(job => job[1]).ToHashSet(StringComparer.Ordinal);
+            var listJobs = new ToolCommand("systemctl", ["list-jobs", "--full", "--no-legend"], Timeout);
+            var jobs = (await tools.RunAsync(listJobs).ConfigureAwait(false)).Output;
+            var units = jobs.Split('\n').Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+                .Where(job => job.Length > 1).Select(job => job[1]).ToHashSet(StringComparer.Ordinal);
             return units.Overlaps(["reboot.target", "soft-reboot.target", "kexec.target"]) ? LeaveKind.Reboot
                 : units.Overlaps(["poweroff.target", "halt.target", "shutdown.target"]) ? LeaveKind.Shutdown
                 : null;
@@ -72,27 +73,27 @@ internal static class ServiceUnit
         }
     }
 
-    /// <summary>What is wrong with a unit.</summary>
-    /// <param name="unit">Its name.</param>
-    /// <param name="properties">What <c>systemctl show</c> says: a line <c>KillMode=process</c> for each.</param>
-    /// <param name="runDirectory">The run directory of the guests.</param>
-    /// <param name="usesLibvirt">Whether the node has the libvirt driver.</param>
+    /// <summary>The problems of a unit, given its properties as <c>systemctl show</c> prints them.</summary>
     public static IReadOnlyList<string> Problems(string unit, string properties, string runDirectory, bool usesLibvirt = false)
     {
-        var values = properties.Split('\n').Select(line => line.Split('=', 2)).Where(pair => pair.Length == 2).ToDictionary(pair => pair[0], pair => pair[1].Trim(), StringComparer.Ordinal);
+        var values = properties.Split('\n').Select(line => line.Split('=', 2)).Where(pair => pair.Length == 2)
+            .ToDictionary(pair => pair[0], pair => pair[1].Trim(), StringComparer.Ordinal);
         string Of(string name) => values.GetValueOrDefault(name, "");
         var problems = new List<string>();
         if (Of("KillMode") is "control-group" or "mixed")
             problems.Add(
                 $"{unit}: KillMode={Of("KillMode")} kills the guests and the watchdog feeder whenever the daemon "
                 + "stops or restarts, and the watchdog then resets the node. Set KillMode=process.");
-        if (Of("RuntimeDirectoryPreserve") is "no" or "restart"
-            && Of("RuntimeDirectory").Split(' ', StringSplitOptions.RemoveEmptyEntries).Any(folder => IsIn(runDirectory, Path.Combine(RuntimeRoot, folder))))
+        var emptiesRunDirectory = Of("RuntimeDirectoryPreserve") is "no" or "restart"
+            && Of("RuntimeDirectory").Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                .Any(folder => IsIn(runDirectory, Path.Combine(RuntimeRoot, folder)));
+        if (emptiesRunDirectory)
             problems.Add(
                 $"{unit}: systemd empties {runDirectory} when the daemon stops, so running guests can no longer be "
                 + "shut down cleanly or migrated. Set RuntimeDirectoryPreserve=yes.");
         if (Of("Delegate") == "no")
-            problems.Add($"{unit}: a guest that runs out of memory stops the daemon as well, since its control group is not delegated. Set Delegate=yes.");
+            problems.Add(
+                $"{unit}: a guest that runs out of memory stops the daemon as well, since its control group is not delegated. Set Delegate=yes.");
         bool Names(string name) => Of(name).Split(' ').Contains(GuestTarget);
         if (usesLibvirt && !(Names("After") && Names("Wants")))
             problems.Add(
@@ -119,5 +120,6 @@ internal static class ServiceUnit
     }
 
     private static bool IsIn(string path, string folder) =>
-        (Path.TrimEndingDirectorySeparator(path) + "/").StartsWith(Path.TrimEndingDirectorySeparator(folder) + "/", StringComparison.Ordinal);
+        (Path.TrimEndingDirectorySeparator(path) + "/")
+            .StartsWith(Path.TrimEndingDirectorySeparator(folder) + "/", StringComparison.Ordinal);
 }

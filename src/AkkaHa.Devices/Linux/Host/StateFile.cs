@@ -2,19 +2,19 @@ using Microsoft.Data.Sqlite;
 
 namespace AkkaHa.Devices.Host;
 
-/// <summary>A file with a node's state log is not there, is damaged, or is in the way.</summary>
+/// <summary>A state log file is missing, is damaged, or would be overwritten.</summary>
 public sealed class StateException(string message) : Exception(message);
 
-/// <summary>The file with a node's state log, a SQLite database: copied while it is in use, checked, and put aside as a whole.</summary>
+/// <summary>Copies, checks and renames the SQLite database that holds a node's state log.</summary>
 internal static class StateFile
 {
     private const int PatienceMilliseconds = 30_000;
 
     /// <summary>
-    /// Gives a database, made if it is missing, a write-ahead log. With SQLite's default a power cut can take back what was committed: the removal
-    /// of its rollback journal is a commit, and is not flushed.
+    /// Enables write-ahead logging, and creates the database if it is missing. In SQLite's default mode a power cut can
+    /// undo a commit, because the commit is the deletion of the rollback journal, which is not flushed.
     /// </summary>
-    /// <returns>Why it has none; null if it has one.</returns>
+    /// <returns>Null on success; otherwise the reason.</returns>
     public static string? LogAhead(string file)
     {
         try
@@ -44,7 +44,8 @@ internal static class StateFile
             using var target = Connect(to);
             source.Open();
             target.Open();
-            // Commands wait where another process has the database for itself for a moment. A backup does so only if it is told to.
+            // Commands wait while another process briefly holds an exclusive lock. A backup waits only with this
+            // pragma.
             using var patience = source.CreateCommand();
             patience.CommandText = $"PRAGMA busy_timeout = {PatienceMilliseconds}";
             patience.ExecuteNonQuery();
@@ -66,8 +67,8 @@ internal static class StateFile
         }
     }
 
-    /// <summary>Copies a database to a file that is not there yet.</summary>
-    /// <exception cref="StateException">The file is there already, there is no database, or the copy is damaged.</exception>
+    /// <summary>Copies a database to a new file.</summary>
+    /// <exception cref="StateException">The file exists, there is no database, or the copy is damaged.</exception>
     public static void CopyToNew(string from, string to)
     {
         if (File.Exists(to))
@@ -75,7 +76,9 @@ internal static class StateFile
         Copy(from, to);
     }
 
-    /// <summary>Reads a copy of a database that is removed afterwards: who reads opens for writing, and the database itself is not to be touched.</summary>
+    /// <summary>
+    /// Reads a temporary copy of a database. Readers open it for writing, and the original must not change.
+    /// </summary>
     /// <exception cref="StateException">There is none, or it is damaged.</exception>
     public static async Task<T> ReadCopyAsync<T>(string file, Func<string, Task<T>> read)
     {
@@ -93,8 +96,8 @@ internal static class StateFile
         }
     }
 
-    /// <summary>Renames a database that nobody has open, with the files beside it that belong to it.</summary>
-    /// <returns>Where it is now; null if there was none.</returns>
+    /// <summary>Renames a closed database together with its WAL and shared-memory files.</summary>
+    /// <returns>The new path; null if there was no database.</returns>
     public static string? PutAside(string file, string suffix)
     {
         if (!File.Exists(file))

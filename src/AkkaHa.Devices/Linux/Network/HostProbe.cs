@@ -6,8 +6,8 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Devices.Network;
 
 /// <summary>
-/// Connects to the port of a node's daemon. A kernel answers whether or not the daemon runs: it accepts the connection, or refuses it. Firewalls let that port
-/// through, which they may not do for a ping.
+/// Connects to the port of a node's daemon. The kernel accepts or refuses the connection, so it answers even if the
+/// daemon is down. Firewalls allow that port, but may block a ping.
 /// </summary>
 /// <param name="nodes">Where each node listens.</param>
 /// <param name="time">The clock.</param>
@@ -50,9 +50,11 @@ public sealed class HostProbe(ILookup<NodeName, ProbeAddress> nodes, TimeProvide
     {
         try
         {
-            var addresses = await Dns.GetHostAddressesAsync(place.Host, stop).WaitAsync(NamePatience, time, stop).ConfigureAwait(false);
-            // Nodes that share this host's network, as in a lab, would be answered for by this host's own kernel.
-            if (addresses.Length == 0 || addresses.Any(address => IPAddress.IsLoopback(address) || Interfaces.With(address) is not null))
+            var addresses = await Dns.GetHostAddressesAsync(place.Host, stop).WaitAsync(NamePatience, time, stop)
+                .ConfigureAwait(false);
+            // This host's own kernel would answer for nodes that share its network stack, as in a lab.
+            static bool IsLocal(IPAddress ip) => IPAddress.IsLoopback(ip) || Interfaces.With(ip) is not null;
+            if (addresses.Length == 0 || addresses.Any(IsLocal))
                 return HostReply.Silent;
             using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
             var first = addresses.MinBy(address => address.AddressFamily != AddressFamily.InterNetwork)!;

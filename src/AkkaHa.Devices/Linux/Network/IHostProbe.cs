@@ -3,13 +3,13 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Network;
 
-/// <summary>Finds out whether the host of another node is on the network, with its daemon or without.</summary>
+/// <summary>Checks whether another node's host is reachable, even if its daemon is down.</summary>
 public interface IHostProbe
 {
-    /// <summary>Whether the kernel of that host answers in time. It is on then. Silence proves nothing.</summary>
+    /// <summary>Whether the host's kernel answers in time, which shows that it is on. Silence proves nothing.</summary>
     Task<bool> AnswersAsync(NodeName node, TimeSpan patience, CancellationToken cancellationToken = default);
 
-    /// <summary>The same, telling a refused connection from an accepted one.</summary>
+    /// <summary>Probes the host, and distinguishes a refused connection from an accepted one.</summary>
     async Task<HostReply> ProbeAsync(NodeName node, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         await AnswersAsync(node, timeout, cancellationToken).ConfigureAwait(false)
             ? HostReply.Accepted

@@ -3,14 +3,17 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Devices.Network;
 
 /// <summary>
-/// Knows whether other nodes answer on the network, by datagrams of its own: lost packets can hold up a TCP stream, and the heartbeats in it, for many
-/// seconds, though both its ends are well.
+/// Checks the reachability of other nodes with UDP probes. Packet loss can stall a TCP stream, and the heartbeats in
+/// it, for many seconds although both ends are healthy.
 /// </summary>
 public interface ILinkWitness
 {
-    /// <summary>Whether a node has answered within the time that the failure detector tolerates, too.</summary>
+    /// <summary>Whether a node has answered within the failure detector's tolerance.</summary>
     bool Answers(NodeName node);
 
-    /// <summary>Whether the answers of a node that has given some have begun to stay out. That is known about a second earlier, and may pass.</summary>
+    /// <summary>
+    /// Whether a node that used to answer has missed several probes. This shows about a second earlier than
+    /// <see cref="Answers"/>, and may be transient.
+    /// </summary>
     bool IsMissing(NodeName node);
 }

@@ -8,7 +8,7 @@ internal static class Interfaces
 {
     private const string Classes = "/sys/class/net";
 
-    /// <summary>The interface that has an address; null if none has. The loopback counts only where no other has it.</summary>
+    /// <summary>The interface that has an address; null if none has. The loopback is chosen last.</summary>
     public static string? With(IPAddress address) => All()
         .Where(i => i.GetIPProperties().UnicastAddresses.Any(a => a.Address.Equals(address)))
         .OrderBy(i => i.NetworkInterfaceType == NetworkInterfaceType.Loopback)
@@ -20,7 +20,10 @@ internal static class Interfaces
         .Where(a => a.AddressFamily == network.BaseAddress.AddressFamily && network.Contains(a))
         .OrderBy(a => a.ToString(), StringComparer.Ordinal).FirstOrDefault();
 
-    /// <summary>What an interface stands on: the devices below a VLAN, a bond or a bridge, or itself. Two with one in common fall together.</summary>
+    /// <summary>
+    /// The devices underlying a VLAN, bond or bridge, or else the interface itself. Interfaces that share one fail
+    /// together.
+    /// </summary>
     public static IReadOnlySet<string> Below(string name) => Below(name, Classes);
 
     internal static IReadOnlySet<string> Below(string name, string classes)
@@ -34,7 +37,8 @@ internal static class Interfaces
                 continue;
             var folder = Path.Combine(classes, next);
             var lower = Directory.Exists(folder)
-                ? Directory.GetFileSystemEntries(folder, "lower_*").Select(entry => Path.GetFileName(entry)["lower_".Length..]).ToList()
+                ? Directory.GetFileSystemEntries(folder, "lower_*")
+                    .Select(entry => Path.GetFileName(entry)["lower_".Length..]).ToList()
                 : [];
             if (lower.Count == 0)
                 found.Add(next);
@@ -52,7 +56,7 @@ internal static class Interfaces
         }
         catch (NetworkInformationException)
         {
-            // One that vanished while it was looked at: the next look tells.
+            // An interface disappeared during the enumeration. The next call retries.
             return [];
         }
     }

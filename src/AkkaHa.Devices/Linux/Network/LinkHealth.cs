@@ -1,11 +1,11 @@
 namespace AkkaHa.Devices.Network;
 
 /// <summary>
-/// What is known of the two links to one node, and which of them its traffic takes. The second only while it answers and the first does
-/// not; with neither, all stays as it is.
+/// The health of the two links to one node, and which one carries its traffic. Traffic moves to the second link only if
+/// that answers and the first does not. If neither answers, nothing changes.
 /// </summary>
-/// <param name="Since">When the watching began: before the first timeout nothing is known.</param>
-/// <param name="Choice">The way that is taken.</param>
+/// <param name="Since">When probing began. Nothing is known until one timeout has passed.</param>
+/// <param name="Choice">The link in use.</param>
 internal sealed record LinkHealth(TimeSpan Since, LinkChoice Choice)
 {
     /// <summary>When the first link answered last; null if never.</summary>
@@ -22,7 +22,7 @@ internal sealed record LinkHealth(TimeSpan Since, LinkChoice Choice)
         ? this with { FirstHeard = now, FirstUpSince = IsUp(FirstHeard, now, linkTimeout) ? FirstUpSince : now }
         : this with { SecondHeard = now };
 
-    /// <summary>The way to take now.</summary>
+    /// <summary>Chooses the link to use now.</summary>
     public LinkHealth Decide(TimeSpan now, LinkSettings settings)
     {
         var isFirstUp = IsUp(FirstHeard, now, settings.LinkTimeout);
@@ -37,7 +37,9 @@ internal sealed record LinkHealth(TimeSpan Since, LinkChoice Choice)
     }
 
     /// <summary>Which links answer.</summary>
-    public (bool First, bool Second) Up(TimeSpan now, TimeSpan linkTimeout) => (IsUp(FirstHeard, now, linkTimeout), IsUp(SecondHeard, now, linkTimeout));
+    public (bool First, bool Second) Up(TimeSpan now, TimeSpan linkTimeout) =>
+        (IsUp(FirstHeard, now, linkTimeout), IsUp(SecondHeard, now, linkTimeout));
 
-    private static bool IsUp(TimeSpan? heard, TimeSpan now, TimeSpan linkTimeout) => heard is { } at && now - at < linkTimeout;
+    private static bool IsUp(TimeSpan? heard, TimeSpan now, TimeSpan linkTimeout) =>
+        heard is { } at && now - at < linkTimeout;
 }

@@ -5,11 +5,11 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Network;
 
 /// <summary>
-/// Keeps a node within reach of the others while either of two links works. It probes both links to every node; where the first does not
-/// answer and the second does, a host route leads what is sent to the node's first address over the second. Addresses stay the same, so
-/// connections live on, and remoting knows nothing of it.
+/// Keeps nodes reachable while either of two links works. It probes both links to every node. If only the second
+/// answers, a host route sends traffic for the node's first address over it. Addresses do not change, so connections
+/// survive and remoting is unaffected.
 /// </summary>
-/// <remarks>Needs the right to change routes (root, or CAP_NET_ADMIN and CAP_NET_RAW) and <c>ip</c> of iproute2.</remarks>
+/// <remarks>Needs <c>ip</c> from iproute2, and root or CAP_NET_ADMIN and CAP_NET_RAW.</remarks>
 public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
 {
     private static readonly TimeSpan RepairInterval = TimeSpan.FromSeconds(1);
@@ -48,16 +48,17 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
 
     private TimeSpan Now => _time.GetElapsedTime(_origin);
 
-    /// <summary>Begins to probe. The routes of an earlier daemon are taken back first.</summary>
+    /// <summary>Removes the routes of an earlier daemon, and starts probing.</summary>
     /// <param name="settings">The links.</param>
     /// <param name="tools">Runs <c>ip</c>.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="nonce">A number that no other process has.</param>
-    /// <param name="tell">Told what people should read.</param>
-    /// <param name="cancellationToken">Ends the start.</param>
-    /// <exception cref="InvalidOperationException">The right to change routes or <c>ip</c> is missing.</exception>
+    /// <param name="nonce">A number that is unique to this process.</param>
+    /// <param name="tell">Receives messages for the operator.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
+    /// <exception cref="InvalidOperationException"><c>ip</c> or the permission to change routes is missing.</exception>
     public static async Task<LinkMonitor> StartAsync(
-        LinkSettings settings, IToolRunner tools, TimeProvider time, ulong nonce, Action<string> tell, CancellationToken cancellationToken = default)
+        LinkSettings settings, IToolRunner tools, TimeProvider time, ulong nonce, Action<string> tell,
+        CancellationToken cancellationToken = default)
     {
         var monitor = new LinkMonitor(settings, tools, time, nonce, tell);
         var problem = await monitor._routes.ClearAsync(settings.Self.First, cancellationToken).ConfigureAwait(false)
@@ -86,10 +87,12 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
     public bool IsMissing(NodeName node)
     {
         lock (_state)
-            return _health.TryGetValue(node, out var health) && (health.FirstHeard ?? health.SecondHeard) is not null && health.Up(Now, _pace.MissingAfter) is (false, false);
+            return _health.TryGetValue(node, out var health)
+                && (health.FirstHeard ?? health.SecondHeard) is not null
+                && health.Up(Now, _pace.MissingAfter) is (false, false);
     }
 
-    /// <summary>Stops probing and takes the routes back.</summary>
+    /// <summary>Stops probing and removes the routes.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);
@@ -145,7 +148,7 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
-            // Told to end.
+            // Disposed.
         }
     }
 
@@ -167,7 +170,8 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
     private TimeSpan NextPause()
     {
         lock (_state)
-            return _pace.Next(Now, _health.Values.SelectMany<LinkHealth, TimeSpan?>(health => [health.FirstHeard, health.SecondHeard]));
+            return _pace.Next(
+                Now, _health.Values.SelectMany<LinkHealth, TimeSpan?>(health => [health.FirstHeard, health.SecondHeard]));
     }
 
     private void Open()
@@ -178,7 +182,10 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
         Tell(problem);
     }
 
-    /// <summary>The kernel drops a route when its interface goes down for a moment. What is sent takes the first link then, and the next look leads it over the second again.</summary>
+    /// <summary>
+    /// The kernel drops a route when its interface goes down, even briefly. Traffic then uses the first link until the
+    /// next check restores the route.
+    /// </summary>
     private async Task ForgetLostRoutesAsync()
     {
         List<NodeName> led;
@@ -222,7 +229,7 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
             : await _routes.LeadOverFirstAsync(pair, _stop.Token).ConfigureAwait(false);
         if (problem is not null)
         {
-            // Not taken: tried again at the next look.
+            // The choice is not stored, so the next check retries.
             Tell(
                 $"cannot route traffic to {peer} over the {(after.Choice == LinkChoice.Second ? "second" : "first")} "
                 + $"link: {problem}");

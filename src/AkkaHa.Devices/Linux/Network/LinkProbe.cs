@@ -6,16 +6,16 @@ using System.Text;
 namespace AkkaHa.Devices.Network;
 
 /// <summary>
-/// Sends probes over one link and answers those of others. Where there are two, its socket is bound to the link's interface: a route that leads a node's
-/// traffic over the other link must not make this one look alive.
+/// Sends probes over one link, and answers those of other nodes. With two links, the socket is bound to the link's
+/// interface, so that a route over the other link cannot make this one look alive.
 /// </summary>
 /// <param name="own">This host's address on the link.</param>
 /// <param name="port">The UDP port.</param>
-/// <param name="nonce">Marks the probes of this process: only its own answers count.</param>
-/// <param name="onAnswer">Told by whom a probe was answered.</param>
+/// <param name="nonce">Marks this process's probes. Only answers that echo it count.</param>
+/// <param name="onAnswer">Receives the sender of each answer.</param>
 internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPEndPoint> onAnswer) : IDisposable
 {
-    // A probe: magic, what it is, nonce. The answer is the same with another kind.
+    // A probe consists of magic, kind and nonce. The answer differs only in its kind.
     private const uint Magic = 0x414B4C31;
     private const int Size = 16;
     private const uint Question = 1;
@@ -26,13 +26,15 @@ internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPE
     private readonly byte[] _question = Packet(Question, nonce);
     private Socket? _socket;
 
-    /// <summary>Whether it uses the interface that has the address, and no other; that needs CAP_NET_RAW.</summary>
+    /// <summary>Whether it uses only the interface that has the address. That needs CAP_NET_RAW.</summary>
     public bool IsBoundToInterface { get; init; } = true;
 
     /// <summary>Why the link cannot be probed; null if it can.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>Takes the interface that has the address now; tried again by the caller while there is none.</summary>
+    /// <summary>
+    /// Opens the socket on the interface that has the address. The caller retries while there is none.
+    /// </summary>
     public void EnsureOpen()
     {
         if (_socket is not null)
@@ -61,7 +63,7 @@ internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPE
         }
     }
 
-    /// <summary>Asks a node whether it hears this one on the link; never waits.</summary>
+    /// <summary>Sends a probe to a node, without waiting.</summary>
     public void Ask(IPEndPoint peer) => Send(_socket, _question, peer);
 
     public void Dispose()
@@ -87,7 +89,7 @@ internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPE
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // A link that cannot be sent on is one that does not answer.
+            // A failed send is treated like a missing answer.
         }
     }
 
@@ -102,13 +104,14 @@ internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPE
                 var received = await socket.ReceiveFromAsync(buffer, SocketFlags.None, anyone).ConfigureAwait(false);
                 Take(socket, buffer.AsSpan(0, received.ReceivedBytes), (IPEndPoint)received.RemoteEndPoint);
             }
-            catch (SocketException e) when (e.SocketErrorCode is SocketError.MessageSize or SocketError.ConnectionReset or SocketError.ConnectionRefused)
+            catch (SocketException e) when (e.SocketErrorCode
+                is SocketError.MessageSize or SocketError.ConnectionReset or SocketError.ConnectionRefused)
             {
-                // A stranger's packet, or word that one of ours was not wanted.
+                // An oversized foreign packet, or an ICMP error for one of ours.
             }
             catch (Exception e) when (e is SocketException or ObjectDisposedException)
             {
-                // The interface went away, or this is the end: a new socket is made while it is wanted.
+                // The interface is gone, or the probe was disposed. EnsureOpen creates a new socket if needed.
                 if (ReferenceEquals(Interlocked.CompareExchange(ref _socket, null, socket), socket))
                     socket.Dispose();
                 return;

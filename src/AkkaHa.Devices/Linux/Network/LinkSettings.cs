@@ -10,29 +10,29 @@ public sealed record LinkPair(IPAddress First, IPAddress Second);
 
 /// <summary>The two links of a node to every other.</summary>
 /// <param name="Self">This node's addresses.</param>
-/// <param name="Peers">Those of every other node that has two.</param>
+/// <param name="Peers">The addresses of every other node that has two.</param>
 /// <param name="Port">The UDP port of the probes.</param>
 public sealed record LinkSettings(LinkPair Self, IReadOnlyDictionary<NodeName, LinkPair> Peers, int Port)
 {
-    /// <summary>Between two probes of a link while an answer stays out; see <see cref="ProbePace"/>.</summary>
+    /// <summary>The interval between probes while an answer is missing; see <see cref="ProbePace"/>.</summary>
     public TimeSpan ProbeInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>A link on which no answer came for so long is down.</summary>
+    /// <summary>A link is down after this long without an answer.</summary>
     public TimeSpan LinkTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>A node that has answered on neither link for so long does not answer.</summary>
+    /// <summary>A node is unreachable after this long without an answer on either link.</summary>
     public TimeSpan SilentAfter { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>The first link is gone back to when it has answered this long without a break.</summary>
+    /// <summary>Traffic returns to the first link after it has answered continuously for this long.</summary>
     public TimeSpan StableFor { get; init; } = TimeSpan.FromSeconds(5);
 }
 
-/// <summary>The way that traffic to a node takes.</summary>
+/// <summary>The link that carries the traffic to a node.</summary>
 internal enum LinkChoice
 {
-    /// <summary>The link of its remoting address, as the host's routes have it.</summary>
+    /// <summary>The link of its remoting address, using the host's normal routes.</summary>
     First,
 
-    /// <summary>By a route to that address over the second link.</summary>
+    /// <summary>The second link, using a host route to that address.</summary>
     Second,
 }

@@ -6,11 +6,12 @@ using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Network;
 
-/// <summary>A Unix socket of this daemon's own, from the moment in which nobody else has it. Its file is gone at the end.</summary>
+/// <summary>A Unix socket that this daemon holds exclusively. Disposing it deletes its file.</summary>
 internal sealed class LocalSocket : IDisposable
 {
     private const int PathLimit = 107;
-    private const UnixFileMode OwnerAndGroup = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
+    private const UnixFileMode OwnerAndGroup =
+        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
     private const UnixFileMode OwnFolder = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
     private const UnixFileMode GroupFolder = OwnFolder | UnixFileMode.GroupRead | UnixFileMode.GroupExecute;
 
@@ -21,10 +22,10 @@ internal sealed class LocalSocket : IDisposable
     /// <summary>The socket, bound and not listening yet.</summary>
     public Socket Socket { get; }
 
-    /// <summary>Makes the socket. Only the owner and the group can connect once it listens.</summary>
-    /// <param name="path">Its file. One that a dead daemon has left is replaced, and nothing else.</param>
+    /// <summary>Creates the socket. Only the owner and the group can connect once it listens.</summary>
+    /// <param name="path">Its file. A socket left by a dead daemon is replaced, but no other file is.</param>
     /// <param name="group">The group; null for that of the process.</param>
-    /// <exception cref="IOException">It cannot be made; says why, as a phrase.</exception>
+    /// <exception cref="IOException">It cannot be created. The message is a phrase.</exception>
     public static LocalSocket Make(string path, string? group)
     {
         ArgumentNullException.ThrowIfNull(path);
@@ -60,7 +61,7 @@ internal sealed class LocalSocket : IDisposable
         }
     }
 
-    /// <summary>Why no socket can be made there for that group, whoever listens; null where one can.</summary>
+    /// <summary>Why the path or the group is invalid; null if both are valid. Ignores whether it is in use.</summary>
     public static string? Problem(string path, string? group) =>
         Encoding.UTF8.GetByteCount(path) is > PathLimit and var length
             ? FormattableString.Invariant(
@@ -68,8 +69,7 @@ internal sealed class LocalSocket : IDisposable
         : group is not null && LibC.GroupId(group) is null ? $"the group {group} does not exist"
         : null;
 
-    /// <summary>Speaks to who listens on a socket.</summary>
-    /// <exception cref="SocketException">Nobody does, or not for this user.</exception>
+    /// <exception cref="SocketException">Nothing listens on the path, or this user may not connect.</exception>
     public static Socket Connect(string path)
     {
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -85,7 +85,7 @@ internal sealed class LocalSocket : IDisposable
         }
     }
 
-    /// <summary>Why nobody can be spoken to over a socket; null where somebody listens.</summary>
+    /// <summary>The error from connecting to a socket; null if the connection succeeds.</summary>
     public static SocketException? Refusal(string path)
     {
         try
@@ -97,7 +97,7 @@ internal sealed class LocalSocket : IDisposable
         {
             return e;
         }
-        // No socket has such a path.
+        // The path is invalid for a socket.
         catch (ArgumentException)
         {
             return new SocketException((int)SocketError.InvalidArgument);
@@ -123,7 +123,7 @@ internal sealed class LocalSocket : IDisposable
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            // Nobody can connect before it listens, and then its rights are set.
+            // Nobody can connect before it listens, and its permissions are set by then.
             socket.Bind(new UnixDomainSocketEndPoint(path));
             if (!OperatingSystem.IsWindows())
                 File.SetUnixFileMode(path, OwnerAndGroup);

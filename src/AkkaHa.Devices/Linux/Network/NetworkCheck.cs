@@ -3,63 +3,78 @@ using AkkaHa.Devices.Host;
 
 namespace AkkaHa.Devices.Network;
 
-/// <summary>What a look at the host found.</summary>
-/// <param name="IsProblem">Whether something should be done about it.</param>
-/// <param name="Text">A sentence that says what, and what can be done.</param>
+/// <summary>One result of checking a host.</summary>
+/// <param name="IsProblem">Whether it needs action.</param>
+/// <param name="Text">A sentence with the finding and its remedy.</param>
 internal sealed record Finding(bool IsProblem, string Text)
 {
-    /// <summary>Whether this could not be looked at.</summary>
+    /// <summary>Whether the check was inconclusive.</summary>
     public bool IsOpen { get; init; }
 }
 
-/// <summary>Which of a node's networks fall together: what shares an interface shares its cable and its switch.</summary>
+/// <summary>Finds networks of a node that fail together, because they share an interface, cable and switch.</summary>
 internal static class NetworkCheck
 {
     private const int AnyPort = 2049;
 
-    /// <summary>Looks at this host.</summary>
-    /// <param name="uses">What each own address is for: <c>cluster</c>, <c>second link</c>, <c>migration</c>.</param>
+    /// <summary>Checks this host.</summary>
+    /// <param name="uses">
+    /// The purpose of each local address: <c>cluster</c>, <c>second link</c>, <c>migration</c>.
+    /// </param>
     /// <param name="hasSecondLink">Whether a second cluster link is configured.</param>
     public static IReadOnlyList<Finding> Look(IReadOnlyList<(string Use, string Host)> uses, bool hasSecondLink) =>
         Judge([.. uses.Select(u => (u.Use, DeviceOf(u.Host), u.Host)), .. Storages()], Interfaces.Below, hasSecondLink);
 
-    /// <summary>Judges what uses which interface.</summary>
-    /// <param name="uses">What it is for, its interface (null if there is none), and its address or where it leads.</param>
-    /// <param name="below">What an interface stands on.</param>
+    /// <summary>Evaluates which networks share an interface.</summary>
+    /// <param name="uses">Each network's purpose, interface (null if none), and local or remote address.</param>
+    /// <param name="below">Returns the devices underlying an interface.</param>
     /// <param name="hasSecondLink">Whether a second cluster link is configured.</param>
     internal static IReadOnlyList<Finding> Judge(
-        IReadOnlyList<(string Use, string? Device, string Where)> uses, Func<string, IReadOnlySet<string>> below, bool hasSecondLink)
+        IReadOnlyList<(string Use, string? Device, string Where)> uses,
+        Func<string, IReadOnlySet<string>> below,
+        bool hasSecondLink)
     {
         var findings = new List<Finding>();
         foreach (var (use, device, where) in uses)
         {
             findings.Add(device is null
-                ? new Finding(true, $"{use}: no interface of this host has or routes to {where}. Correct the address, or bring its interface up.")
+                ? new Finding(
+                    true,
+                    $"{use}: no interface of this host has or routes to {where}. Correct the address, or bring its interface up.")
                 : new Finding(false, $"{use}: {where} on {device}."));
         }
 
         foreach (var cluster in uses.Where(u => u.Use is NetworkUses.Cluster && u.Device is not null))
         {
-            foreach (var other in uses.Where(u => u.Use is not NetworkUses.Cluster && u.Device is not null && !(u.Use == NetworkUses.Migration && u.Where == cluster.Where)))
+            bool SharesAddress(string use, string where) => use == NetworkUses.Migration && where == cluster.Where;
+            foreach (var other in uses.Where(
+                u => u.Use is not NetworkUses.Cluster && u.Device is not null && !SharesAddress(u.Use, u.Where)))
             {
                 var shared = below(cluster.Device!).Intersect(below(other.Device!)).ToList();
                 if (shared.Count > 0)
-                    findings.Add(new Finding(true, $"{other.Use} ({other.Where}) and cluster share {string.Join(" and ", shared)}: {Consequence(other.Use)}"));
+                    findings.Add(new Finding(
+                        true,
+                        $"{other.Use} ({other.Where}) and cluster share {string.Join(" and ", shared)}: {Consequence(other.Use)}"));
             }
 
-            if (uses.Any(u => u.Use == NetworkUses.Migration && u.Where == cluster.Where))
-                findings.Add(new Finding(true, "migration and cluster share one address: migration traffic can delay heartbeats. Set akkaha.network.migration, or limit akkaha.hypervisor.migration.bandwidth."));
+            if (uses.Any(u => SharesAddress(u.Use, u.Where)))
+                findings.Add(new Finding(
+                    true,
+                    "migration and cluster share one address: migration traffic can delay heartbeats. Set akkaha.network.migration, or limit akkaha.hypervisor.migration.bandwidth."));
         }
 
         if (!hasSecondLink)
-            findings.Add(new Finding(true, "There is only one cluster link, so a switch failure loses quorum. Give every node a second-address on another switch."));
+            findings.Add(new Finding(
+                true,
+                "There is only one cluster link, so a switch failure loses quorum. Give every node a second-address on another switch."));
         return findings;
     }
 
     private static string Consequence(string use) => use switch
     {
         NetworkUses.SecondLink => "both links fail with it. Put the second link on another interface and another switch.",
-        NetworkUses.Migration => "migration traffic can delay heartbeats. Put it on a dedicated network, or limit akkaha.hypervisor.migration.bandwidth.",
+        NetworkUses.Migration =>
+            "migration traffic can delay heartbeats. Put it on a dedicated network, or limit akkaha.hypervisor.migration.bandwidth.",
         _ => "heavy disk I/O can delay heartbeats, and one switch failure cuts both. Put the cluster or the storage on a dedicated network.",
     };
 
@@ -98,15 +113,13 @@ internal static class NetworkCheck
     }
 }
 
-/// <summary>What a node's networks are called.</summary>
+/// <summary>The names of a node's networks.</summary>
 internal static class NetworkUses
 {
     /// <summary>Remoting.</summary>
     public const string Cluster = "cluster";
 
-    /// <summary>The second cluster link.</summary>
     public const string SecondLink = "second link";
 
-    /// <summary>Live migration.</summary>
     public const string Migration = "migration";
 }

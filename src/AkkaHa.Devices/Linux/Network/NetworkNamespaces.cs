@@ -4,7 +4,10 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Network;
 
-/// <summary>The network namespaces that have a name (ip-netns(8)). A command may start a guest in one, and it outlives the guest with all its connections.</summary>
+/// <summary>
+/// Named network namespaces (ip-netns(8)). A command may start a guest in one, and the namespace and its connections
+/// outlive the guest.
+/// </summary>
 internal static class NetworkNamespaces
 {
     private const string Folder = "/run/netns";
@@ -13,7 +16,7 @@ internal static class NetworkNamespaces
     /// <summary>Their files.</summary>
     public static string[] Named() => Directory.Exists(Folder) ? Directory.GetFiles(Folder) : [];
 
-    /// <summary>Runs an action in one. Nothing is run where it is gone, or this process may not enter it.</summary>
+    /// <summary>Runs an action in a namespace. Does nothing if it is gone, or this process may not enter it.</summary>
     public static void Within(string file, Action action)
     {
         var descriptor = LibC.Open(file, LibC.OReadOnly | LibC.OCloseOnExec, 0);
@@ -51,11 +54,12 @@ internal static class NetworkNamespaces
         failure?.Throw();
     }
 
-    /// <summary>Whether the calling thread is in the network of another machine of a lab.</summary>
+    /// <summary>Whether the calling thread is in the network namespace of another lab machine.</summary>
     public static bool IsOfAnotherMachine()
     {
         var own = LinkOf("thread-self");
-        return ProcessStat.ReadAll().Any(process => LinkOf(FormattableString.Invariant($"{process.Id}")) == own && MachineMark.IsOfAnother(process.Id));
+        return ProcessStat.ReadAll().Any(process =>
+            LinkOf(FormattableString.Invariant($"{process.Id}")) == own && MachineMark.IsOfAnother(process.Id));
     }
 
     private static string? LinkOf(string process)

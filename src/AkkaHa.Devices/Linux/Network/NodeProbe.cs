@@ -7,20 +7,21 @@ namespace AkkaHa.Devices.Network;
 
 /// <summary>Where a node is probed.</summary>
 /// <param name="Host">The address or name that its remoting listens on.</param>
-/// <param name="Port">The UDP port: the number of its remoting's port.</param>
+/// <param name="Port">The UDP port, which has the same number as its remoting port.</param>
 public sealed record ProbeAddress(string Host, int Port);
 
-/// <summary>What a <see cref="NodeProbe"/> goes by.</summary>
+/// <summary>The settings of a <see cref="NodeProbe"/>.</summary>
 /// <param name="Self">This node.</param>
 /// <param name="Peers">The others.</param>
-/// <param name="Interval">Between two probes while an answer stays out; see <see cref="ProbePace"/>.</param>
-/// <param name="SilentAfter">A node that has not answered for so long does not answer.</param>
-public sealed record NodeProbeSettings(ProbeAddress Self, IReadOnlyDictionary<NodeName, ProbeAddress> Peers, TimeSpan Interval, TimeSpan SilentAfter);
+/// <param name="Interval">The interval between probes while an answer is missing; see <see cref="ProbePace"/>.</param>
+/// <param name="SilentAfter">A node is unreachable after this long without an answer.</param>
+public sealed record NodeProbeSettings(
+    ProbeAddress Self, IReadOnlyDictionary<NodeName, ProbeAddress> Peers, TimeSpan Interval, TimeSpan SilentAfter);
 
-/// <summary>Probes every other node over the one cluster link; where there are two, <see cref="LinkMonitor"/> does it.</summary>
+/// <summary>Probes every other node over a single cluster link. <see cref="LinkMonitor"/> handles two links.</summary>
 public sealed class NodeProbe : ILinkWitness, IAsyncDisposable
 {
-    // Names are looked up, and a lost socket is made anew, no more often than this.
+    // The minimum interval between attempts to resolve names and reopen the socket.
     private static readonly TimeSpan RepairInterval = TimeSpan.FromSeconds(1);
 
     private readonly TimeProvider _time;
@@ -43,10 +44,10 @@ public sealed class NodeProbe : ILinkWitness, IAsyncDisposable
         _started = time.GetTimestamp();
     }
 
-    /// <summary>Begins to probe. A node that cannot be probed is told as one that does not answer; that is never an error.</summary>
-    /// <param name="settings">Who is probed, and how often.</param>
+    /// <summary>Starts probing. A node that cannot be probed is reported as unreachable, never as an error.</summary>
+    /// <param name="settings">The nodes and intervals.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="nonce">A number that no other process can guess: only who got the probe can answer it.</param>
+    /// <param name="nonce">An unguessable number, so that only the recipient of a probe can answer it.</param>
     public static NodeProbe Start(NodeProbeSettings settings, TimeProvider time, ulong nonce)
     {
         var probe = new NodeProbe(settings, time, nonce);
@@ -64,10 +65,13 @@ public sealed class NodeProbe : ILinkWitness, IAsyncDisposable
 
     /// <inheritdoc />
     public bool Answers(NodeName node) =>
-        _places.TryGetValue(node, out var place) && _answeredAt.TryGetValue(place, out var at) && _time.GetElapsedTime(at) < _settings.SilentAfter;
+        _places.TryGetValue(node, out var place)
+        && _answeredAt.TryGetValue(place, out var at)
+        && _time.GetElapsedTime(at) < _settings.SilentAfter;
 
     /// <inheritdoc />
-    public bool IsMissing(NodeName node) => AnsweredAt(node) is { } at && _time.GetElapsedTime(_started) - at >= _pace.MissingAfter;
+    public bool IsMissing(NodeName node) =>
+        AnsweredAt(node) is { } at && _time.GetElapsedTime(_started) - at >= _pace.MissingAfter;
 
     /// <summary>Stops probing.</summary>
     public async ValueTask DisposeAsync()
@@ -93,22 +97,28 @@ public sealed class NodeProbe : ILinkWitness, IAsyncDisposable
 
                 foreach (var place in _places.Values)
                     _probe?.Ask(place);
-                await Task.Delay(_pace.Next(_time.GetElapsedTime(_started), _settings.Peers.Keys.Select(AnsweredAt)), _time, _stop.Token).ConfigureAwait(false);
+                var pause = _pace.Next(_time.GetElapsedTime(_started), _settings.Peers.Keys.Select(AnsweredAt));
+                await Task.Delay(pause, _time, _stop.Token).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
-            // Told to end.
+            // Disposed.
         }
     }
 
     private TimeSpan? AnsweredAt(NodeName node) =>
-        _places.TryGetValue(node, out var place) && _answeredAt.TryGetValue(place, out var at) ? _time.GetElapsedTime(_started, at) : null;
+        _places.TryGetValue(node, out var place) && _answeredAt.TryGetValue(place, out var at)
+            ? _time.GetElapsedTime(_started, at)
+            : null;
 
     private async Task RepairAsync()
     {
         if (_probe is null && await FindAsync(_settings.Self).ConfigureAwait(false) is { } own)
-            _probe = new LinkProbe(own.Address, own.Port, _nonce, from => _answeredAt[from] = _time.GetTimestamp()) { IsBoundToInterface = false };
+            _probe = new LinkProbe(own.Address, own.Port, _nonce, from => _answeredAt[from] = _time.GetTimestamp())
+            {
+                IsBoundToInterface = false,
+            };
         _probe?.EnsureOpen();
         foreach (var (node, address) in _settings.Peers)
         {
@@ -123,7 +133,8 @@ public sealed class NodeProbe : ILinkWitness, IAsyncDisposable
             return new IPEndPoint(known, address.Port);
         try
         {
-            var found = await Dns.GetHostAddressesAsync(address.Host, AddressFamily.InterNetwork, _stop.Token).ConfigureAwait(false);
+            var found = await Dns.GetHostAddressesAsync(address.Host, AddressFamily.InterNetwork, _stop.Token)
+                .ConfigureAwait(false);
             return found.Length > 0 ? new IPEndPoint(found[0], address.Port) : null;
         }
         catch (SocketException)

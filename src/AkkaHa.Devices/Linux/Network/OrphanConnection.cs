@@ -4,7 +4,10 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Network;
 
-/// <summary>A TCP connection that no process has any more, and whose data the kernel still tries to deliver: for minutes, if the link is down.</summary>
+/// <summary>
+/// A TCP connection that no process owns, but whose data the kernel still tries to deliver. That lasts minutes if the
+/// link is down.
+/// </summary>
 internal sealed class OrphanConnection
 {
     private const int AddressFamilyInet = 2;
@@ -22,8 +25,8 @@ internal sealed class OrphanConnection
 
     public int RemotePort => _socket.RemotePort;
 
-    /// <summary>All in the network namespace of the calling thread.</summary>
-    /// <exception cref="IOException">The kernel does not tell.</exception>
+    /// <summary>All such connections in the calling thread's network namespace.</summary>
+    /// <exception cref="IOException">The kernel's tables cannot be read.</exception>
     public static IEnumerable<OrphanConnection> All() =>
         from name in TcpSocket.Tables
         let table = "/proc/thread-self/net/" + name
@@ -32,7 +35,10 @@ internal sealed class OrphanConnection
         where socket is { IsClosing: true, Inode: 0, Unsent: > 1 }
         select new OrphanConnection(socket);
 
-    /// <summary>Has the kernel drop it with its data. That needs CAP_NET_ADMIN and CONFIG_INET_DIAG_DESTROY; <see cref="All"/> tells whether it is gone.</summary>
+    /// <summary>
+    /// Asks the kernel to drop it with its data. That needs CAP_NET_ADMIN and CONFIG_INET_DIAG_DESTROY. Use
+    /// <see cref="All"/> to check the result.
+    /// </summary>
     public unsafe void Drop()
     {
         // struct nlmsghdr (16 bytes), then struct inet_diag_req_v2 (56 bytes).
@@ -41,19 +47,20 @@ internal sealed class OrphanConnection
         MemoryMarshal.Write(request, request.Length);
         MemoryMarshal.Write(request[4..], SocketDestroy);
         MemoryMarshal.Write(request[6..], IsRequest);
-        request[16] = (byte)(_socket.Local.IndexOf(':', StringComparison.Ordinal) == 8 ? AddressFamilyInet : AddressFamilyInet6);
+        var isIPv4 = _socket.Local.IndexOf(':', StringComparison.Ordinal) == 8;
+        request[16] = (byte)(isIPv4 ? AddressFamilyInet : AddressFamilyInet6);
         request[17] = Tcp;
         BinaryPrimitives.WriteUInt16BigEndian(request[24..], (ushort)_socket.LocalPort);
         BinaryPrimitives.WriteUInt16BigEndian(request[26..], (ushort)_socket.RemotePort);
         WriteAddress(request[28..], _socket.Local);
         WriteAddress(request[44..], _socket.Remote);
-        // INET_DIAG_NOCOOKIE: the addresses alone name it.
+        // INET_DIAG_NOCOOKIE: the addresses alone identify the socket.
         request[64..].Fill(0xFF);
 
         var kernel = LibC.Socket(AddressFamilyNetlink, SocketDatagram | LibC.OCloseOnExec, NetlinkSocketDiagnosis);
         if (kernel < 0)
             return;
-        // The kernel carries it out before the call returns.
+        // The kernel executes the request before the call returns.
         fixed (byte* bytes = request)
             LibC.Write(kernel, bytes, (nuint)request.Length);
         LibC.Close(kernel);

@@ -5,16 +5,18 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Network;
 
-/// <summary>The user behind a connection to a Unix socket, as the kernel knows it.</summary>
-/// <param name="Id">The user's number.</param>
-/// <param name="Name">The user's name; the number where this host has none for it.</param>
+/// <summary>
+/// The user at the other end of a Unix socket. <c>Name</c> is the numeric id if the user has no name.
+/// </summary>
 internal sealed record PeerUser(uint Id, string Name)
 {
     private const int SolSocket = 1;
     private const int SoPeerCred = 17;
     private const int NameSpace = 16 * 1024;
 
-    /// <summary>Whether this is root, or who runs this process: both can do here what the process can.</summary>
+    /// <summary>
+    /// Whether this is root or the process's own user. Both already have all the process's privileges.
+    /// </summary>
     public bool IsTrusted => Id == 0 || Id == LibC.GetEffectiveUserId();
 
     /// <summary>Asks the kernel who connected.</summary>
@@ -33,6 +35,8 @@ internal sealed record PeerUser(uint Id, string Name)
     {
         var (entry, space) = (default(LibC.UserEntry), new byte[NameSpace]);
         fixed (byte* pointer = space)
-            return LibC.GetUser(id, &entry, pointer, NameSpace, out var found) == 0 && found != 0 ? Marshal.PtrToStringUTF8(entry.Name) : null;
+            return LibC.GetUser(id, &entry, pointer, NameSpace, out var found) == 0 && found != 0
+                ? Marshal.PtrToStringUTF8(entry.Name)
+                : null;
     }
 }

@@ -1,21 +1,21 @@
 namespace AkkaHa.Devices.Network;
 
 /// <summary>
-/// How often other nodes are probed: seldom while all of them answer, and often from the first answer that stays out until there was none for a while.
-/// So a node at rest is seldom woken, and one that falls silent is found as soon as if it were always probed often.
+/// Chooses the probe interval: long while all nodes answer, and short for a while after any missed answer. An idle node
+/// is thus rarely woken, and a silent one is detected as quickly as with a constant short interval.
 /// </summary>
-/// <param name="often">Between two probes while an answer stays out.</param>
-/// <param name="silentAfter">Who has not answered for so long is taken for silent.</param>
+/// <param name="often">The interval while an answer is missing.</param>
+/// <param name="silentAfter">A node is unreachable after this long without an answer.</param>
 internal sealed class ProbePace(TimeSpan often, TimeSpan silentAfter)
 {
-    // Lost packets come in spells: one that was lost makes others likely.
+    // Packet loss comes in bursts: one lost packet makes others likely.
     private static readonly TimeSpan Spell = TimeSpan.FromSeconds(10);
 
-    // The second answer in a row that stays out leaves time for several probes before anybody is taken for silent.
+    // Even after two missed answers, this leaves time for several probes before a node counts as unreachable.
     private readonly TimeSpan _seldom = TimeSpan.FromTicks(Math.Max(often.Ticks, silentAfter.Ticks / 3));
     private TimeSpan _oftenUntil;
 
-    /// <summary>After so long without an answer several probes in a row have failed.</summary>
+    /// <summary>After this long without an answer, several consecutive probes have failed.</summary>
     public TimeSpan MissingAfter => _seldom + (often * 3);
 
     /// <summary>How long to wait before the next probe.</summary>

@@ -4,8 +4,8 @@ using System.Net.Sockets;
 namespace AkkaHa.Devices.Network;
 
 /// <summary>
-/// Makes a TCP connection send lost packets again soon: where 30 % are lost, it would else stand still for longer than heartbeats may stay out.
-/// Each option is used where the kernel has it.
+/// Tunes a TCP connection to retransmit quickly. At 30 % packet loss it would otherwise stall for longer than the
+/// heartbeat timeout. Options that the kernel lacks are skipped.
 /// </summary>
 internal static class TcpPatience
 {
@@ -19,27 +19,29 @@ internal static class TcpPatience
     private const int RtoMinUs = 45;
     private const int DelackMaxUs = 46;
 
-    /// <summary>Sets a connection up, before it is opened or after it was accepted.</summary>
+    /// <summary>Configures a socket, before it connects or after it was accepted.</summary>
     public static void Apply(Socket socket)
     {
         socket.NoDelay = true;
         if (!OperatingSystem.IsLinux())
             return;
 
-        // Data that stays unacknowledged for so long breaks the connection.
+        // The connection is aborted if data stays unacknowledged this long.
         Set(socket, UserTimeout, 30_000);
         Set(socket, RtoMaxMs, 1_000);
-        // Pauses between tries begin here. Where many packets are lost, pauses also count as round trips and make the next ones longer: at 30 % loss
-        // and 7 kB/s one stream in thirty stood still for 10 s and more with 50 ms, and none of 200 with 20 ms.
+        // The initial retransmission timeout. Under heavy loss, timeouts inflate the measured round trip and so the
+        // later timeouts. At 30 % loss and 7 kB/s, one stream in thirty stalled for 10 s or more with 50 ms, and none
+        // of 200 with 20 ms.
         Set(socket, RtoMinUs, 20_000);
-        // Acknowledgements that wait longer than that would make the other side send again what has arrived.
+        // Acknowledgements delayed beyond that timeout would make the peer retransmit data that has arrived.
         Set(socket, DelackMaxUs, 10_000);
-        // Pauses stay equal at first, as long as little is under way. Under bbr, many a host's own, no stream counts as such; every kernel has reno.
+        // Thin streams use no backoff at first. Under bbr, a common default, no stream counts as thin. Every kernel has
+        // reno.
         Set(socket, ThinLinearTimeouts, 1);
         Set(socket, Congestion, "reno"u8);
     }
 
-    /// <summary>Whether what was sent has to be sent again because no acknowledgement comes. True also where nobody can tell.</summary>
+    /// <summary>Whether the connection is retransmitting unacknowledged data. Also true if that is unknown.</summary>
     public static bool IsHeldUp(Socket socket)
     {
         // The first fields of struct tcp_info: state, ca_state, retransmits.
@@ -47,7 +49,9 @@ internal static class TcpPatience
         Span<byte> info = stackalloc byte[Retransmits + 1];
         try
         {
-            return !OperatingSystem.IsLinux() || socket.GetRawSocketOption(IpProtoTcp, Info, info) < info.Length || info[Retransmits] > 0;
+            return !OperatingSystem.IsLinux()
+                || socket.GetRawSocketOption(IpProtoTcp, Info, info) < info.Length
+                || info[Retransmits] > 0;
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
@@ -73,7 +77,7 @@ internal static class TcpPatience
         }
         catch (SocketException)
         {
-            // The kernel does not have it.
+            // The kernel lacks this option.
         }
     }
 }

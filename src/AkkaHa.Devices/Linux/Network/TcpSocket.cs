@@ -3,11 +3,11 @@ using System.Globalization;
 namespace AkkaHa.Devices.Network;
 
 /// <summary>A line of the kernel's tables <c>net/tcp</c> and <c>net/tcp6</c>.</summary>
-/// <param name="Local">The own end: the address in words of 32 bits, a colon, the port, all in hexadecimal.</param>
-/// <param name="Remote">The other end.</param>
+/// <param name="Local">The local endpoint in hexadecimal: the address in 32-bit words, a colon, the port.</param>
+/// <param name="Remote">The remote endpoint.</param>
 /// <param name="State">The number of its state, as in the kernel's tcp_states.h.</param>
-/// <param name="Unsent">The bytes that the other end has not confirmed. The closing counts as one.</param>
-/// <param name="Inode">By what processes have it open; 0 where none has.</param>
+/// <param name="Unsent">The unacknowledged bytes. A FIN counts as one.</param>
+/// <param name="Inode">The inode by which processes have it open; 0 if none has.</param>
 internal sealed record TcpSocket(string Local, string Remote, uint State, uint Unsent, long Inode)
 {
     /// <summary>The names of the tables.</summary>
@@ -19,7 +19,7 @@ internal sealed record TcpSocket(string Local, string Remote, uint State, uint U
 
     public bool Listens => State == 0x0A;
 
-    /// <summary>Whether it is in FIN-WAIT-1, LAST-ACK or CLOSING: it is closed here, and the other end has not confirmed that.</summary>
+    /// <summary>Whether it is in FIN-WAIT-1, LAST-ACK or CLOSING: closed locally, with an unacknowledged FIN.</summary>
     public bool IsClosing => State is 0x04 or 0x09 or 0x0B;
 
     /// <summary>The sockets of one table.</summary>
@@ -27,8 +27,11 @@ internal sealed record TcpSocket(string Local, string Remote, uint State, uint U
         from line in lines.Skip(1)
         let fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
         where fields.Length > 9
-        select new TcpSocket(fields[1], fields[2], Number(fields[3]), Number(fields[4].AsSpan(0, 8)), long.Parse(fields[9], CultureInfo.InvariantCulture));
+        select new TcpSocket(
+            fields[1], fields[2], Number(fields[3]), Number(fields[4].AsSpan(0, 8)),
+            long.Parse(fields[9], CultureInfo.InvariantCulture));
 
-    /// <summary>A number as the tables write it.</summary>
-    public static uint Number(ReadOnlySpan<char> digits) => uint.Parse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
+    /// <summary>Parses a hexadecimal field.</summary>
+    public static uint Number(ReadOnlySpan<char> digits) =>
+        uint.Parse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
 }

@@ -8,7 +8,6 @@ namespace AkkaHa.Devices.Processes;
 /// <summary>Where a child's input comes from and its output goes.</summary>
 internal abstract record ChildStream
 {
-    /// <summary>Nowhere: <c>/dev/null</c>.</summary>
     public static ChildStream Null { get; } = new ToFile("/dev/null", false);
 
     /// <summary>A pipe to this process.</summary>
@@ -24,31 +23,28 @@ internal abstract record ChildStream
 
 /// <summary>How a child is started.</summary>
 /// <param name="Program">Program name or path.</param>
-/// <param name="Arguments">Its arguments; everybody on the machine can read them, so never a secret.</param>
+/// <param name="Arguments">Its arguments. All users can read them, so they must hold no secret.</param>
 internal sealed record ChildOptions(string Program, IReadOnlyList<string> Arguments)
 {
     /// <summary>Variables to set, or to remove if null, on top of this process's environment.</summary>
     public IReadOnlyDictionary<string, string?> Environment { get; init; } = new Dictionary<string, string?>();
 
-    /// <summary>Where it runs; this process's own directory if null.</summary>
+    /// <summary>If null, the child inherits this process's working directory.</summary>
     public string? WorkingDirectory { get; init; }
 
     /// <summary>Descriptors that it inherits under their own numbers. The caller closes them afterwards.</summary>
     internal IReadOnlyList<SafeFileHandle> Inherited { get; init; } = [];
 
-    /// <summary>Its standard input.</summary>
     public ChildStream Input { get; init; } = ChildStream.Null;
 
-    /// <summary>Its standard output.</summary>
     public ChildStream Output { get; init; } = ChildStream.Null;
 
-    /// <summary>Its standard error.</summary>
     public ChildStream Error { get; init; } = ChildStream.Null;
 }
 
 /// <summary>
-/// A child process in a session of its own: no terminal's signal reaches it, it outlives this process, and everything it starts can be
-/// found again by the session.
+/// A child process in its own session. It receives no terminal signals and outlives this process, and the session
+/// identifies everything that it starts.
 /// </summary>
 internal sealed class ChildProcess : IDisposable
 {
@@ -60,7 +56,6 @@ internal sealed class ChildProcess : IDisposable
         Error = error;
     }
 
-    /// <summary>The process, to watch and to kill.</summary>
     public WatchedProcess Process { get; }
 
     /// <summary>Writes to its standard input, if that is a pipe.</summary>
@@ -86,15 +81,14 @@ internal sealed class ChildProcess : IDisposable
         return new ChildProcess(watched, input.TakeOurs(), output.TakeOurs(), error.TakeOurs());
     }
 
-    /// <summary>Kills the child with everything it started.</summary>
-    /// <param name="spares">Which of these processes live on; none if it is null.</param>
+    /// <summary>Kills the child and its descendants, except those that <paramref name="spares"/> selects.</summary>
     public void KillTree(Predicate<ProcessStat>? spares = null)
     {
         ProcessTree.Kill(Process.Id, spares);
         Process.Kill();
     }
 
-    /// <summary>Closes the pipes; the child lives on.</summary>
+    /// <summary>Closes the pipes. The child keeps running.</summary>
     public void Dispose()
     {
         Input?.Dispose();
@@ -134,7 +128,7 @@ internal sealed class ChildProcess : IDisposable
             if (options.WorkingDirectory is { } directory)
                 LibC.FileActionsAddChdir(actions, directory);
             var errno = LibC.PosixSpawn(out var pid, path, actions, attributes, arguments.Pointer, environment.Pointer);
-            // A script that was just written stays open for writing in a child that another thread starts, until that child's own exec.
+            // A newly written script stays open for writing in a child that another thread spawns, until its exec.
             var wait = new SpinWait();
             while (errno == TextFileBusy && wait.Count < TextFileBusyTries)
             {

@@ -1,12 +1,12 @@
 namespace AkkaHa.Devices.Processes;
 
 /// <summary>
-/// Keeps copies of files up to date on a disk that may hang. That is done in rounds on a thread of their own, one after the other, so that no
-/// older copy comes after a newer. What piles up behind a round that hangs is one more round.
+/// Keeps copies of files up to date on a disk that may hang. Rounds run one at a time on a separate thread, so an older
+/// copy never overwrites a newer one. Requests that queue behind a hung round are merged into one.
 /// </summary>
-/// <typeparam name="T">What a round tells.</typeparam>
+/// <typeparam name="T">The result of a round.</typeparam>
 /// <param name="name">What is copied.</param>
-/// <param name="round">Makes the copies like the files as they are then.</param>
+/// <param name="round">Updates the copies from the current files.</param>
 /// <param name="time">The clock.</param>
 internal sealed class CopyRounds<T>(string name, Func<T> round, TimeProvider time)
 {
@@ -15,10 +15,10 @@ internal sealed class CopyRounds<T>(string name, Func<T> round, TimeProvider tim
     private Task<T> _last = Task.FromResult(default(T)!);
     private bool _isWaiting;
 
-    /// <summary>Ends with the rounds that were asked for so far.</summary>
+    /// <summary>Completes when all rounds requested so far have finished.</summary>
     public Task Done => Volatile.Read(ref _last);
 
-    /// <summary>Ends with a round that begins after this call.</summary>
+    /// <summary>Completes when a round that starts after this call has finished.</summary>
     public Task<T> UpdateAsync()
     {
         lock (_turn)

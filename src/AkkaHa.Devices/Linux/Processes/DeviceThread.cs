@@ -1,8 +1,8 @@
 namespace AkkaHa.Devices.Processes;
 
 /// <summary>
-/// Runs a call that can block in the kernel without end (a file on a dead storage) on a thread that can be left behind. How many may be
-/// left behind at once is bounded.
+/// Runs calls that may block in the kernel forever, as on a dead storage, on threads that can be abandoned. The number
+/// of such threads is limited.
 /// </summary>
 internal sealed class DeviceThread(string name, int abandonedLimit = 4)
 {
@@ -11,8 +11,10 @@ internal sealed class DeviceThread(string name, int abandonedLimit = 4)
     /// <summary>How many threads are in a call now, abandoned ones included.</summary>
     public int Busy => Volatile.Read(ref _busy);
 
-    /// <summary>Runs the call; its result is awaited no longer than the timeout, the thread runs on until the kernel lets go of it.</summary>
-    /// <exception cref="TimeoutException">The call did not end in time, or too many earlier ones still hang.</exception>
+    /// <summary>
+    /// Runs the call, and waits at most for the timeout. The thread continues until the kernel releases it.
+    /// </summary>
+    /// <exception cref="TimeoutException">The call timed out, or too many earlier ones still hang.</exception>
     public async Task<T> RunAsync<T>(Func<T> call, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken = default)
     {
         var result = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -24,8 +26,9 @@ internal sealed class DeviceThread(string name, int abandonedLimit = 4)
         return await result.Task.ConfigureAwait(false);
     }
 
-    /// <summary>Runs the call for a caller that cannot await, and tells whether it has ended in time.</summary>
-    internal bool EndsWithin<T>(Func<T> call, TimeSpan timeout) => Start(call, new TaskCompletionSource<T>())?.Join(timeout) == true;
+    /// <summary>Runs the call for a caller that cannot await, and returns whether it finished in time.</summary>
+    internal bool EndsWithin<T>(Func<T> call, TimeSpan timeout) =>
+        Start(call, new TaskCompletionSource<T>())?.Join(timeout) == true;
 
     private Thread? Start<T>(Func<T> call, TaskCompletionSource<T> result)
     {
@@ -34,7 +37,7 @@ internal sealed class DeviceThread(string name, int abandonedLimit = 4)
             Interlocked.Decrement(ref _busy);
             return null;
         }
-#pragma warning disable RS0030 // A call into a dead storage holds its thread for ever: it must not be one of the pool's.
+#pragma warning disable RS0030 // A call into a dead storage blocks its thread forever, so it must not use the pool.
         var thread = new Thread(() => Call(call, result)) { IsBackground = true, Name = name };
 #pragma warning restore RS0030
         thread.Start();
@@ -47,7 +50,7 @@ internal sealed class DeviceThread(string name, int abandonedLimit = 4)
         {
             result.SetResult(call());
         }
-#pragma warning disable CA1031 // Whatever the call throws is its caller's: it travels through the task.
+#pragma warning disable CA1031 // Every exception is passed to the caller through the task.
         catch (Exception e)
 #pragma warning restore CA1031
         {

@@ -2,7 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaHa.Devices.Processes;
 
-/// <summary>Changes files so that after a power cut either the old or the new is there, and the new once the call has returned.</summary>
+/// <summary>
+/// Changes files atomically and durably. A power cut leaves the old or the new content, and the new once the call has
+/// returned.
+/// </summary>
 internal static class DurableFile
 {
     public static void Replace(string path, string text)
@@ -24,7 +27,7 @@ internal static class DurableFile
         SyncFolderOf(path);
     }
 
-    // A rename or removal is on the disk only when its folder is.
+    // A rename or deletion is durable only after its directory is synced.
     public static void SyncFolderOf(string path)
     {
         var folder = Path.GetDirectoryName(path)!;

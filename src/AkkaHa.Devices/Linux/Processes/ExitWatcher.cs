@@ -6,8 +6,8 @@ using System.Runtime.InteropServices;
 namespace AkkaHa.Devices.Processes;
 
 /// <summary>
-/// Learns of the end of processes, our children or not, from the kernel: one thread waits on the pidfds of all of them. A pidfd is ready
-/// as soon as the process is a zombie, so no zombie is ever taken for alive, and our own are reaped at once.
+/// Detects the exit of any process, child or not, with one thread that waits on all their pidfds. A pidfd becomes ready
+/// as soon as the process is a zombie, so a zombie never counts as alive, and children are reaped at once.
 /// </summary>
 internal sealed unsafe class ExitWatcher
 {
@@ -29,19 +29,17 @@ internal sealed unsafe class ExitWatcher
         _epoll = LibC.EpollCreate(LibC.EpollCloseOnExec);
         if (_epoll < 0)
             throw new Win32Exception(Marshal.GetLastPInvokeError(), "Cannot create an epoll instance");
-#pragma warning disable RS0030 // The kernel's wait for the end of processes blocks: it has this one thread of its own.
+#pragma warning disable RS0030 // epoll_wait blocks, so it needs a dedicated thread.
         var thread = new Thread(WaitForEver) { IsBackground = true, Name = "process-exits" };
 #pragma warning restore RS0030
         thread.Start();
     }
 
-    /// <summary>The one watcher of this process.</summary>
     public static ExitWatcher Shared => SharedWatcher.Value;
 
-    /// <summary>Watches a process by its pidfd, which the caller closes after the end of the process.</summary>
-    /// <param name="pidfd">The open pidfd.</param>
-    /// <param name="pid">The process id it stands for.</param>
-    /// <param name="isChild">Whether it is our child, to be reaped.</param>
+    /// <summary>
+    /// Watches a process by its pidfd, and reaps it if it is a child. The caller closes the pidfd after the exit.
+    /// </summary>
     public Task<ProcessExit> Watch(int pidfd, int pid, bool isChild)
     {
         var exited = new TaskCompletionSource<ProcessExit>(TaskCreationOptions.RunContinuationsAsynchronously);

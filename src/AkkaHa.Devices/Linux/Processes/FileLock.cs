@@ -5,8 +5,8 @@ using Microsoft.Win32.SafeHandles;
 namespace AkkaHa.Devices.Processes;
 
 /// <summary>
-/// Exclusive locks of the kernel's "open file description" kind on a whole file: they end with the last descriptor of the open, are seen
-/// across NFS, and exclude QEMU's image locks, too.
+/// Exclusive open file description (OFD) locks on a whole file. They are released when the last descriptor is closed,
+/// work across NFS, and conflict with QEMU's image locks.
 /// </summary>
 internal static unsafe class FileLock
 {
@@ -33,14 +33,16 @@ internal static unsafe class FileLock
         if (LibC.Fcntl((int)file.DangerousGetHandle(), OfdSetLock, &wanted) == 0)
             return true;
         var errno = Marshal.GetLastPInvokeError();
-        return errno is LibC.EAgain or LibC.EAcces ? false : throw new Win32Exception(errno, $"The file cannot be locked: {LibC.Describe(errno)}");
+        return errno is LibC.EAgain or LibC.EAcces
+            ? false
+            : throw new Win32Exception(errno, $"The file cannot be locked: {LibC.Describe(errno)}");
     }
 
-    /// <summary>Gives the lock up, for every descriptor of the open.</summary>
+    /// <summary>Releases the lock for all descriptors of the open file description.</summary>
     public static void Release(SafeFileHandle file, long start = 0)
     {
         var none = new Flock { Type = Unlocked, Start = start };
-        // Where this fails, the lock ends with the last descriptor.
+        // If this fails, closing the last descriptor releases the lock.
         _ = LibC.Fcntl((int)file.DangerousGetHandle(), OfdSetLock, &none);
     }
 

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaHa.Devices.Processes;
 
-/// <summary>The C library and kernel calls that .NET has no name for. Linux on 64 bits only.</summary>
+/// <summary>The C library and kernel calls that .NET does not expose. 64-bit Linux only.</summary>
 internal static unsafe partial class LibC
 {
     public const int SigKill = 9;
@@ -143,7 +143,7 @@ internal static unsafe partial class LibC
     [LibraryImport(Library, EntryPoint = "ioctl", SetLastError = true)]
     public static partial int Ioctl(int descriptor, nuint request, void* argument);
 
-    /// <summary>Its answer has the same layout on every architecture.</summary>
+    /// <summary>Its result has the same layout on every architecture.</summary>
     [LibraryImport(Library, EntryPoint = "statx", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Statx(int folder, string path, int flags, uint mask, void* answer);
 
@@ -153,7 +153,7 @@ internal static unsafe partial class LibC
     [LibraryImport(Library, EntryPoint = "flock", SetLastError = true)]
     public static partial int Flock(int descriptor, int operation);
 
-    /// <summary>A path with all links resolved, those of its folders too; null if there is no such file.</summary>
+    /// <summary>A path with all symbolic links resolved, in every component; null if there is no such file.</summary>
     [LibraryImport(Library, EntryPoint = "canonicalize_file_name", StringMarshalling = StringMarshalling.Utf8)]
     public static partial string? RealPath(string path);
 
@@ -173,7 +173,8 @@ internal static unsafe partial class LibC
     public static partial int EpollWait(int epoll, void* happenings, int count, int timeoutMs);
 
     [LibraryImport(Library, EntryPoint = "posix_spawn", StringMarshalling = StringMarshalling.Utf8)]
-    public static partial int PosixSpawn(out int pid, string path, void* fileActions, void* attributes, byte** arguments, byte** environment);
+    public static partial int PosixSpawn(
+        out int pid, string path, void* fileActions, void* attributes, byte** arguments, byte** environment);
 
     [LibraryImport(Library, EntryPoint = "posix_spawnattr_init")]
     public static partial int SpawnAttributesInit(void* attributes);
@@ -211,6 +212,7 @@ internal static unsafe partial class LibC
     [LibraryImport(Library, EntryPoint = "posix_spawn_file_actions_addchdir_np", StringMarshalling = StringMarshalling.Utf8)]
     public static partial int FileActionsAddChdir(void* actions, string path);
 
-    /// <summary>The system's sentence for an errno.</summary>
-    public static string Describe(int errno) => $"{Marshal.GetPInvokeErrorMessage(errno)} (errno {errno.ToString(System.Globalization.CultureInfo.InvariantCulture)})";
+    /// <summary>The system's message for an errno.</summary>
+    public static string Describe(int errno) =>
+        $"{Marshal.GetPInvokeErrorMessage(errno)} (errno {errno.ToString(System.Globalization.CultureInfo.InvariantCulture)})";
 }

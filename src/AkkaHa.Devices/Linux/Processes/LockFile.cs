@@ -2,15 +2,14 @@ using Microsoft.Win32.SafeHandles;
 
 namespace AkkaHa.Devices.Processes;
 
-/// <summary>A file that is there to be locked, while this process holds its lock.</summary>
+/// <summary>A lock file that this process holds.</summary>
 internal sealed class LockFile : IDisposable
 {
     private LockFile(SafeFileHandle handle) => Handle = handle;
 
-    /// <summary>The open file.</summary>
     public SafeFileHandle Handle { get; }
 
-    /// <summary>Takes the lock without waiting, and makes the file if it is missing; null if somebody else holds it.</summary>
+    /// <summary>Takes the lock without waiting, and creates the file if needed; null if the lock is held.</summary>
     public static LockFile? TryTake(string path)
     {
         var handle = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
@@ -27,8 +26,8 @@ internal sealed class LockFile : IDisposable
     }
 
     /// <summary>
-    /// Gives the lock up. Closing the file is not enough: a child that another thread is starting has a copy of every descriptor until it runs its program, and the lock
-    /// would last as long as that copy.
+    /// Releases the lock. Closing the file is not enough: a child that another thread is spawning has a copy of every
+    /// descriptor until its exec, and that copy would keep the lock.
     /// </summary>
     public void Dispose()
     {

@@ -3,18 +3,18 @@ using System.Globalization;
 namespace AkkaHa.Devices.Processes;
 
 /// <summary>
-/// A file with a process's id and its start in clock ticks: it never names a later process that got the same id.
+/// A file with a process's id and start time in clock ticks, so that a reused id is not mistaken for it.
 /// </summary>
 internal static class PidFile
 {
-    /// <summary>Writes the identity of a live process; the file is there whole or not at all.</summary>
+    /// <summary>Atomically writes the identity of a running process.</summary>
     public static void Write(string path, int pid)
     {
         var start = ProcessStat.Read(pid)?.StartTicks ?? 0;
         WholeFile.Write(path, string.Create(CultureInfo.InvariantCulture, $"{pid} {start}\n"));
     }
 
-    /// <summary>The process the file names, or null if there is no file or that process lives no more.</summary>
+    /// <summary>The process that the file names; null if there is no file, or the process has exited.</summary>
     public static WatchedProcess? Open(string path)
     {
         if (Read(path) is not var (pid, start))
@@ -23,7 +23,9 @@ internal static class PidFile
         return process is not null && ProcessStat.Read(pid)?.StartTicks == start ? process : null;
     }
 
-    /// <summary>Whether the process lives. Unlike <see cref="Open"/> it keeps no descriptor, so it can be polled.</summary>
+    /// <summary>
+    /// Whether the process is alive. Unlike <see cref="Open"/> it keeps no descriptor, so it can be polled.
+    /// </summary>
     internal static bool IsAlive(string path) =>
         Read(path) is var (pid, start) && ProcessStat.Read(pid) is { IsDead: false } stat && stat.StartTicks == start;
 

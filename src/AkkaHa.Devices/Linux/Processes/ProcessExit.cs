@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Processes;
 /// <param name="Signal">The signal that killed it; null if it exited or is not our child.</param>
 public sealed record ProcessExit(int? Code, int? Signal)
 {
-    /// <summary>A process that is gone; nobody told us how.</summary>
+    /// <summary>The process is gone, and its exit status is unknown.</summary>
     public static ProcessExit Unknown { get; } = new(null, null);
 
     /// <inheritdoc />

@@ -3,8 +3,9 @@ using System.Collections.Concurrent;
 namespace AkkaHa.Devices.Processes;
 
 /// <summary>
-/// Reads what processes keep in their own memory: command line and environment. The kernel has a reader wait for whoever else uses that memory, and a process that hangs
-/// on its storage can hold it for ever. So all reading is done on threads that can be left behind.
+/// Reads the command line and environment from a process's memory. The kernel blocks the reader while that memory is
+/// locked, and a process that hangs on its storage can hold the lock forever. All reads therefore run on threads that
+/// can be abandoned.
 /// </summary>
 internal sealed class ProcessMemory
 {
@@ -17,35 +18,40 @@ internal sealed class ProcessMemory
 
     private ProcessMemory()
     {
-#pragma warning disable RS0030 // The kernel may keep the thread for ever: it must not be one of the pool's.
+#pragma warning disable RS0030 // The kernel may block the thread forever, so it must not come from the pool.
         var thread = new Thread(Serve) { IsBackground = true, Name = "process-memory" };
 #pragma warning restore RS0030
         thread.Start();
     }
 
-    // On a busy host a thread may wait long for a processor, which is no sign of a process that hangs.
-    private bool IsHeld => _thread is { } thread && ProcessStat.Parse(File.ReadAllText($"/proc/{thread}/stat")) is { State: 'D' };
+    // A timeout alone does not show a hang: on a busy host, a thread may wait long for a CPU.
+    private bool IsHeld =>
+        _thread is { } thread && ProcessStat.Parse(File.ReadAllText($"/proc/{thread}/stat")) is { State: 'D' };
 
-    /// <summary>Reads such a file of <c>/proc</c>.</summary>
-    /// <returns>Null if the process does not let it be read.</returns>
+    /// <summary>Reads <c>cmdline</c> or <c>environ</c> in <c>/proc</c>.</summary>
+    /// <returns>Null if the read hangs.</returns>
     /// <exception cref="IOException">There is no such process, or the file cannot be opened.</exception>
     public static string? Read(string path)
     {
-        // One thread at most is lost to each.
+        // At most one thread is abandoned per path.
         if (_hanging.ContainsKey(path))
             return null;
         if (Take() is not { } reader)
             return File.ReadAllText(path);
         var read = new Task<string>(() => File.ReadAllText(path));
         reader._asked.Add(read);
-        // Where a storage hangs, many processes may.
+        // A hung storage may block many processes, so the timeout shrinks with their number.
         while (Task.WaitAny([read], Patience / (_hanging.Count + 1)) < 0)
         {
             if (!reader.IsHeld)
                 continue;
             reader._asked.CompleteAdding();
             _hanging[path] = read;
-            _ = read.ContinueWith(_ => _hanging.TryRemove(path, out var _), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+            _ = read.ContinueWith(
+                _ => _hanging.TryRemove(path, out var _),
+                CancellationToken.None,
+                TaskContinuationOptions.None,
+                TaskScheduler.Default);
             return null;
         }
 
@@ -61,7 +67,7 @@ internal sealed class ProcessMemory
         }
         catch (OutOfMemoryException)
         {
-            // The host gives no further thread.
+            // No more threads can be created.
             return null;
         }
     }

@@ -2,7 +2,7 @@ using AkkaHa.Devices.Network;
 
 namespace AkkaHa.Devices.Processes;
 
-/// <summary>What a process listens on, and whom it has called.</summary>
+/// <summary>The listening sockets and outgoing connections of a process.</summary>
 internal static class ProcessSockets
 {
     /// <summary>The flags of a Unix socket that listens (__SO_ACCEPTCON), as /proc/net/unix writes them.</summary>
@@ -12,9 +12,11 @@ internal static class ProcessSockets
     public static bool Listens(int pid)
     {
         var open = Open(pid);
+        bool IsOwnListener(string line) =>
+            line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, _, _, UnixListens, _, _, var inode, ..]
+            && open.Contains($"socket:[{inode}]");
         return open.Count > 0
-            && (Table(pid, "unix").Any(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, _, _, UnixListens, _, _, var inode, ..] && open.Contains($"socket:[{inode}]"))
-                || Tcp(pid, open).Any(socket => socket.Listens));
+            && (Table(pid, "unix").Any(IsOwnListener) || Tcp(pid, open).Any(socket => socket.Listens));
     }
 
     /// <summary>The TCP connections that a process has opened itself.</summary>
@@ -26,10 +28,12 @@ internal static class ProcessSockets
     }
 
     private static IEnumerable<TcpSocket> Tcp(int pid, HashSet<string> open) =>
-        TcpSocket.Tables.SelectMany(name => TcpSocket.Read(Table(pid, name))).Where(socket => open.Contains(FormattableString.Invariant($"socket:[{socket.Inode}]")));
+        TcpSocket.Tables.SelectMany(name => TcpSocket.Read(Table(pid, name)))
+            .Where(socket => open.Contains(FormattableString.Invariant($"socket:[{socket.Inode}]")));
 
     private static HashSet<string> Open(int pid) =>
-        OpenFile.Descriptors(pid).Select(open => open.Target).Where(target => target.StartsWith("socket:", StringComparison.Ordinal)).ToHashSet(StringComparer.Ordinal);
+        OpenFile.Descriptors(pid).Select(open => open.Target)
+            .Where(target => target.StartsWith("socket:", StringComparison.Ordinal)).ToHashSet(StringComparer.Ordinal);
 
     private static string[] Table(int pid, string name)
     {

@@ -2,32 +2,33 @@ using System.Globalization;
 
 namespace AkkaHa.Devices.Processes;
 
-/// <summary>What <c>/proc/PID/stat</c> says of a process.</summary>
+/// <summary>A process as described by <c>/proc/PID/stat</c>.</summary>
 /// <param name="Id">Process id.</param>
 /// <param name="State">The kernel's letter: R, S, D, T, Z …</param>
 /// <param name="ParentId">The parent's id.</param>
 /// <param name="SessionId">The session.</param>
-/// <param name="StartTicks">Start after boot in clock ticks: with the id, the identity of a process.</param>
+/// <param name="StartTicks">The start time in clock ticks since boot. With the id, it identifies the process.</param>
 public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId, long StartTicks)
 {
     /// <summary>Clock ticks in a second; the kernel's interface has fixed it at 100.</summary>
     public const int TicksPerSecond = 100;
 
     /// <summary>
-    /// Whether it is a zombie or already gone, with all of its threads: it holds no file and writes nothing. One thread that a storage holds in the
-    /// kernel outlives a kill, and may still write while the process looks like a zombie.
+    /// Whether all its threads are zombies or gone, so that it holds no file and writes nothing. A thread that is
+    /// blocked on a storage survives a kill, and may still write while the process looks like a zombie.
     /// </summary>
     public bool IsDead => State is 'Z' or 'X' or 'x';
 
-    /// <summary>The short name, 15 characters at most: that of its program, unless it has given itself another one.</summary>
+    /// <summary>The short name of at most 15 characters: that of its program, unless it has renamed itself.</summary>
     public string Name { get; init; } = "";
 
     /// <summary>
-    /// Whether it has memory. Threads of the kernel have none, and a process that was killed gives its own up before it waits for its last writes and closes its files.
+    /// Whether it has an address space. Kernel threads have none, and a killed process releases its own before it waits
+    /// for its last writes and closes its files.
     /// </summary>
     public bool HasMemory { get; init; }
 
-    /// <summary>Where the kernel tells of it: of a thread that lives on, where the first one has ended.</summary>
+    /// <summary>Its directory in <c>/proc</c>, or that of a surviving thread if the main thread has exited.</summary>
     internal string Folder => FormattableString.Invariant($"/proc/{Id}/{Thread}");
 
     private string Thread { get; init; } = "";
@@ -45,10 +46,17 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
             return null;
         }
         var stat = Parse(text);
-        return stat is { IsDead: true } && LivingThread(pid) is { } thread ? stat with { State = thread.State, HasMemory = thread.HasMemory, Thread = FormattableString.Invariant($"task/{thread.Id}/") } : stat;
+        return stat is { IsDead: true } && LivingThread(pid) is { } thread
+            ? stat with
+            {
+                State = thread.State,
+                HasMemory = thread.HasMemory,
+                Thread = FormattableString.Invariant($"task/{thread.Id}/"),
+            }
+            : stat;
     }
 
-    /// <summary>A thread that lives on in a process whose first one has ended; null where none does.</summary>
+    /// <summary>A surviving thread of a process whose main thread has exited; null if there is none.</summary>
     private static ProcessStat? LivingThread(int pid)
     {
         try
@@ -58,12 +66,14 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsBehind(e))
         {
-            // The last of them ended while it was looked at.
+            // The last thread exited during the scan.
             return null;
         }
     }
 
-    /// <summary>The command line. All that is left of one that was killed, or does not let itself be read, is its short name (<see cref="IsNameAlone"/>).</summary>
+    /// <summary>
+    /// The command line. For a killed or unreadable process it is only the short name (<see cref="IsNameAlone"/>).
+    /// </summary>
     /// <returns>Null if there is no such process any more.</returns>
     internal string[]? Arguments()
     {
@@ -77,13 +87,16 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
         }
     }
 
-    /// <summary>The name of the file that a process runs, by whatever link it was started; null where it has none or does not tell.</summary>
+    /// <summary>
+    /// The file name of a process's executable, with links resolved; null if it has none or is unreadable.
+    /// </summary>
     internal static string? ProgramOf(int pid)
     {
         try
         {
-            // An upgrade has replaced the file of many a process.
-            return Path.GetFileName(new FileInfo(FormattableString.Invariant($"/proc/{pid}/exe")).LinkTarget?.Replace(" (deleted)", "", StringComparison.Ordinal));
+            // After an upgrade, many processes run an executable that has been replaced.
+            var target = new FileInfo(FormattableString.Invariant($"/proc/{pid}/exe")).LinkTarget;
+            return Path.GetFileName(target?.Replace(" (deleted)", "", StringComparison.Ordinal));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsBehind(e))
         {
@@ -91,17 +104,20 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
         }
     }
 
-    /// <summary>Whether such a command line is a short name, and nobody can tell what else stood there.</summary>
+    /// <summary>Whether a command line is only a short name, so that the real arguments are unknown.</summary>
     internal static bool IsNameAlone(string[] arguments) => arguments.Length == 1;
 
-    /// <summary>What stands behind an option on such a command line; null if it is not there.</summary>
+    /// <summary>The value that follows an option on a command line; null if there is none.</summary>
     internal static string? ValueOf(string[] arguments, string option)
     {
         var at = Array.IndexOf(arguments, option);
         return at >= 0 && at + 1 < arguments.Length ? arguments[at + 1] : null;
     }
 
-    /// <summary>Whether a process counts its ids as this one does. One that does not runs in a container, or on a machine of a lab, and has a host of its own.</summary>
+    /// <summary>
+    /// Whether a process is in this process's PID namespace. If not, it runs in a container or on a lab machine, which
+    /// counts as another host.
+    /// </summary>
     internal static bool IsOfThisHost(int pid)
     {
         static string? NamespaceOf(string process) => new FileInfo($"/proc/{process}/ns/pid").LinkTarget;
@@ -129,15 +145,16 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
         }
     }
 
-    /// <summary>All processes that are there now.</summary>
+    /// <summary>Reads all current processes.</summary>
     public static IReadOnlyList<ProcessStat> ReadAll() =>
         [.. Directory.EnumerateDirectories("/proc")
-            .Select(path => int.TryParse(Path.GetFileName(path), NumberStyles.None, CultureInfo.InvariantCulture, out var pid) ? pid : 0)
+            .Select(path =>
+                int.TryParse(Path.GetFileName(path), NumberStyles.None, CultureInfo.InvariantCulture, out var pid) ? pid : 0)
             .Where(pid => pid > 0)
             .Select(Read)
             .OfType<ProcessStat>()];
 
-    /// <summary>How long the process has lived, by the kernel's clocks.</summary>
+    /// <summary>How long the process has been running, by the kernel's clock.</summary>
     public TimeSpan Uptime()
     {
         var sinceBoot = File.ReadAllText("/proc/uptime").Split(' ')[0];
@@ -145,7 +162,9 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
         return TimeSpan.FromSeconds(Math.Max(0, uptime));
     }
 
-    /// <summary>Whether every thread of a process stands still (a stop reaches them one by one); true if there is no such process.</summary>
+    /// <summary>
+    /// Whether all threads of a process are suspended, which SIGSTOP does one by one; true if there is no such process.
+    /// </summary>
     public static bool IsStopped(int pid)
     {
         try
@@ -161,7 +180,7 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
 
     internal static ProcessStat? Parse(string text)
     {
-        // The name stands in brackets and may itself hold brackets and blanks: what counts is the last one.
+        // The name is in parentheses and may contain parentheses and spaces, so it ends at the last ')'.
         var nameStart = text.IndexOf('(', StringComparison.Ordinal);
         var nameEnd = text.LastIndexOf(')');
         if (nameStart < 0 || nameEnd < nameStart)

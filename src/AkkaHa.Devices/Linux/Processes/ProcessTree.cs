@@ -1,17 +1,17 @@
 namespace AkkaHa.Devices.Processes;
 
-/// <summary>A process with everything that descends from it, also what has moved to a group of its own.</summary>
+/// <summary>A process with all its descendants, including those in other process groups.</summary>
 internal static class ProcessTree
 {
     private const int Rounds = 20;
 
-    /// <summary>The live members of a tree, the root first if it lives.</summary>
+    /// <summary>The live members of a tree, starting with the root if it is alive.</summary>
     public static IReadOnlyList<ProcessStat> Of(int root) => Of(root, ProcessStat.ReadAll());
 
     internal static IReadOnlyList<ProcessStat> Of(int root, IReadOnlyList<ProcessStat> all)
     {
         var members = new List<ProcessStat>();
-        // The session finds what lost its parent; the parents find what left the session.
+        // The session id finds orphans, and the parent ids find processes that left the session.
         var inSession = all.Where(process => process.Id == root || process.SessionId == root).ToList();
         var known = new HashSet<int>(inSession.Select(process => process.Id));
         var queue = new Queue<ProcessStat>(inSession);
@@ -27,16 +27,15 @@ internal static class ProcessTree
     }
 
     /// <summary>
-    /// Kills the tree. What is found is stopped first, so that nothing forks away between being found and being killed; repeated until
-    /// nothing new is found.
+    /// Kills the tree, except the members that <paramref name="spares"/> selects. Members are first suspended until no
+    /// new ones appear, so that none can fork between being found and being killed.
     /// </summary>
-    /// <param name="root">The root.</param>
-    /// <param name="spares">Which members live on; none if it is null.</param>
-    /// <returns>The processes that were sent the signal; they may not have ended yet.</returns>
+    /// <returns>The processes that were signalled. They may not have exited yet.</returns>
     public static IReadOnlyCollection<int> Kill(int root, Predicate<ProcessStat>? spares = null)
     {
         HashSet<int> found = [];
-        for (var round = 0; round < Rounds && Of(root).Where(member => spares?.Invoke(member) != true).ToList() is { Count: > 0 } members; round++)
+        List<ProcessStat> Targets() => [.. Of(root).Where(member => spares?.Invoke(member) != true)];
+        for (var round = 0; round < Rounds && Targets() is { Count: > 0 } members; round++)
         {
             var news = members.Where(member => found.Add(member.Id)).ToList();
             var isWhole = news.Count == 0 || round >= Rounds / 2;
@@ -44,7 +43,7 @@ internal static class ProcessTree
                 LibC.Kill(member.Id, isWhole ? LibC.SigKill : LibC.SigStop);
         }
 
-        // One that was stopped has left the tree if its parent ended just before.
+        // A suspended process is no longer in the tree if its parent exited just before.
         foreach (var process in found)
             LibC.Kill(process, LibC.SigKill);
         return found;

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace AkkaHa.Devices.Processes;
 
 /// <summary>
-/// Reads and writes single sectors of a disk or file past every cache. Each call can hang for as long as the storage does: it runs on a
-/// thread that is left behind after the timeout.
+/// Reads and writes sectors of a disk or file, bypassing all caches. A call can hang with the storage, so it runs on a
+/// thread that is abandoned after the timeout.
 /// </summary>
 internal sealed unsafe class SectorFile(string path, TimeSpan timeout, TimeProvider time)
 {
@@ -23,24 +23,28 @@ internal sealed unsafe class SectorFile(string path, TimeSpan timeout, TimeProvi
     /// <exception cref="IOException">The storage cannot be read.</exception>
     /// <exception cref="TimeoutException">It does not answer.</exception>
     public Task<byte[]> ReadAsync(long offset, int count, CancellationToken cancellationToken = default) =>
-        _thread.RunAsync(() => WithFile(LibC.OReadOnly, descriptor => Read(descriptor, offset, count)), timeout, time, cancellationToken);
+        _thread.RunAsync(
+            () => WithFile(LibC.OReadOnly, descriptor => Read(descriptor, offset, count)),
+            timeout, time, cancellationToken);
 
-    /// <summary>Writes bytes and waits until they are on the storage; offset and length must be multiples of the sector size.</summary>
+    /// <summary>Writes bytes durably; offset and length must be multiples of the sector size.</summary>
     /// <exception cref="IOException">The storage cannot be written.</exception>
     /// <exception cref="TimeoutException">It does not answer; the write may still happen.</exception>
     public Task WriteAsync(long offset, byte[] bytes, CancellationToken cancellationToken = default) =>
-        _thread.RunAsync(() => WithFile(LibC.OReadWrite, descriptor => Write(descriptor, offset, bytes)), timeout, time, cancellationToken);
+        _thread.RunAsync(
+            () => WithFile(LibC.OReadWrite, descriptor => Write(descriptor, offset, bytes)),
+            timeout, time, cancellationToken);
 
     private static int SectorSizeOf(int descriptor)
     {
         int size;
-        // A file is no block device and answers ENOTTY.
+        // A regular file fails with ENOTTY.
         return LibC.Ioctl(descriptor, BlockSectorSize, &size) == 0 ? size : 512;
     }
 
     private T WithFile<T>(int flags, Func<int, T> work)
     {
-        // Opened anew each time: a device that went away and came back is another one.
+        // Reopened each time, because an old descriptor does not reach a device that was removed and has returned.
         var descriptor = LibC.Open(path, flags | LibC.ODirect | LibC.OSync | LibC.OCloseOnExec, 0);
         if (descriptor < 0)
         {

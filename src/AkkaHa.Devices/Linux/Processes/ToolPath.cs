@@ -3,7 +3,8 @@ namespace AkkaHa.Devices.Processes;
 /// <summary>Finds programs. A daemon's PATH often lacks the system directories, so they are searched as well.</summary>
 internal static class ToolPath
 {
-    private static readonly string[] SystemDirectories = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin", "/usr/libexec"];
+    private static readonly string[] SystemDirectories =
+        ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin", "/usr/libexec"];
 
     private static readonly Dictionary<string, string> Packages = new(StringComparer.Ordinal)
     {
@@ -41,10 +42,11 @@ internal static class ToolPath
             : SearchPath.Split(':').Select(directory => Path.Combine(directory, program)).FirstOrDefault(IsExecutable);
 
     /// <summary>The full path of a program.</summary>
-    /// <exception cref="ToolMissingException">It is not installed; says which package brings it.</exception>
-    public static string Require(string program) => Find(program) ?? throw new ToolMissingException(program, PackageOf(program));
+    /// <exception cref="ToolMissingException">It is not installed.</exception>
+    public static string Require(string program) =>
+        Find(program) ?? throw new ToolMissingException(program, PackageOf(program));
 
-    /// <summary>The Debian package that brings a program, if known.</summary>
+    /// <summary>The Debian package that provides a program, if known.</summary>
     public static string? PackageOf(string program)
     {
         var name = Path.GetFileName(program);
@@ -58,7 +60,8 @@ internal static class ToolPath
         try
         {
             return !OperatingSystem.IsWindows() && File.Exists(path)
-                && (File.GetUnixFileMode(path) & (UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute)) != 0;
+                && (File.GetUnixFileMode(path)
+                    & (UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute)) != 0;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

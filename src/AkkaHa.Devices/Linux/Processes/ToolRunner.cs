@@ -4,27 +4,27 @@ namespace AkkaHa.Devices.Processes;
 
 /// <summary>One run of a tool.</summary>
 /// <param name="Program">Program name or path.</param>
-/// <param name="Arguments">Its arguments; everybody on the machine can read them, so never a secret.</param>
+/// <param name="Arguments">Its arguments. All users can read them, so they must hold no secret.</param>
 /// <param name="Timeout">After this the tool is killed with everything it started.</param>
 public sealed record ToolCommand(string Program, IReadOnlyList<string> Arguments, TimeSpan Timeout)
 {
-    /// <summary>What it reads on standard input; the way for secrets.</summary>
+    /// <summary>Its standard input. Use this for secrets.</summary>
     public string Input { get; init; } = "";
 
     /// <summary>Variables to set, or to remove if null.</summary>
     public IReadOnlyDictionary<string, string?> Environment { get; init; } = new Dictionary<string, string?>();
 
-    /// <summary>Where it runs.</summary>
+    /// <summary>Its working directory.</summary>
     public string? WorkingDirectory { get; init; }
 
     /// <summary>How much of each output is kept, in bytes; the rest is read and dropped.</summary>
     public int OutputLimitBytes { get; init; } = 64 * 1024;
 
-    /// <summary>Which of the processes that it has started live on when it is killed.</summary>
+    /// <summary>Selects the descendants that survive when the tool is killed.</summary>
     internal Predicate<ProcessStat>? Spares { get; init; }
 }
 
-/// <summary>What a run of a tool came to.</summary>
+/// <summary>The result of running a tool.</summary>
 /// <param name="Exit">How the process ended.</param>
 /// <param name="TimedOut">Whether it was killed for taking too long.</param>
 /// <param name="Output">Standard output, as far as it was kept.</param>
@@ -32,23 +32,25 @@ public sealed record ToolCommand(string Program, IReadOnlyList<string> Arguments
 /// <param name="Elapsed">How long it took.</param>
 public sealed record ToolResult(ProcessExit Exit, bool TimedOut, string Output, string Error, TimeSpan Elapsed)
 {
-    /// <summary>The process, if it was killed and is still there: the kernel holds it, most likely for a storage that hangs.</summary>
+    /// <summary>
+    /// The process, if it survived being killed: it is blocked in the kernel, probably on a hung storage.
+    /// </summary>
     public WatchedProcess? LeftBehind { get; init; }
 
-    /// <summary>Whether it ended by itself with code 0.</summary>
+    /// <summary>Whether it exited with code 0 before the timeout.</summary>
     public bool Succeeded => !TimedOut && Exit.Code == 0;
 
-    /// <summary>The last line it wrote, errors first: what a person wants to see of a failure.</summary>
+    /// <summary>The last line of standard error, or else of standard output, for error messages.</summary>
     public string LastWords =>
         Error.Split('\n').LastOrDefault(line => line.Trim().Length > 0)?.Trim()
         ?? Output.Split('\n').LastOrDefault(line => line.Trim().Length > 0)?.Trim()
         ?? "";
 }
 
-/// <summary>Runs tools: bounded in time and output, killed as a whole.</summary>
+/// <summary>Runs tools with limits on time and output. A tool is killed together with its descendants.</summary>
 public interface IToolRunner
 {
-    /// <summary>Runs a tool to its end.</summary>
+    /// <summary>Runs a tool until it exits or times out.</summary>
     /// <exception cref="ToolMissingException">It is not installed.</exception>
     /// <exception cref="OperationCanceledException">The caller cancelled; the tool is killed.</exception>
     Task<ToolResult> RunAsync(ToolCommand command, CancellationToken cancellationToken = default);
@@ -57,10 +59,10 @@ public interface IToolRunner
 /// <inheritdoc />
 public sealed class ToolRunner(TimeProvider time) : IToolRunner
 {
-    // A killed process can hang in the kernel (dead storage); the caller is not made to wait for it.
+    // A killed process can hang in the kernel on a dead storage. The caller must not wait for it.
     private static readonly TimeSpan DeathWait = TimeSpan.FromSeconds(2);
 
-    // A tool may leave a daemon behind that keeps the pipes open: what is there by then is all there is.
+    // A tool may leave a daemon behind that keeps the pipes open. Output after this time is ignored.
     private static readonly TimeSpan DrainWait = TimeSpan.FromMilliseconds(500);
 
     /// <inheritdoc />
@@ -80,12 +82,15 @@ public sealed class ToolRunner(TimeProvider time) : IToolRunner
         var output = new Capture(child.Output!, command.OutputLimitBytes);
         var error = new Capture(child.Error!, command.OutputLimitBytes);
         var pumping = Task.WhenAll(
-            WriteInputAsync(child, command.Input, reading.Token), output.ReadAsync(reading.Token), error.ReadAsync(reading.Token));
+            WriteInputAsync(child, command.Input, reading.Token),
+            output.ReadAsync(reading.Token),
+            error.ReadAsync(reading.Token));
 
         var timedOut = false;
         try
         {
-            timedOut = !await child.Process.Exited.IsCompletedWithinAsync(command.Timeout, time, cancellationToken).ConfigureAwait(false);
+            timedOut = !await child.Process.Exited.IsCompletedWithinAsync(command.Timeout, time, cancellationToken)
+                .ConfigureAwait(false);
         }
         finally
         {
@@ -115,7 +120,7 @@ public sealed class ToolRunner(TimeProvider time) : IToolRunner
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {
-            // A tool that does not read its input to the end says by its exit code whether it minds.
+            // The tool did not read all its input. Its exit code shows whether that is an error.
         }
         finally
         {
@@ -152,7 +157,7 @@ public sealed class ToolRunner(TimeProvider time) : IToolRunner
             }
             catch (Exception e) when (e is IOException or OperationCanceledException)
             {
-                // The end of the pipe, or of our patience with who holds it open.
+                // The pipe broke, or a process kept it open beyond DrainWait.
             }
         }
     }

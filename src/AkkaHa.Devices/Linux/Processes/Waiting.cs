@@ -1,9 +1,9 @@
 namespace AkkaHa.Devices.Processes;
 
-/// <summary>Waiting with a bound on an injected clock.</summary>
+/// <summary>Timeouts on an injected clock.</summary>
 internal static class Waiting
 {
-    /// <summary>Whether the task ends in time; its failure, if any, is left to whoever awaits it.</summary>
+    /// <summary>Whether the task completes in time. Its exception, if any, is not thrown here.</summary>
     public static async Task<bool> IsCompletedWithinAsync(
         this Task task, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken = default)
     {

@@ -1,6 +1,9 @@
 namespace AkkaHa.Devices.Processes;
 
-/// <summary>Writes files that are never read by half, and by nobody but the daemon's user. They need not outlive the boot, so nothing waits for the disk; <see cref="DurableFile"/> does.</summary>
+/// <summary>
+/// Atomically writes files that only the daemon's user can read. They need not survive the boot, so they are not
+/// synced; see <see cref="DurableFile"/> for that.
+/// </summary>
 internal static class WholeFile
 {
     public static void Write(string path, string text)

@@ -6,33 +6,33 @@ using AkkaHa.Devices.Fencing;
 namespace AkkaHa.Devices.Security;
 
 /// <summary>
-/// A certificate authority of one cluster, in a folder: <c>ca.pem</c> for everybody, <c>ca-key.pem</c> for nobody but who issues certificates.
-/// Whoever holds a certificate of it is a node or an operator of the cluster; nobody else is answered (RFC 5280, mutual TLS).
+/// A cluster's certificate authority, in a directory with the public <c>ca.pem</c> and the secret <c>ca-key.pem</c>.
+/// Holders of its certificates are the cluster's nodes and operators. Everyone else is refused (RFC 5280, mutual TLS).
 /// </summary>
-/// <param name="folder">The folder of the authority.</param>
-/// <param name="time">When certificates begin to be valid.</param>
 internal sealed class CertificateAuthority(string folder, TimeProvider time)
 {
     private const string ServerUse = "1.3.6.1.5.5.7.3.1";
     private const string ClientUse = "1.3.6.1.5.5.7.3.2";
     private const int SerialBytes = 16;
 
-    // Clocks of the nodes may be apart by as much without a new certificate being refused.
+    // A new certificate is accepted even if the nodes' clocks differ by this much.
     private static readonly TimeSpan Backdated = TimeSpan.FromHours(1);
 
-    /// <summary>What everybody's certificate is checked against (PEM).</summary>
+    /// <summary>The root certificate (PEM).</summary>
     public string CertificateFile => Path.Combine(folder, "ca.pem");
 
-    /// <summary>Whether the folder holds one with its key.</summary>
+    /// <summary>Whether the directory holds an authority with its key.</summary>
     public bool IsThere => File.Exists(CertificateFile) && File.Exists(KeyFile);
 
     private string KeyFile => Path.Combine(folder, "ca-key.pem");
 
-    /// <summary>Makes a new authority.</summary>
-    /// <param name="name">What it is called in its own certificate.</param>
-    /// <param name="validity">How long what it issues can be valid at most.</param>
-    /// <exception cref="InvalidOperationException">There is one in the folder already: its certificates would be worth nothing afterwards.</exception>
-    /// <exception cref="IOException">The folder cannot be written.</exception>
+    /// <summary>Creates a new authority.</summary>
+    /// <param name="name">The common name in its own certificate.</param>
+    /// <param name="validity">Its validity, which also limits that of issued certificates.</param>
+    /// <exception cref="InvalidOperationException">
+    /// The directory already has one, whose certificates would become invalid.
+    /// </exception>
+    /// <exception cref="IOException">The directory cannot be written.</exception>
     public void Create(string name, TimeSpan validity)
     {
         if (File.Exists(CertificateFile) || File.Exists(KeyFile))
@@ -43,7 +43,8 @@ internal sealed class CertificateAuthority(string folder, TimeProvider time)
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, true, 0, true));
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, true));
+        request.CertificateExtensions.Add(
+            new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
         var now = time.GetUtcNow();
         using var certificate = request.CreateSelfSigned(now - Backdated, now + validity);
@@ -52,14 +53,20 @@ internal sealed class CertificateAuthority(string folder, TimeProvider time)
     }
 
     /// <summary>Issues a certificate with a new key, as PKCS#12 that only its owner can read.</summary>
-    /// <param name="name">A node's name, or who the operator is.</param>
-    /// <param name="hosts">Host names and addresses that the holder is reached by.</param>
+    /// <param name="name">The name of a node or an operator.</param>
+    /// <param name="hosts">The holder's host names and addresses.</param>
     /// <param name="file">Where to write it.</param>
     /// <param name="password">Encrypts the file; null for a file that only its mode protects.</param>
     /// <param name="validity">How long it is valid; never longer than the authority itself.</param>
-    /// <param name="role">What its holder is limited to in the API; the ports of nodes refuse such a one. Null for everything.</param>
-    /// <exception cref="InvalidOperationException">There is no authority in the folder, its key cannot be used, or the file exists.</exception>
-    public void Issue(string name, IReadOnlyCollection<string> hosts, string file, string? password, TimeSpan validity, string? role = null)
+    /// <param name="role">
+    /// The holder's role in the API; null for full access. Cluster ports refuse a certificate with a role.
+    /// </param>
+    /// <exception cref="InvalidOperationException">
+    /// The directory has no authority, its key cannot be used, or the file exists.
+    /// </exception>
+    public void Issue(
+        string name, IReadOnlyCollection<string> hosts, string file, string? password, TimeSpan validity,
+        string? role = null)
     {
         if (!IsThere)
             throw new InvalidOperationException(

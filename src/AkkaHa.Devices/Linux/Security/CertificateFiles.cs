@@ -4,18 +4,17 @@ using AkkaHa.Devices.Fencing;
 
 namespace AkkaHa.Devices.Security;
 
-/// <summary>The files by which one side of a connection proves who it is, and tells whom it believes.</summary>
-/// <param name="Certificate">PKCS#12 with the key, and with the intermediate certificates if there are any.</param>
-/// <param name="PasswordFile">A file with the password of that one; null if it has none.</param>
-/// <param name="Authority">The certificates (PEM) that the other side's must chain to; null for those the machine trusts.</param>
+/// <summary>The files with which one side of a connection authenticates itself and verifies its peer.</summary>
+/// <param name="Certificate">PKCS#12 with the key and any intermediate certificates.</param>
+/// <param name="PasswordFile">A file with its password; null if it has none.</param>
+/// <param name="Authority">The roots (PEM) that the peer's certificate must chain to; null for the system's.</param>
 public sealed record CertificateFiles(string Certificate, string? PasswordFile, string? Authority)
 {
     /// <summary>Checks that the files can be used.</summary>
-    /// <exception cref="InvalidOperationException">A file cannot be used; says which, and why.</exception>
+    /// <exception cref="InvalidOperationException">A file cannot be used.</exception>
     public void Verify() => Read().Own.Dispose();
 
-    /// <summary>Reads them.</summary>
-    /// <exception cref="InvalidOperationException">A file cannot be used; says which, and why.</exception>
+    /// <exception cref="InvalidOperationException">A file cannot be used.</exception>
     internal CertificateContent Read()
     {
         var file = Certificate;
@@ -23,7 +22,8 @@ public sealed record CertificateFiles(string Certificate, string? PasswordFile, 
         {
             var password = PasswordFile is null ? null : SecretFile.Read(PasswordFile);
             var all = X509CertificateLoader.LoadPkcs12CollectionFromFile(Certificate, password);
-            var own = all.FirstOrDefault(c => c.HasPrivateKey) ?? throw new InvalidOperationException($"The certificate file {Certificate} holds no private key.");
+            var own = all.FirstOrDefault(c => c.HasPrivateKey)
+                ?? throw new InvalidOperationException($"The certificate file {Certificate} holds no private key.");
             all.Remove(own);
             X509Certificate2Collection? trusted = null;
             if (Authority is not null)
@@ -44,13 +44,13 @@ public sealed record CertificateFiles(string Certificate, string? PasswordFile, 
     }
 }
 
-/// <summary>What the files hold.</summary>
-/// <param name="Own">The own certificate with its key.</param>
-/// <param name="Others">The certificates between it and the authority.</param>
-/// <param name="Trusted">The authorities; null for those the machine trusts.</param>
-internal sealed record CertificateContent(X509Certificate2 Own, X509Certificate2Collection Others, X509Certificate2Collection? Trusted)
+/// <summary>The content of <see cref="CertificateFiles"/>.</summary>
+/// <param name="Own">This side's certificate with its key.</param>
+/// <param name="Others">The intermediate certificates.</param>
+/// <param name="Trusted">The trusted roots; null for the system's.</param>
+internal sealed record CertificateContent(
+    X509Certificate2 Own, X509Certificate2Collection Others, X509Certificate2Collection? Trusted)
 {
-    /// <summary>How a certificate is checked.</summary>
     public X509ChainPolicy Policy()
     {
         var policy = new X509ChainPolicy { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
@@ -63,7 +63,7 @@ internal sealed record CertificateContent(X509Certificate2 Own, X509Certificate2
         return policy;
     }
 
-    /// <summary>What is wrong with a chain of certificates, for people who do not know the words of OpenSSL.</summary>
+    /// <summary>Describes the errors in a certificate chain, for readers who do not know OpenSSL's terms.</summary>
     public static string Text(IEnumerable<X509ChainStatus> faults) => string.Join("; ", faults.Select(fault => fault.Status switch
     {
         X509ChainStatusFlags.PartialChain or X509ChainStatusFlags.UntrustedRoot =>

@@ -2,21 +2,22 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace AkkaHa.Devices.Security;
 
-/// <summary>What a look at a node's certificate finds.</summary>
-/// <param name="Faults">Why others would refuse it, or why it could not even be read; a sentence each.</param>
-/// <param name="Warnings">What ends soon, or has ended.</param>
-/// <param name="IsInTime">Whether it is valid now.</param>
+/// <summary>The result of checking a node's certificate.</summary>
+/// <param name="Faults">Why it is unreadable, or other nodes would refuse it; one sentence each.</param>
+/// <param name="Warnings">What expires soon, or has expired.</param>
+/// <param name="IsInTime">Whether it is within its validity period.</param>
 internal sealed record CertificateLook(IReadOnlyList<string> Faults, IReadOnlyList<string> Warnings, bool IsInTime)
 {
     private const string ServerUse = "1.3.6.1.5.5.7.3.1";
     private const string ClientUse = "1.3.6.1.5.5.7.3.2";
 
-    /// <summary>Opens the files and judges them as the other nodes will.</summary>
+    /// <summary>Reads the files, and validates them as the other nodes will.</summary>
     /// <param name="files">The certificate of a node.</param>
     /// <param name="own">The node's name and addresses, the name first.</param>
     /// <param name="others">Those of the other nodes.</param>
     /// <param name="now">The time now.</param>
-    public static CertificateLook At(CertificateFiles files, IReadOnlyList<string> own, IEnumerable<string> others, DateTimeOffset now)
+    public static CertificateLook At(
+        CertificateFiles files, IReadOnlyList<string> own, IEnumerable<string> others, DateTimeOffset now)
     {
         CertificateContent content;
         try
@@ -46,17 +47,19 @@ internal sealed record CertificateLook(IReadOnlyList<string> Faults, IReadOnlyLi
         if (!isNamed && warnings[0] is not null)
             warnings.Add(
                 $"{whose} names neither {string.Join(" nor ", own)}: the other nodes will refuse it once it expires.");
-        // Who trusts both an old and a new authority does well while certificates are replaced.
+        // Only the latest expiry counts: a node trusts both the old and the new authority while certificates are
+        // replaced.
         if (content.Trusted?.MaxBy(authority => authority.NotAfter) is { } longest && longest.NotAfter != certificate.NotAfter)
             warnings.Add(CertificateTerm.Warning(
                 $"The certificate authority ({files.Authority})",
                 longest,
                 now,
                 "Create a new one, and make all nodes trust both while their certificates are replaced."));
-        return new CertificateLook(faults, [.. warnings.OfType<string>()], now >= certificate.NotBefore && now <= certificate.NotAfter);
+        var isValidNow = now >= certificate.NotBefore && now <= certificate.NotAfter;
+        return new CertificateLook(faults, [.. warnings.OfType<string>()], isValidNow);
     }
 
-    /// <summary>Whether the files hold what their names say.</summary>
+    /// <summary>Whether the files can be read and parsed.</summary>
     public static bool CanBeRead(CertificateFiles files)
     {
         try

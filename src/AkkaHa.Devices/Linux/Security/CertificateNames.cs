@@ -3,22 +3,25 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace AkkaHa.Devices.Security;
 
-/// <summary>Whom a certificate names.</summary>
+/// <summary>The names and the role in a certificate.</summary>
 internal static class CertificateNames
 {
     private const string OrganizationalUnit = "2.5.4.11";
     private const string RolePrefix = "akkaha ";
 
-    /// <summary>Whether it names somebody, by a node's name, a host name or an address. <c>pve1.example.org</c> names <c>pve1</c>, too.</summary>
+    /// <summary>
+    /// Whether it was issued to a node name, host name or address. <c>pve1.example.org</c> also matches <c>pve1</c>.
+    /// </summary>
     public static bool Names(X509Certificate2 certificate, string who)
     {
         var subject = certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
         if (IsOf(subject, who) || IsOf(certificate.GetNameInfo(X509NameType.DnsName, forIssuer: false), who))
             return true;
-        return Uri.CheckHostName(who) != UriHostNameType.Unknown && certificate.MatchesHostname(who, allowWildcards: true, allowCommonName: true);
+        return Uri.CheckHostName(who) != UriHostNameType.Unknown
+            && certificate.MatchesHostname(who, allowWildcards: true, allowCommonName: true);
     }
 
-    /// <summary>The distinguished name of somebody who may do only a part; null for the role where that is everything.</summary>
+    /// <summary>The distinguished name for a holder with a role. A null role means full access.</summary>
     public static X500DistinguishedName Subject(string name, string? role)
     {
         if (string.IsNullOrWhiteSpace(name))
@@ -32,8 +35,10 @@ internal static class CertificateNames
 
     /// <summary>The role that its holder is limited to; null where there is no limit.</summary>
     public static string? RoleOf(X509Certificate2 certificate) =>
-        certificate.SubjectName.EnumerateRelativeDistinguishedNames().Where(part => !part.HasMultipleElements && part.GetSingleElementType().Value == OrganizationalUnit)
-            .Select(part => part.GetSingleElementValue()).FirstOrDefault(unit => unit?.StartsWith(RolePrefix, StringComparison.Ordinal) == true)?[RolePrefix.Length..];
+        certificate.SubjectName.EnumerateRelativeDistinguishedNames()
+            .Where(part => !part.HasMultipleElements && part.GetSingleElementType().Value == OrganizationalUnit)
+            .Select(part => part.GetSingleElementValue())
+            .FirstOrDefault(unit => unit?.StartsWith(RolePrefix, StringComparison.Ordinal) == true)?[RolePrefix.Length..];
 
     private static bool IsOf(string name, string who) =>
         name.Equals(who, StringComparison.OrdinalIgnoreCase)

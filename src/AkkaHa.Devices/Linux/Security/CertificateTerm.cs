@@ -4,17 +4,17 @@ using System.Security.Cryptography.X509Certificates;
 namespace AkkaHa.Devices.Security;
 
 /// <summary>
-/// Tells people in time that a certificate ends: 30 days, 7 days and 1 day before, and every day afterwards. The sentence stays the same in between, so that whoever
-/// tells each sentence once tells as often.
+/// Warns of a certificate's expiry 30 days, 7 days and 1 day before, and daily afterwards. The text changes only at
+/// those times, so a caller that reports each distinct text once follows this schedule.
 /// </summary>
 internal static class CertificateTerm
 {
     private static readonly int[] _daysBefore = [1, 7, 30];
 
-    /// <summary>A sentence about the end of a certificate; null while that is far away.</summary>
-    /// <param name="whose">What it is called: <c>The certificate of pve1 (/etc/akkaha/pve1.p12)</c>.</param>
-    /// <param name="begin">From when it is valid.</param>
-    /// <param name="end">Until when it is valid.</param>
+    /// <summary>A warning about a certificate's validity; null if its expiry is far away.</summary>
+    /// <param name="whose">The subject, such as <c>The certificate of pve1 (/etc/akkaha/pve1.p12)</c>.</param>
+    /// <param name="begin">The start of its validity.</param>
+    /// <param name="end">Its expiry.</param>
     /// <param name="now">The time now.</param>
     /// <param name="remedy">A sentence that says what to do.</param>
     public static string? Warning(string whose, DateTimeOffset begin, DateTimeOffset end, DateTimeOffset now, string remedy)

@@ -5,13 +5,15 @@ using System.Security.Cryptography.X509Certificates;
 namespace AkkaHa.Devices.Security;
 
 /// <summary>
-/// Lets both ends of a connection know each other by their certificates: each must be meant for its side, chain to the authority, and be valid now.
-/// The files are read for every connection, so that certificates can be replaced while the node runs.
+/// Authenticates both ends of a connection. Each certificate must allow its use as client or server, chain to the
+/// authority, and be valid now. The files are read for every connection, so certificates can be replaced while the node
+/// runs.
 /// </summary>
 /// <remarks>
-/// A date alone costs no guest: the certificate of a node of this cluster is believed outside of its time, too, and everybody is told. Refused, its nodes would lose
-/// each other and their leases, and end all guests. Nothing that keeps a guest from running twice rests on the date: not leases, denials or fences. A date limits for
-/// how long a stolen key is of use; so whoever is no node of this cluster, such as an operator or a node that was taken out of it, is refused from that day on.
+/// A cluster node's certificate is also accepted outside its validity period, with a warning. Otherwise the nodes would
+/// lose contact and their leases, and kill all guests. Leases, denials and fencing do not depend on the date, so no
+/// guest can run twice as a result. Expiry limits how long a stolen key is useful, so anyone else's expired certificate
+/// is refused, such as an operator's or a removed node's.
 /// </remarks>
 internal sealed class MutualTls
 {
@@ -22,10 +24,12 @@ internal sealed class MutualTls
     private readonly IReadOnlyCollection<string> _nodes;
     private Identity _last;
 
-    /// <summary>Reads the files once, so that wrong ones are told at once.</summary>
+    /// <summary>Reads the files once, so that errors are reported at once.</summary>
     /// <param name="files">The certificates.</param>
-    /// <param name="nodes">Names and addresses of the cluster's nodes, whose certificates are believed outside of their time.</param>
-    /// <param name="warn">Told when files can no longer be used, and when somebody is believed outside of the certificate's time.</param>
+    /// <param name="nodes">
+    /// Names and addresses of the cluster's nodes, whose certificates are accepted at any date.
+    /// </param>
+    /// <param name="warn">Called if the files become unusable, or a certificate is accepted despite its dates.</param>
     /// <exception cref="InvalidOperationException">A file cannot be used.</exception>
     public MutualTls(CertificateFiles files, IReadOnlyCollection<string> nodes, Action<string> warn)
     {
@@ -35,7 +39,7 @@ internal sealed class MutualTls
         _last = Read();
     }
 
-    /// <summary>Authenticates as the side that dialled.</summary>
+    /// <summary>Authenticates as the client.</summary>
     /// <exception cref="AuthenticationException">One side refuses the other.</exception>
     /// <exception cref="IOException">The connection ended.</exception>
     public Task<SslStream> ConnectAsync(Stream plain, string host, CancellationToken cancellation)
@@ -55,7 +59,7 @@ internal sealed class MutualTls
             cancellation);
     }
 
-    /// <summary>Authenticates as the side that was dialled.</summary>
+    /// <summary>Authenticates as the server.</summary>
     /// <exception cref="AuthenticationException">One side refuses the other.</exception>
     /// <exception cref="IOException">The connection ended.</exception>
     public Task<SslStream> AcceptAsync(Stream plain, CancellationToken cancellation)
@@ -75,7 +79,9 @@ internal sealed class MutualTls
             cancellation);
     }
 
-    private async Task<SslStream> Authenticate(Stream plain, Func<SslStream, RemoteCertificateValidationCallback, Task> authenticate, CancellationToken cancellation)
+    private async Task<SslStream> Authenticate(
+        Stream plain, Func<SslStream, RemoteCertificateValidationCallback, Task> authenticate,
+        CancellationToken cancellation)
     {
         var tls = new SslStream(plain);
         try
@@ -92,7 +98,10 @@ internal sealed class MutualTls
         }
     }
 
-    /// <summary>Why the other side is refused, once both have introduced themselves. Refused before, it would see a connection that ends, and never why.</summary>
+    /// <summary>
+    /// Completes the handshake, and returns why the peer is refused. Refused during the handshake, the peer would see
+    /// only a closed connection.
+    /// </summary>
     private async Task<string?> Refusal(SslStream tls, Func<SslStream, RemoteCertificateValidationCallback, Task> authenticate)
     {
         string? refusal = NoCertificate;
@@ -114,7 +123,8 @@ internal sealed class MutualTls
         }
     }
 
-    // Nodes may be reached by addresses that their certificates do not name: who holds one of the authority belongs to the cluster.
+    // Nodes may be reached at addresses that their certificates do not list, so any certificate from the authority
+    // shows membership.
     private string? ReasonToRefuse(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         if (certificate is X509Certificate2 limited && CertificateNames.RoleOf(limited) is { } role)
@@ -127,7 +137,8 @@ internal sealed class MutualTls
         var faults = chain?.ChainStatus ?? [];
         if (faults.Length == 0 || faults.Any(fault => fault.Status != X509ChainStatusFlags.NotTimeValid))
             return $"The certificate '{shown.Subject}' is refused: {CertificateContent.Text(faults)}.";
-        var term = FormattableString.Invariant($"The certificate '{shown.Subject}' is valid from {shown.NotBefore.ToUniversalTime():yyyy-MM-dd HH:mm} to {shown.NotAfter.ToUniversalTime():yyyy-MM-dd HH:mm} UTC only");
+        var term = FormattableString.Invariant(
+            $"The certificate '{shown.Subject}' is valid from {shown.NotBefore.ToUniversalTime():yyyy-MM-dd HH:mm} to {shown.NotAfter.ToUniversalTime():yyyy-MM-dd HH:mm} UTC only");
         if (!_nodes.Any(node => CertificateNames.Names(shown, node)))
             return $"{term}. It is refused; issue a new one ('akkaha certificate issue').";
         _warn(
@@ -136,7 +147,7 @@ internal sealed class MutualTls
         return null;
     }
 
-    // Files that are just being replaced may not fit together for a moment.
+    // The files may be inconsistent for a moment while they are replaced.
     private Identity Current()
     {
         try

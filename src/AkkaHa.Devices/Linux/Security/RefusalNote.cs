@@ -4,20 +4,23 @@ using System.Text;
 namespace AkkaHa.Devices.Security;
 
 /// <summary>
-/// Tells the other side of a connection why it is ended, in the place of the first message. It begins with a length that no message has: whoever does not know it
-/// ends the connection as well.
+/// The reason for refusing a connection, sent instead of the first message. It starts with an invalid message length,
+/// so a peer that does not know the format also closes the connection.
 /// </summary>
 internal static class RefusalNote
 {
-    /// <summary>The length that no message has.</summary>
+    /// <summary>The invalid message length that marks a note.</summary>
     public const uint Mark = uint.MaxValue;
 
-    /// <summary>The most that a note may take after its mark.</summary>
+    /// <summary>The maximum size of a note's text.</summary>
     public const int MaxTextBytes = 4096;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
-    /// <summary>Sends the note, and waits a little until the other side has read it and ends the connection: what is closed with bytes unread loses what it sent last.</summary>
+    /// <summary>
+    /// Sends the note, and waits briefly for the peer to close the connection. Closing a socket with unread data would
+    /// discard the note.
+    /// </summary>
     public static async Task SendAsync(Stream to, string text, CancellationToken cancellation)
     {
         using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -33,12 +36,13 @@ internal static class RefusalNote
         }
         catch (Exception e) when (e is IOException or OperationCanceledException or ObjectDisposedException)
         {
-            // Nobody is there to be told.
+            // The peer is gone.
         }
     }
 
-    /// <summary>The text of a note, from what follows its mark and the length behind that.</summary>
-    public static string Text(ReadOnlySpan<byte> text) => string.Concat(Encoding.UTF8.GetString(text).Where(c => !char.IsControl(c)));
+    /// <summary>Decodes the text that follows a note's mark and length.</summary>
+    public static string Text(ReadOnlySpan<byte> text) =>
+        string.Concat(Encoding.UTF8.GetString(text).Where(c => !char.IsControl(c)));
 
     private static byte[] Bytes(string text)
     {

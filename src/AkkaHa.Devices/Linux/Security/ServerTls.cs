@@ -5,8 +5,9 @@ using System.Security.Cryptography.X509Certificates;
 namespace AkkaHa.Devices.Security;
 
 /// <summary>
-/// Proves to clients who this node is, and judges the certificates that they may show. Other than between nodes, a client may come without one and sign in
-/// otherwise, and none is believed outside of its time. The files are read for every connection, so that they can be replaced while the node runs.
+/// Authenticates this node to API clients, and validates their certificates. Unlike a node, a client may sign in
+/// without a certificate, and none is accepted outside its validity period. The files are read for every connection, so
+/// they can be replaced while the node runs.
 /// </summary>
 internal sealed class ServerTls
 {
@@ -16,9 +17,9 @@ internal sealed class ServerTls
     private readonly Action<string> _warn;
     private CertificateContent _last;
 
-    /// <summary>Reads the files once, so that wrong ones are told at once.</summary>
-    /// <param name="files">The node's certificate, and the authority of those who may sign in by one.</param>
-    /// <param name="warn">Told when files can no longer be used.</param>
+    /// <summary>Reads the files once, so that errors are reported at once.</summary>
+    /// <param name="files">The node's certificate, and the authority for client certificates.</param>
+    /// <param name="warn">Called if the files become unusable.</param>
     /// <exception cref="InvalidOperationException">A file cannot be used.</exception>
     public ServerTls(CertificateFiles files, Action<string> warn)
     {
@@ -28,7 +29,10 @@ internal sealed class ServerTls
         _last = files.Read();
     }
 
-    /// <summary>How the next connection is authenticated. Whatever certificate a client shows is taken: <see cref="Refusal"/> judges it, and can say why.</summary>
+    /// <summary>
+    /// The options for the next connection. The handshake accepts any client certificate, so that <see cref="Refusal"/>
+    /// can validate it and give a reason.
+    /// </summary>
     public SslServerAuthenticationOptions Options()
     {
         var content = Current();
@@ -40,35 +44,37 @@ internal sealed class ServerTls
         };
     }
 
-    /// <summary>Whom a certificate names.</summary>
+    /// <summary>The name of a certificate's holder.</summary>
     public static string NameOf(X509Certificate2 certificate)
     {
         ArgumentNullException.ThrowIfNull(certificate);
         return certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
     }
 
-    /// <summary>The role that a certificate limits its holder to; null where that is none.</summary>
+    /// <summary>The role that a certificate limits its holder to; null if there is no limit.</summary>
     public static string? RoleOf(X509Certificate2 certificate)
     {
         ArgumentNullException.ThrowIfNull(certificate);
         return CertificateNames.RoleOf(certificate);
     }
 
-    /// <summary>Why nobody signs in by this certificate; null where its holder does.</summary>
+    /// <summary>Why this certificate is refused for signing in; null if it is accepted.</summary>
     public string? Refusal(X509Certificate2 certificate)
     {
         ArgumentNullException.ThrowIfNull(certificate);
         var content = Current();
-        // The machine trusts authorities of the whole world.
+        // The system's trust store would accept certificates from any public authority.
         if (content.Trusted is null)
             return "client certificates are accepted only if akkaha.tls.authority is set";
         using var chain = new X509Chain { ChainPolicy = content.Policy() };
         chain.ChainPolicy.ExtraStore.AddRange(content.Others);
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ClientUse));
-        return chain.Build(certificate) ? null : $"the certificate '{certificate.Subject}' is refused: {CertificateContent.Text(chain.ChainStatus)}";
+        return chain.Build(certificate)
+            ? null
+            : $"the certificate '{certificate.Subject}' is refused: {CertificateContent.Text(chain.ChainStatus)}";
     }
 
-    // Files that are just being replaced may not fit together for a moment.
+    // The files may be inconsistent for a moment while they are replaced.
     private CertificateContent Current()
     {
         try
