@@ -113,6 +113,16 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_daemon_learns_the_longer_timeout_that_the_driver_has_chosen()
+    {
+        var client = Client(timeoutSeconds: 7);
+
+        await client.EnsureRunningAsync();
+
+        Assert.Equal(TimeSpan.FromSeconds(9), client.ArmedTimeout);
+    }
+
+    [Fact]
     public async Task When_the_lease_ends_with_a_guest_alive_the_watchdog_fires()
     {
         await _client.EnsureRunningAsync();

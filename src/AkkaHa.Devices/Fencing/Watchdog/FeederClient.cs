@@ -11,7 +11,7 @@ namespace AkkaHa.Devices.Watchdog;
 /// <param name="IsFed">Whether the watchdog is being fed.</param>
 /// <param name="Reason"><c>lease</c>, <c>no-guests</c> or <c>lease-ended</c>.</param>
 /// <param name="DeadlineNanos">The last lease expiry that it received (CLOCK_BOOTTIME).</param>
-/// <param name="Timeout">The watchdog's timeout.</param>
+/// <param name="Timeout">The watchdog's timeout, as read back from its driver.</param>
 /// <param name="Identity">The name that the driver reports.</param>
 public sealed record FeederStatus(bool IsFed, string Reason, long DeadlineNanos, TimeSpan Timeout, string Identity);
 

@@ -299,8 +299,11 @@ internal sealed class WatchdogFeeder : IDisposable
             case ["status"]:
                 lock (_feeding)
                 {
-                    return string.Create(CultureInfo.InvariantCulture,
-                        $"{(_last.IsFed ? "fed" : "starving")} {_last.Reason} {_deadlineNanos} {_settings.Timeout.TotalSeconds} {_watchdog.Identity}");
+                    // The self-fence bound needs the driver's timeout, which may be longer than the configured one.
+                    return string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"{(_last.IsFed ? "fed" : "starving")} {_last.Reason} {_deadlineNanos} "
+                        + $"{_watchdog.Timeout.TotalSeconds} {_watchdog.Identity}");
                 }
             case ["disarm"]:
                 return Disarm();
