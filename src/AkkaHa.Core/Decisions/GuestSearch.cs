@@ -5,60 +5,67 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions;
 
 /// <summary>
-/// Asks a node for guests that its report does not name, since silence may be forgetfulness. Those that the log places there hold up the opening of its
-/// session: what the daemon remembers may be lost, and one look may be wrong. Those that HA did not watch may have been started by hand, which some
-/// hypervisors show only to who asks for that very guest.
+/// Asks a node to search for guests that its report omits, since an omission proves nothing. Guests that the log places
+/// there delay the opening of its session: the daemon may have lost its state, and one scan may be wrong. Unwatched
+/// guests may have been started manually, which some hypervisors reveal only when asked for that guest.
 /// </summary>
-/// <param name="Session">The session.</param>
-/// <param name="Placed">Guests that the log places there; what may be left of one that does not run is ended.</param>
+/// <param name="Session">The session to ask.</param>
+/// <param name="Placed">Guests that the log places there. The remains of one that does not run are killed.</param>
 /// <param name="Unwatched">Guests that HA did not watch.</param>
-/// <param name="AsOf">The newest log index that the CRM knows as committed; the answers repeat it.</param>
-internal sealed record GuestSearch(Session Session, ImmutableList<ResourceDefinition> Placed, ImmutableList<ResourceDefinition> Unwatched, long AsOf)
+/// <param name="AsOf">The CRM's newest committed index, which the answers echo.</param>
+internal sealed record GuestSearch(
+    Session Session, ImmutableList<ResourceDefinition> Placed, ImmutableList<ResourceDefinition> Unwatched, long AsOf)
 {
-    /// <summary>The name of the question: <see cref="SearchRound"/>.</summary>
+    /// <summary>Identifies the request; see <see cref="SearchRound"/>.</summary>
     public long Round { get; init; } = -1;
 
-    /// <summary>The searches that are not answered yet.</summary>
-    /// <param name="committed">The committed state.</param>
-    /// <param name="seen">What is seen.</param>
-    /// <param name="starting">The resources that are about to be started.</param>
-    public static ImmutableList<GuestSearch> Open(ClusterState committed, Observations seen, params IReadOnlyCollection<ResourceRecord> starting) =>
+    /// <summary>The unanswered searches, including those for the resources that are about to start.</summary>
+    public static ImmutableList<GuestSearch> Open(
+        ClusterState committed, Observations seen, params IReadOnlyCollection<ResourceRecord> starting) =>
         [.. from report in seen.Reports.Values
             where seen.Members.Contains(report.Session.Node)
             let provenAt = starting.Count == 0 ? 0 : NewestProof(committed)
-            let unwatched = NotLookedFor(committed, report).Concat(starting.Where(r => r.Owner?.Boot != report.Session.Boot && LacksFreshAnswer(report, r, seen, provenAt))).Distinct()
-            let search = new GuestSearch(report.Session, Definitions(Missing(committed, report)), Definitions(unwatched), committed.AppliedIndex) { Round = SearchRound.Of(seen).Number }
+            let unwatched = NotLookedFor(committed, report).Concat(starting.Where(
+                r => r.Owner?.Boot != report.Session.Boot && LacksFreshAnswer(report, r, seen, provenAt))).Distinct()
+            let search = new GuestSearch(
+                report.Session, Definitions(Missing(committed, report)), Definitions(unwatched), committed.AppliedIndex)
+            {
+                Round = SearchRound.Of(seen).Number,
+            }
             where !search.Placed.IsEmpty || !search.Unwatched.IsEmpty
             select search];
 
     /// <summary>
-    /// The resources that may run on the boot of a report whose session is not open yet, and that it does not name. A node of an earlier version
-    /// cannot be asked: it speaks by what it leaves out.
+    /// The resources that may run on a boot, but are missing from the report of its unopened session. A node of an
+    /// earlier version cannot search, so its omissions count as answers.
     /// </summary>
     public static IEnumerable<ResourceRecord> Missing(ClusterState state, NodeReport report)
     {
         var boot = report.Session.Boot;
-        return report.SearchesGuests && state.Nodes.TryGetValue(boot.Node, out var node) && node.Admitted == boot && node.Session != report.Session
-            ? state.Resources.Values.Where(r => r.MayRun.Contains(boot) && !r.Unheard.Contains(boot) && report.Of(r.Id) is null)
+        return report.SearchesGuests && state.Nodes.TryGetValue(boot.Node, out var node)
+            && node.Admitted == boot && node.Session != report.Session
+            ? state.Resources.Values.Where(
+                r => r.MayRun.Contains(boot) && !r.Unheard.Contains(boot) && report.Of(r.Id) is null)
             : [];
     }
 
-    /// <summary>Whether a report is an answer for a resource that HA did not watch.</summary>
+    /// <summary>Whether a report answers the search for an unwatched resource.</summary>
     public static bool IsAnswered(ResourceRecord resource, NodeReport report) =>
         !report.HidesStrangers
         || IsHandedBack(resource)
         || (report.Of(resource.Id) is { } guest && (!guest.IsReleased || guest.SearchedAsOf >= resource.UnheardSince));
 
-    /// <summary>The nodes that have not answered yet whether a resource that HA did not watch runs there.</summary>
+    /// <summary>The nodes that have not yet answered whether they run an unwatched resource.</summary>
     public static IEnumerable<NodeName> Awaited(ClusterState state, Observations seen, ResourceRecord resource) =>
         from boot in resource.Unheard
         where !(state.Nodes.TryGetValue(boot.Node, out var node) && node.Admitted == boot && seen.ReportOf(node) is { } report
             && report.AsOf >= resource.UnheardSince && IsAnswered(resource, report))
         select boot.Node;
 
-    /// <summary>Whether a node has answered for every resource that HA did not watch there.</summary>
+    /// <summary>Whether a node has answered for all its unwatched resources.</summary>
     public static bool IsAnswered(ClusterState state, NodeReport report) =>
-        state.Resources.Values.Where(r => r.Unheard.Contains(report.Session.Boot)).All(r => report.AsOf >= r.UnheardSince && IsAnswered(r, report));
+        state.Resources.Values.Where(r => r.Unheard.Contains(report.Session.Boot))
+            .All(r => report.AsOf >= r.UnheardSince && IsAnswered(r, report));
 
     /// <summary>The entry that last proved a node off. Until then a guest could be migrated away from there.</summary>
     internal static long NewestProof(ClusterState state) =>
@@ -79,7 +86,7 @@ internal sealed record GuestSearch(Session Session, ImmutableList<ResourceDefini
             || !SearchRound.FromNumber(guest.SearchRound).WasAskedSince(earliest, seen);
     }
 
-    // It runs on under its platform. A search would find it, and bind it to the node's lease again.
+    // It keeps running under its platform. A search would find it and bind it to the node's lease again.
     private static bool IsHandedBack(ResourceRecord resource) =>
         resource is { Removed: true, Definition.Driver.IsShared: true };
 
@@ -87,5 +94,6 @@ internal sealed record GuestSearch(Session Session, ImmutableList<ResourceDefini
         ? state.Resources.Values.Where(r => r.Unheard.Contains(report.Session.Boot) && !IsAnswered(r, report))
         : [];
 
-    private static ImmutableList<ResourceDefinition> Definitions(IEnumerable<ResourceRecord> resources) => [.. resources.Select(r => r.Recognized)];
+    private static ImmutableList<ResourceDefinition> Definitions(IEnumerable<ResourceRecord> resources) =>
+        [.. resources.Select(r => r.Recognized)];
 }

@@ -2,7 +2,7 @@ using AkkaHa.Core.Leases;
 
 namespace AkkaHa.Core.Decisions;
 
-/// <summary>What is known of a node that the CRM does not reach.</summary>
+/// <summary>The signs of life of a node that the CRM cannot reach.</summary>
 /// <param name="Pulse">Its storage heartbeat.</param>
 /// <param name="IsAlive">Whether its host is running.</param>
 /// <param name="IsDaemonExpected">Whether its host was seen running while its daemon was down or rejoining.</param>

@@ -4,22 +4,19 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions;
 
-/// <summary>What the log and the membership say of one node.</summary>
+/// <summary>A node's log record and its current report.</summary>
 internal sealed class NodeSight(NodeRecord node, NodeReport? report)
 {
     public NodeRecord Node => node;
 
-    /// <summary>The report of its committed session; null where it is no member or has not reported in it.</summary>
+    /// <summary>The report of its committed session; null if it is not a member or has not reported in it.</summary>
     public NodeReport? Report => report;
 }
 
-/// <summary>What the nodes of a few boots have answered.</summary>
-/// <param name="Nodes">The nodes, by name.</param>
-/// <param name="Sessions">Their sessions, in the same order.</param>
-/// <param name="AsOf">The log index that the oldest of their reports answers.</param>
+/// <summary>The answers of a set of boots, in node order. <c>AsOf</c> is the log index of the oldest report.</summary>
 internal sealed record BootAnswers(ImmutableArray<NodeSight> Nodes, ImmutableArray<Session> Sessions, long AsOf);
 
-/// <summary>The nodes under one look: made once, so that a pass over thousands of resources looks each node up by its hash.</summary>
+/// <summary>A hash index of the nodes, built once per pass over thousands of resources.</summary>
 internal sealed class NodeSights
 {
     private readonly ClusterState _state;
@@ -40,20 +37,23 @@ internal sealed class NodeSights
             _nodes[name] = new NodeSight(node, seen.ReportOf(node));
     }
 
-    /// <summary>The adoption of a copy. One that no order was ever given for gets a token, so that it is confirmed on its node, which then writes its owner records.</summary>
+    /// <summary>
+    /// Adopts a copy. One that never had an order gets a token, so that its node receives a confirming start and writes
+    /// the ownership records.
+    /// </summary>
     public AdoptGuest Adoption(ResourceRecord resource, Session session, GuestReport guest) =>
         new(resource.Id, session, guest.Token == Token.None && resource.Token == Token.None ? _fresh : guest.Token);
 
-    /// <summary>The node of that name; null where none was ever admitted.</summary>
+    /// <summary>Null if the node was never admitted.</summary>
     public NodeSight? Of(NodeName name) => _nodes.GetValueOrDefault(name);
 
-    /// <summary>The node whose newest committed session is this one; null where another one is.</summary>
+    /// <summary>Null unless this is its node's newest committed session.</summary>
     public NodeSight? Of(Session session) => Of(session.Node) is { } sight && sight.Node.Session == session ? sight : null;
 
-    /// <summary>The nodes that report a guest which is not known to have ended, by name.</summary>
+    /// <summary>The nodes that report the guest as not yet released, in name order.</summary>
     public ImmutableArray<NodeSight> Alive(ResourceId id) => (_alive ??= FindAlive()).GetValueOrDefault(id, []);
 
-    /// <summary>What all of these boots have answered; null while one of them has not. Thousands of resources in a row ask the same.</summary>
+    /// <summary>Null until all these boots have answered. Cached, since thousands of resources share one set.</summary>
     public BootAnswers? AnswersOf(ImmutableSortedSet<Boot> boots)
     {
         if (!ReferenceEquals(_asked, boots))
@@ -61,7 +61,7 @@ internal sealed class NodeSights
         return _answers;
     }
 
-    /// <summary>Whether may-run holds every node that the guest can be moved to. Thousands share one set.</summary>
+    /// <summary>Whether may-run holds every node that the guest can be migrated to. Cached likewise.</summary>
     public bool AreAllTakingIn(ResourceRecord guest)
     {
         var taking = LiveBoots.TakingIn(_state.Nodes);

@@ -4,14 +4,17 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions;
 
-/// <summary>What the acting CRM sees beside the log: never the ground of safety, only of what to try next.</summary>
+/// <summary>
+/// What the active CRM observes in addition to the log. It guides what to try next; safety never rests on it.
+/// </summary>
 public sealed partial record Observations
 {
-    /// <summary>The monotonic time of this look.</summary>
+    /// <summary>The monotonic time of these observations.</summary>
     public required TimeSpan Now { get; init; }
 
     /// <summary>
-    /// The wall clock of this look: for times that operators name and that outlive a CRM. It may jump; nothing that must be safe depends on it.
+    /// The wall clock, for times that operators give and that outlive a CRM. It may jump, so safety does not depend on
+    /// it.
     /// </summary>
     public DateTimeOffset Clock { get; init; } = DateTimeOffset.UnixEpoch;
 
@@ -21,19 +24,27 @@ public sealed partial record Observations
     /// <summary>When this CRM began to lead.</summary>
     public required TimeSpan LeadingSince { get; init; }
 
-    /// <summary>When this CRM last armed the cluster, on the monotonic clock; null where it has not.</summary>
+    /// <summary>When this CRM last armed the cluster, on the monotonic clock; null if it never has.</summary>
     public TimeSpan? ArmedAt { get; init; }
 
     /// <summary>The newest report of every node that is a member now.</summary>
-    public ImmutableSortedDictionary<NodeName, NodeReport> Reports { get; init; } = ImmutableSortedDictionary<NodeName, NodeReport>.Empty;
+    public ImmutableSortedDictionary<NodeName, NodeReport> Reports { get; init; } =
+        ImmutableSortedDictionary<NodeName, NodeReport>.Empty;
 
-    /// <summary>When each member last gave a sign of its LRM, on the monotonic clock; a member without one counts from when this CRM first saw it.</summary>
-    public ImmutableSortedDictionary<NodeName, TimeSpan> HeardAt { get; init; } = ImmutableSortedDictionary<NodeName, TimeSpan>.Empty;
+    /// <summary>
+    /// When each member's LRM last reported, on the monotonic clock. Without a report, when this CRM first saw the
+    /// member.
+    /// </summary>
+    public ImmutableSortedDictionary<NodeName, TimeSpan> HeardAt { get; init; } =
+        ImmutableSortedDictionary<NodeName, TimeSpan>.Empty;
 
-    /// <summary>Since when this CRM leads and reaches each member without a break, on the monotonic clock; nothing for a member that it does not reach.</summary>
-    public ImmutableSortedDictionary<NodeName, TimeSpan> ReachedSince { get; init; } = ImmutableSortedDictionary<NodeName, TimeSpan>.Empty;
+    /// <summary>
+    /// Since when each reachable member has been continuously reachable under this CRM, on the monotonic clock.
+    /// </summary>
+    public ImmutableSortedDictionary<NodeName, TimeSpan> ReachedSince { get; init; } =
+        ImmutableSortedDictionary<NodeName, TimeSpan>.Empty;
 
-    /// <summary>The members now, with a report or without.</summary>
+    /// <summary>The current members, whether or not they have reported.</summary>
     public ImmutableSortedSet<NodeName> Members { get; init; } = [];
 
     /// <summary>Members that the failure detector cannot reach now: nothing new is placed there.</summary>
@@ -45,16 +56,17 @@ public sealed partial record Observations
     /// <summary>The members of 0.2.0 or earlier, which know neither per-guest timeouts nor the direct hand-over.</summary>
     internal ImmutableSortedSet<NodeName> Outdated { get; init; } = [];
 
-    /// <summary>The members that are reached now.</summary>
+    /// <summary>The reachable members.</summary>
     public ImmutableSortedSet<NodeName> Reached => Members.Except(Unreachable);
 
-    /// <summary>What is known of nodes that are no members now.</summary>
-    public ImmutableSortedDictionary<NodeName, Absence> Absences { get; init; } = ImmutableSortedDictionary<NodeName, Absence>.Empty;
+    /// <summary>How each former member dropped out.</summary>
+    public ImmutableSortedDictionary<NodeName, Absence> Absences { get; init; } =
+        ImmutableSortedDictionary<NodeName, Absence>.Empty;
 
-    /// <summary>Nodes whose fence devices have read off since they are no members.</summary>
+    /// <summary>The non-members whose fence devices have read off since they dropped out.</summary>
     public ImmutableSortedSet<NodeName> WithoutPower { get; init; } = [];
 
-    /// <summary>What is known of the nodes that are not reached.</summary>
+    /// <summary>The signs of life of unreachable nodes.</summary>
     public ImmutableSortedDictionary<NodeName, LifeSigns> LifeSigns { get; init; } =
         ImmutableSortedDictionary<NodeName, LifeSigns>.Empty;
 
@@ -70,69 +82,82 @@ public sealed partial record Observations
     /// <summary>How long a resource has been starting or stopping; zero if it is doing neither.</summary>
     internal TimeSpan TimeTakenBy(ResourceRecord resource) => Now - (OrderedAt?.Invoke(resource) ?? Now);
 
-    /// <summary>Resources that were not to be migrated a moment ago: they are let be for a while.</summary>
+    /// <summary>The resources that are not moved for a while, because a migration has just failed.</summary>
     public ImmutableSortedSet<ResourceId> PausedMoves { get; init; } = [];
 
-    /// <summary>Since when the nodes are asked for each resource that is about to be started, on the monotonic clock.</summary>
-    public ImmutableSortedDictionary<ResourceId, TimeSpan> SoughtSince { get; init; } = ImmutableSortedDictionary<ResourceId, TimeSpan>.Empty;
+    /// <summary>When the search began for each resource that is about to start, on the monotonic clock.</summary>
+    public ImmutableSortedDictionary<ResourceId, TimeSpan> SoughtSince { get; init; } =
+        ImmutableSortedDictionary<ResourceId, TimeSpan>.Empty;
 
-    /// <summary>Resources that several nodes reported alive, and again when all were asked once more.</summary>
+    /// <summary>The resources that several nodes reported as alive, confirmed by polling all nodes again.</summary>
     public ImmutableSortedSet<ResourceId> Duplicated { get; init; } = [];
 
-    /// <summary>Resources that a node runs although HA has started them nowhere.</summary>
+    /// <summary>The resources that run on a node although HA has not started them.</summary>
     public ImmutableSortedSet<ResourceId> Unexpected { get; init; } = [];
 
-    /// <summary>Proofs in hand that are not committed yet.</summary>
+    /// <summary>The proofs that are not committed yet.</summary>
     public ImmutableList<Proof> Proofs { get; init; } = [];
 
-    /// <summary>Orders to switch power that devices have ended, and whose end is not committed yet.</summary>
+    /// <summary>The results of finished power requests that are not committed yet.</summary>
     public ImmutableList<PowerResult> Switched { get; init; } = [];
 
-    /// <summary>What this CRM's node sees behind the names of disks, where a command makes that matter.</summary>
+    /// <summary>What the disk names resolve to, if a command needs that.</summary>
     public DiskSights Disks { get; init; } = DiskSights.None;
 
     /// <summary>The epoch in which this CRM leads; none before it does.</summary>
     public Epoch Epoch { get; init; }
 
-    /// <summary>What the struck node could not do for the newest drill; null where nothing is known of that.</summary>
+    /// <summary>What the drill's node failed to do for the newest drill; null if no failure is known.</summary>
     public DrillProblem? DrillProblem { get; init; }
 
-    /// <summary>What the disks of canaries tell, for the open drill; null while nobody has read them.</summary>
+    /// <summary>The reading of the canaries' disks for the open drill; null until they are read.</summary>
     public CanaryCount? Canaries { get; init; }
 
     /// <summary>The first writes of the canaries that a drill has hit; null if this CRM reads no disks.</summary>
     public ImmutableList<CanaryWrite>? CanaryWrites { get; init; }
 
     /// <summary>
-    /// Since when a node that is lost gave no sign, on the wall clock: since its last report, or since this CRM's node missed it if that never got one. Null where
-    /// neither is known.
+    /// The wall-clock time of a lost node's last report or, without one, of when it became unreachable. Null if neither
+    /// is known.
     /// </summary>
     public DateTimeOffset? MissedSince(NodeName node) =>
-        (LastReportAt.TryGetValue(node, out var last) ? last : Absences.TryGetValue(node, out var absence) ? absence.MissedSince ?? absence.Since : (TimeSpan?)null) is { } since ? Clock - (Now - since) : null;
+        (LastReportAt.TryGetValue(node, out var last) ? last
+            : Absences.TryGetValue(node, out var absence) ? absence.MissedSince ?? absence.Since
+            : (TimeSpan?)null) is { } since ? Clock - (Now - since) : null;
 
-    /// <summary>Takes note of the time if an operator's commands have armed the cluster. A node that read off during the work may be on again, so its devices are read anew.</summary>
+    /// <summary>
+    /// Records the time if an operator's commands have armed the cluster. A node that read off during the work may be
+    /// on again, so its devices are read again.
+    /// </summary>
     public Observations WithArming(ClusterState? before, ClusterState? after, TimeSpan now) =>
         before is { IsArmed: false } && after is { IsArmed: true } ? this with { ArmedAt = now, WithoutPower = [] } : this;
 
     /// <summary>Whether a node has not been a member since this CRM's node joined, as after a site power cut.</summary>
     public bool HasNeverSeen(NodeName node) => !Members.Contains(node) && !Absences.ContainsKey(node);
 
-    /// <summary>Whether a member's LRM has given no sign for so long, though this CRM would have heard one.</summary>
-    public bool IsSilent(NodeName node, TimeSpan limit) => HeardAt.TryGetValue(node, out var at) && Now - at >= limit && Now - LeadingSince >= limit;
+    /// <summary>Whether a member's LRM has not reported for this long while this CRM was leading.</summary>
+    public bool IsSilent(NodeName node, TimeSpan limit) =>
+        HeardAt.TryGetValue(node, out var at) && Now - at >= limit && Now - LeadingSince >= limit;
 
-    // What is left of a guest on the node that it was moved away from ends within seconds; half a minute leaves room for a CRM that takes over meanwhile.
+    // The source of a migration exits within seconds. The rest allows for a CRM take-over meanwhile.
     private static readonly TimeSpan HandMoveWindow = TimeSpan.FromSeconds(30);
 
-    /// <summary>The boots that were lost so short a time ago that a guest which ends now may have been moved there by hand before.</summary>
-    /// <param name="state">The state.</param>
-    /// <param name="endedEarlier">Whether nobody knows when the guest has ended. All that are lost count then.</param>
+    /// <summary>
+    /// The boots that were lost so recently that a guest which exits now may have been migrated there manually.
+    /// </summary>
+    /// <param name="state">The cluster state.</param>
+    /// <param name="endedEarlier">Whether the time of the exit is unknown, so that all lost boots count.</param>
     public ImmutableArray<Boot> LostLately(ClusterState state, bool endedEarlier = false) =>
         [.. from node in state.Nodes.Values
             where node is { Condition: NodeCondition.Lost, Admitted: not null }
-                && (endedEarlier || Now - (Absences.TryGetValue(node.Name, out var absence) ? absence.Since : LeadingSince) < HandMoveWindow)
+                && (endedEarlier
+                    || Now - (Absences.TryGetValue(node.Name, out var absence) ? absence.Since : LeadingSince)
+                        < HandMoveWindow)
             select node.Admitted!.Value];
 
-    /// <summary>The newest report of a member's session, if it is the committed one of its node.</summary>
+    /// <summary>A member's newest report, if it is from the node's committed session.</summary>
     public NodeReport? ReportOf(NodeRecord node) =>
-        Members.Contains(node.Name) && Reports.TryGetValue(node.Name, out var report) && report.Session == node.Session ? report : null;
+        Members.Contains(node.Name) && Reports.TryGetValue(node.Name, out var report) && report.Session == node.Session
+            ? report
+            : null;
 }

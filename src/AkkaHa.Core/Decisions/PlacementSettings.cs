@@ -1,9 +1,9 @@
 namespace AkkaHa.Core.Decisions;
 
 /// <summary>The settings that placement depends on.</summary>
-/// <param name="MemoryOvercommit">How much of a node's memory guests may be promised together: 1 is all of it, once.</param>
-/// <param name="CpuOvercommit">How many virtual processors a node's processor may carry.</param>
-/// <param name="StartsPerNode">How many starts may be under way on one node.</param>
+/// <param name="MemoryOvercommit">The guests' total memory as a multiple of the node's; 1 means no overcommit.</param>
+/// <param name="CpuOvercommit">The vCPUs per host CPU.</param>
+/// <param name="StartsPerNode">The limit of concurrent starts on one node.</param>
 public sealed record PlacementSettings(double MemoryOvercommit, double CpuOvercommit, int StartsPerNode)
 {
     /// <summary>The defaults.</summary>

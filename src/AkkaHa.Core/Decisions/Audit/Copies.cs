@@ -5,12 +5,12 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Audit;
 
-/// <summary>Compares what the nodes report with what the log says: where guests live that should not.</summary>
+/// <summary>Compares the node reports with the log to find guests that run where they should not.</summary>
 public static class Copies
 {
     /// <summary>
-    /// The resources that more than one node reports alive. A copy that waits for a migration is none; the source of one that is at the switch-over
-    /// is the guest itself.
+    /// The resources that more than one node reports as alive. A copy that waits for an incoming migration does not
+    /// count, but a source at the switch-over does.
     /// </summary>
     public static ImmutableSortedSet<ResourceId> Twice(ClusterState state, Observations seen)
     {
@@ -32,13 +32,13 @@ public static class Copies
         return twice;
     }
 
-    /// <summary>What is to be done about copies that were found twice also when both nodes were asked again, and about guests that nobody expected.</summary>
+    /// <summary>The commands for confirmed duplicates and for unexpected guests.</summary>
     internal static IEnumerable<LogCommand> Decide(ClusterState state, Observations seen)
     {
         foreach (var id in seen.Duplicated)
         {
             var alive = Alive(state, id, seen);
-            if (IsSplit(state, id, alive, seen) && state.Resources[id] is var resource && !(resource.IsSplit && alive.All(s => resource.MayRun.Except(resource.Unheard).Contains(s.Boot))))
+            if (IsSplit(state, id, alive, seen) && state.Resources[id] is var resource && !IsDeclared(resource, alive))
                 yield return new DeclareSplit(id, alive) { EndsMigration = resource.Migration is not null };
         }
 
@@ -56,7 +56,7 @@ public static class Copies
         }
     }
 
-    /// <summary>One sentence for each second copy that was ordered to end and has not.</summary>
+    /// <summary>One message for each second copy that was ordered to stop and has not.</summary>
     public static IEnumerable<string> Problems(ClusterState state, Observations seen) =>
         from resource in state.Resources.Values
         where resource.IsSplit
@@ -68,23 +68,29 @@ public static class Copies
             + $"disks{why}. If this persists, kill it manually, or power off the node: "
             + $"akkaha fence off {session.Node}";
 
-    /// <summary>A disarmed cluster ends no copy. It tells of them all the same: that is when people start guests by hand.</summary>
+    /// <summary>A disarmed cluster stops no copy, but still reports it: manual starts are likely then.</summary>
     internal static IEnumerable<RecordIncident> WhileDisarmed(ClusterState state, Observations seen) =>
         (from id in seen.Duplicated
          let alive = Alive(state, id, seen)
          where IsSplit(state, id, alive, seen)
-         // The entry tells this incident from that of an earlier disarming: no text is recorded twice.
+         // No text is recorded twice, so the log index distinguishes this incident from an earlier disarming's.
          select new RecordIncident(id.ToString(),
              $"split-brain: {id} ran on {string.Join(" and ", alive.Select(session => session.Node))} at once while the cluster was disarmed (by entry {state.DisarmedSince}), so HA ended neither copy. Both have written its disks: stop them, and check the disks."))
         .Take(ClusterState.MaxIncidents / 2).Concat(OnOneNode(seen));
 
-    // A migration tells its two nodes apart by itself, and is given up for a third copy. Once its source has said that it runs on, a third copy is a split brain.
+    private static bool IsDeclared(ResourceRecord resource, ImmutableList<Session> alive) =>
+        resource.IsSplit && alive.All(s => resource.MayRun.Except(resource.Unheard).Contains(s.Boot));
+
+    // A migration handles its own two copies, and aborts if there is a third. Once its source has reported that it runs
+    // again, the third copy is a split brain.
     private static bool IsSplit(ClusterState state, ResourceId id, ImmutableList<Session> alive, Observations seen) =>
         alive.Count > 1 && (state.Resources[id].Migration is not { } migration
-            || (migration.Phase == MigrationPhase.Aborting && alive.Contains(migration.Source) && alive.Exists(copy => !migration.Involves(copy.Boot))
-                && seen.Reports[migration.Source.Node].Of(id) is { State: GuestState.Running } source && source.Token >= state.Resources[id].Token));
+            || (migration.Phase == MigrationPhase.Aborting
+                && alive.Contains(migration.Source) && alive.Exists(copy => !migration.Involves(copy.Boot))
+                && seen.Reports[migration.Source.Node].Of(id) is { State: GuestState.Running } source
+                && source.Token >= state.Resources[id].Token));
 
-    // The state keeps only so many incidents: more would push each other out, and be recorded again without end.
+    // The state keeps a limited number of incidents. More would evict each other and be recorded again forever.
     private static IEnumerable<RecordIncident> OnOneNode(Observations seen) =>
         (from report in seen.Reports.Values
          from copy in report.SecondCopies
@@ -93,24 +99,26 @@ public static class Copies
         .Take(ClusterState.MaxIncidents / 2);
 
     /// <summary>
-    /// Where nodes report that they run a resource that nobody was ordered to run: somebody started it, or moved it there, by hand. One is adopted;
-    /// of several none, until the auditor has asked them all again.
+    /// An adoption for each node that runs the resource without an order, after a manual start or migration. A single
+    /// copy is adopted. If there are several, none is until the auditor has polled all nodes again.
     /// </summary>
     internal static IReadOnlyList<AdoptGuest> ByHand(ResourceRecord resource, NodeSights nodes)
     {
         List<AdoptGuest>? found = null;
         foreach (var sight in nodes.Alive(resource.Id))
         {
-            // An order that the node has not answered yet keeps its boot in may-run; only then a lower token is an old word.
-            if (sight is { Node: { IsOnline: true, Session: { } session } } && sight.Report!.Of(resource.Id) is { State: GuestState.Running } guest
-                && (guest.Token >= resource.Token || !resource.MayRun.Contains(session.Boot)) && resource.MayStartOn(session.Boot))
+            // A boot with an unanswered order stays in may-run. Only then does a lower token mean a stale report.
+            if (sight is { Node: { IsOnline: true, Session: { } session } }
+                && sight.Report!.Of(resource.Id) is { State: GuestState.Running } guest
+                && (guest.Token >= resource.Token || !resource.MayRun.Contains(session.Boot))
+                && resource.MayStartOn(session.Boot))
                 (found ??= []).Add(nodes.Adoption(resource, session, guest));
         }
 
         return found ?? (IReadOnlyList<AdoptGuest>)[];
     }
 
-    /// <summary>The resources that a node runs although HA has started them nowhere: somebody else's hand did, and nothing need speak against it.</summary>
+    /// <summary>The resources that run although HA has not started them. Such a manual start may be harmless.</summary>
     public static ImmutableSortedSet<ResourceId> Unexpected(ClusterState state, Observations seen)
     {
         var found = ImmutableSortedSet.CreateBuilder<ResourceId>();
@@ -120,7 +128,8 @@ public static class Copies
                 continue;
             foreach (var (_, guest) in report.Guests)
             {
-                if (guest.State == GuestState.Running && state.Resources.TryGetValue(guest.Id, out var resource) && IsUnowned(resource))
+                if (guest.State == GuestState.Running
+                    && state.Resources.TryGetValue(guest.Id, out var resource) && IsUnowned(resource))
                     found.Add(guest.Id);
             }
         }
@@ -136,7 +145,7 @@ public static class Copies
         Requested: RequestedState.Started or RequestedState.Stopped,
     };
 
-    /// <summary>The next answer about a copy that is not the owner's; null while none is awaited or has come.</summary>
+    /// <summary>Releases the next non-owner boot that has reported its copy gone; null if there is none.</summary>
     internal static LogCommand? Released(ClusterState state, ResourceRecord resource, Observations seen)
     {
         if (HasNoStrays(resource))
@@ -145,14 +154,20 @@ public static class Copies
         {
             var guest = seen.ReportOf(state.Nodes[session.Node])?.Of(resource.Id);
             if (guest is { IsReleased: true } && guest.Token >= resource.Token && resource.Token > Token.None)
-                return new ReleaseGuest(resource.Id, session, guest.Token, ReleaseCause.Stopped, guest.Reason) { MayLiveOn = resource is { IsSplit: false, Owner: null, MayRun.Count: 1 } };
+            {
+                return new ReleaseGuest(resource.Id, session, guest.Token, ReleaseCause.Stopped, guest.Reason)
+                {
+                    MayLiveOn = resource is { IsSplit: false, Owner: null, MayRun.Count: 1 },
+                };
+            }
         }
 
         return null;
     }
 
     /// <summary>
-    /// What is asked of boots in may-run that are not the owner's: to stop their copy if the resource is split or the copy waits in vain, else to say whether they have one.
+    /// The orders for the non-owner boots in may-run: stop the copy if the resource is split or the copy is an orphaned
+    /// migration target, otherwise report whether there is one.
     /// </summary>
     internal static IEnumerable<Order> Orders(ClusterState state, ResourceRecord resource, NodeSights nodes)
     {
@@ -162,20 +177,27 @@ public static class Copies
                 where report.Session.Boot != resource.Owner?.Boot && WaitsInVain(resource, report)
                 select report.Session];
         foreach (var session in waiting.Union(Strays(state, resource)))
-            yield return resource.IsSplit || waiting.Contains(session) ? new Order.Stop(session, resource.Id, resource.Token) { Within = TimeSpan.Zero } : new Order.Attest(session, resource.Id, resource.Token);
+        {
+            yield return resource.IsSplit || waiting.Contains(session)
+                ? new Order.Stop(session, resource.Id, resource.Token) { Within = TimeSpan.Zero }
+                : new Order.Attest(session, resource.Id, resource.Token);
+        }
     }
 
     /// <summary>
-    /// Whether a copy waits on that node for a migration that a restored log lacks: nobody would let it run, or end it. One that HA has ordered has an address, until its daemon
-    /// is restarted; then the node's first report has named it.
+    /// Whether a copy on that node waits for a migration that a restored log lacks, so that nothing would resume or
+    /// kill it. A target that HA ordered has an address until its daemon restarts; after that, the node's first report
+    /// has listed it.
     /// </summary>
     internal static bool WaitsInVain(ResourceRecord resource, NodeReport report) =>
         resource is { IsStartInDoubt: true, Migration: null } && resource.MayRun.Contains(report.Session.Boot)
-        && report.Of(resource.Id) is { State: GuestState.Incoming } guest && (guest.Address is not null || !resource.Unheard.Contains(report.Session.Boot));
+        && report.Of(resource.Id) is { State: GuestState.Incoming } guest
+        && (guest.Address is not null || !resource.Unheard.Contains(report.Session.Boot));
 
-    // Thousands are asked about in a row, and nearly none has any.
+    // A fast path: this runs for thousands of resources, and is nearly always true.
     private static bool HasNoStrays(ResourceRecord resource) =>
-        resource.MayRun.Count == resource.Unheard.Count || resource.Migration is not null || (resource.MayRun.Count == 1 && resource.MayRun[0] == resource.Owner?.Boot);
+        resource.MayRun.Count == resource.Unheard.Count || resource.Migration is not null
+        || (resource.MayRun.Count == 1 && resource.MayRun[0] == resource.Owner?.Boot);
 
     private static IEnumerable<Session> Strays(ClusterState state, ResourceRecord resource)
     {
@@ -184,7 +206,8 @@ public static class Copies
         foreach (var boot in resource.MayRun)
         {
             if (boot != resource.Owner?.Boot && !resource.Unheard.Contains(boot)
-                && state.Nodes.TryGetValue(boot.Node, out var node) && node is { IsOnline: true, Session: { } session } && session.Boot == boot)
+                && state.Nodes.TryGetValue(boot.Node, out var node)
+                && node is { IsOnline: true, Session: { } session } && session.Boot == boot)
                 yield return session;
         }
     }
@@ -196,10 +219,11 @@ public static class Copies
             where guest is not null && state.Resources.ContainsKey(id) && IsAlive(guest)
             select node.Session!.Value];
 
-    // What stands still writes nothing: while somebody migrates a guest by hand, both nodes have a process of it, and one of them runs.
-    // But a copy that is only paused would go on, over what the other one has written.
+    // During a manual migration both nodes have a process, but one is paused and writes nothing. A copy that is paused
+    // for another reason counts: it would resume and overwrite what the other has written.
     internal static bool IsAlive(GuestReport guest) =>
         guest is not { State: GuestState.Sending, IsHandedOver: true }
         && !guest.KnowsNoCopy && (!guest.IsStill || Standstills.GoesOn(guest.Standstill))
-        && guest.State is GuestState.Running or GuestState.Stopping or GuestState.StopFailed or GuestState.Sending or GuestState.AtSwitchOver;
+        && guest.State is GuestState.Running or GuestState.Stopping or GuestState.StopFailed
+            or GuestState.Sending or GuestState.AtSwitchOver;
 }

@@ -4,19 +4,24 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Audit;
 
-/// <summary>Migrations by hand whose source has not ended, or was not the guest's owner. A source may stand still for hours while the guest runs elsewhere, and either node may be lost meanwhile.</summary>
+/// <summary>
+/// Tracks manual migrations whose source has not exited, or was not the guest's owner. A source may stay paused for
+/// hours while the guest runs elsewhere, and either node may be lost meanwhile.
+/// </summary>
 internal static class MigrationsByHand
 {
-    /// <summary>The log keeps what the two nodes say of them.</summary>
+    /// <summary>The commands that log what the two nodes report.</summary>
     internal static IEnumerable<LogCommand> Decide(ClusterState state, Observations seen)
     {
         foreach (var report in Reports(state, seen))
         {
-            foreach (var id in report.MovedByHand.Where(id => Reports(state, seen).All(other => other.Of(id) is not { IsReleased: false })))
+            foreach (var id in report.MovedByHand.Where(
+                id => Reports(state, seen).All(other => other.Of(id) is not { IsReleased: false })))
                 yield return new NoteDeparture(id, report.Session);
             foreach (var (id, guest) in report.Guests)
             {
-                if (guest.State is not (GuestState.Running or GuestState.Incoming) || !state.Resources.TryGetValue(id, out var resource))
+                if (guest.State is not (GuestState.Running or GuestState.Incoming)
+                    || !state.Resources.TryGetValue(id, out var resource))
                     continue;
                 if (resource.Owner == report.Session)
                 {
@@ -31,14 +36,18 @@ internal static class MigrationsByHand
         }
     }
 
-    /// <summary>One sentence for each source that stands still, with what to do: who resumes one whose guest runs elsewhere has two writers.</summary>
+    /// <summary>
+    /// A message for each paused source. Resuming one whose guest runs elsewhere creates two writers.
+    /// </summary>
     public static IEnumerable<string> Problems(ClusterState state, Observations seen) =>
         from report in Reports(state, seen)
         from guest in report.Guests.Values
         where guest.IsStill && !Standstills.GoesOn(guest.Standstill) && guest.Standstill != Standstill.PlatformTask
-        where state.Resources.GetValueOrDefault(guest.Id) is { Migration: null, Removed: false } resource && resource.Owner == report.Session
+        where state.Resources.GetValueOrDefault(guest.Id) is { Migration: null, Removed: false } resource
+            && resource.Owner == report.Session
         let source = report.Session.Node
-        let target = Reports(state, seen).FirstOrDefault(other => other.Of(guest.Id) is { State: GuestState.Running, IsStill: false })
+        let target = Reports(state, seen)
+            .FirstOrDefault(other => other.Of(guest.Id) is { State: GuestState.Running, IsStill: false })
         where target is not null || guest.Standstill == Standstill.Leaving
         select target is not null
             ? $"{guest.Id} was migrated manually and runs on {target.Session.Node}. "

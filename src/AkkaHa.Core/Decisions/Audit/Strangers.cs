@@ -5,17 +5,17 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Audit;
 
 /// <summary>
-/// Members that say that they run guests, and whose word the log has not taken: a copy of a machine, a boot that was given up, a daemon that has just started.
-/// Whatever they are, a guest that lives there is started nowhere else.
+/// Unadmitted nodes that report guests: a cloned host, a boot that was declared lost, or a daemon that has just
+/// started. A guest that runs on one is not started anywhere else.
 /// </summary>
 public static class Strangers
 {
-    /// <summary>For each resource, those of them that run it.</summary>
+    /// <summary>For each resource, the unadmitted nodes that run it.</summary>
     internal static ILookup<ResourceId, NodeName> Guests(ClusterState state, Observations seen) => Of(state, seen)
         .SelectMany(Living, (report, id) => (Id: id, report.Session.Node))
         .ToLookup(copy => copy.Id, copy => copy.Node);
 
-    /// <summary>Those that are not admitted, and guests that the log has lost, as sentences with what to do.</summary>
+    /// <summary>Messages about unadmitted nodes and about guests that are missing from the log.</summary>
     public static IEnumerable<string> Problems(ClusterState state, Observations seen)
     {
         foreach (var report in Of(state, seen))
@@ -29,7 +29,8 @@ public static class Strangers
             }
         }
 
-        // Only a new generation or a restore can have lost a guest. Before that, such a guest is one that was removed and is run by hand.
+        // Only a new generation or a restore can drop a guest from the log. Otherwise an unknown guest was removed from
+        // HA and is run manually.
         if (state is not ({ Configuration.Generation: > 1 } or { WasRestored: true }))
             yield break;
         foreach (var report in seen.Reports.Values)
@@ -46,15 +47,17 @@ public static class Strangers
     private static IEnumerable<NodeReport> Of(ClusterState state, Observations seen) =>
         from report in seen.Reports.Values
         where seen.Members.Contains(report.Session.Node) && !report.Guests.IsEmpty
-            && !(state.Nodes.TryGetValue(report.Session.Node, out var node) && (IsTaken(node, report) || IsLate(node, report)))
+            && !(state.Nodes.TryGetValue(report.Session.Node, out var node)
+                && (IsTaken(node, report) || IsLate(node, report)))
         select report;
 
     private static bool IsTaken(NodeRecord node, NodeReport report) => node.IsOnline && node.Session == report.Session;
 
-    // What a boot said before its end was proven says nothing of now.
+    // A report from before its boot was proven dead is stale.
     private static bool IsLate(NodeRecord node, NodeReport report) => node.Admitted == report.Session.Boot
         ? node.Condition == NodeCondition.Offline && !node.IsProvenBefore(report)
         : node.EarlierBoots.Contains(report.Session.Boot.Id) && report.AsOf < node.AdmittedIndex;
 
-    private static IEnumerable<ResourceId> Living(NodeReport report) => report.Guests.Values.Where(g => !g.IsReleased).Select(g => g.Id);
+    private static IEnumerable<ResourceId> Living(NodeReport report) =>
+        report.Guests.Values.Where(g => !g.IsReleased).Select(g => g.Id);
 }

@@ -4,7 +4,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Balancing;
 
-/// <summary>A host's newest measurement, and the average of what it uses beside its managed guests.</summary>
+/// <summary>A host's newest measurement, and its average usage excluding managed guests.</summary>
 internal sealed record HostHistory(NodeLoad Newest, Usage Overhead, TimeSpan At);
 
 /// <summary>
@@ -17,14 +17,12 @@ internal sealed record LoadHistory(
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(30);
 
-    /// <summary>Before the first measurement.</summary>
     public static LoadHistory Empty { get; } =
         new(ImmutableSortedDictionary<NodeName, HostHistory>.Empty, ImmutableDictionary<ResourceId, Usage>.Empty);
 
     /// <summary>The hosts with a recent measurement.</summary>
     public IEnumerable<HostHistory> Current(TimeSpan now) => Hosts.Values.Where(host => now - host.At <= MaxAge);
 
-    /// <summary>Adds a measurement.</summary>
     public LoadHistory With(NodeLoad load, ClusterState state, TimeSpan now)
     {
         var before = Hosts.GetValueOrDefault(load.Node);

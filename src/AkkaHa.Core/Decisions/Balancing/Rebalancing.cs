@@ -7,8 +7,8 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Balancing;
 
 /// <summary>
-/// Carries out a plan one move at a time, and decides when automatic mode makes one. It is not in the log: a new CRM
-/// usually means that a node has gone, which outdates the plan.
+/// Executes a plan one move at a time, and decides when automatic mode creates one. The plan is not logged: a new CRM
+/// usually means that a node is gone, which outdates the plan.
 /// </summary>
 internal sealed class Rebalancing
 {

@@ -12,31 +12,30 @@ internal abstract record CampaignStep
     {
     }
 
-    /// <summary>Ask the node's own replica how it stands.</summary>
+    /// <summary>Ask the local replica for its status.</summary>
     public sealed record AskReplica : CampaignStep;
 
-    /// <summary>Campaign for an epoch.</summary>
-    /// <param name="Number">Its number.</param>
-    /// <param name="Known">The newest configuration that the node knows; null before genesis.</param>
+    /// <summary>Campaign for an epoch, with the newest known configuration (null before genesis).</summary>
     public sealed record Begin(long Number, Configuration? Known) : CampaignStep;
 
     /// <summary>Leave the cluster, so that the CRM of another node can lead.</summary>
     public sealed record Resign(string Why) : CampaignStep;
 }
 
-/// <summary>What campaigns depend on.</summary>
 /// <param name="Self">The CRM's node.</param>
-/// <param name="Voters">The voters that the node's settings name: they count before genesis.</param>
-/// <param name="AuthorityTtl">How long after its last majority round a CRM has authority.</param>
-/// <param name="ResignAfter">How long a CRM may be without authority before it gives its place up.</param>
-internal sealed record CampaignSettings(NodeName Self, ImmutableSortedSet<NodeName> Voters, TimeSpan AuthorityTtl, TimeSpan ResignAfter);
+/// <param name="Voters">The voters in the node's settings, which count before genesis.</param>
+/// <param name="AuthorityTtl">How long a CRM has authority after its last majority round.</param>
+/// <param name="ResignAfter">How long a CRM may lack authority before it resigns.</param>
+internal sealed record CampaignSettings(
+    NodeName Self, ImmutableSortedSet<NodeName> Voters, TimeSpan AuthorityTtl, TimeSpan ResignAfter);
 
-/// <summary>When a CRM tries to win an epoch, and when it makes room for another.</summary>
-/// <param name="Settings">What that depends on.</param>
-/// <param name="StartedAt">When it began, on the monotonic clock.</param>
+/// <summary>
+/// Decides when a CRM campaigns for an epoch, and when it resigns. Times are monotonic. <c>leader</c> is the epoch that
+/// it leads or campaigns for, if any. The reachable members include its own node.
+/// </summary>
 internal sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
 {
-    // The number of the highest epoch that it has heard of or tried.
+    // The highest epoch number that it has seen or tried.
     private long Highest { get; init; }
 
     private TimeSpan ReplicaHeardAt { get; init; } = StartedAt;
@@ -45,14 +44,11 @@ internal sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
 
     private TimeSpan LedAt { get; init; } = StartedAt;
 
-    // The newest configuration that the node's replica has told; null before genesis.
+    // The newest configuration that the local replica has reported; null before genesis.
     private Configuration? Known { get; init; }
 
-    /// <summary>Time passed.</summary>
-    /// <param name="leader">The epoch that it leads or campaigns for; null for none.</param>
-    /// <param name="heard">The members that are reachable now, its own node included.</param>
-    /// <param name="now">The monotonic time.</param>
-    public (Campaigns Next, ImmutableList<CampaignStep> Steps) Tick(Leader? leader, ImmutableSortedSet<NodeName> heard, TimeSpan now)
+    public (Campaigns Next, ImmutableList<CampaignStep> Steps) Tick(
+        Leader? leader, ImmutableSortedSet<NodeName> heard, TimeSpan now)
     {
         if (HasAuthority(leader, now))
             return (Led(now), []);
@@ -66,50 +62,52 @@ internal sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
             return (Led(now), steps);
         }
 
-        // The log is led from memory, so that a node whose own replica hangs can do it with those of the others, and tries that now and then.
+        // The leader works from memory, so a node whose replica hangs can lead with the others. It retries
+        // periodically.
         if (leader is not null || IsReplicaAwake(now) || now - TriedWithoutReplicaAt < SilentVotes.Limit)
             return (this, steps);
         var (next, begins) = (this with { TriedWithoutReplicaAt = now }).Begin(Known, heard, Epoch.None);
         return (next, steps.AddRange(begins));
     }
 
-    /// <summary>The node's own replica has told how it stands.</summary>
-    /// <param name="known">The newest configuration that it knows; null before genesis.</param>
-    /// <param name="promised">The highest epoch that it has promised.</param>
-    /// <param name="isUnderWay">Whether the CRM leads an epoch, or campaigns for one.</param>
-    /// <param name="heard">The members that are reachable now, its own node included.</param>
-    /// <param name="now">The monotonic time.</param>
-    public (Campaigns Next, ImmutableList<CampaignStep> Steps) ReplicaHeard(Configuration? known, Epoch promised, bool isUnderWay, ImmutableSortedSet<NodeName> heard, TimeSpan now)
+    /// <summary>
+    /// Handles the local replica's status. <paramref name="isUnderWay"/> means that the CRM already leads or campaigns.
+    /// </summary>
+    public (Campaigns Next, ImmutableList<CampaignStep> Steps) ReplicaHeard(
+        Configuration? known, Epoch promised, bool isUnderWay, ImmutableSortedSet<NodeName> heard, TimeSpan now)
     {
         var next = this with { ReplicaHeardAt = now, Known = known ?? Known };
         return isUnderWay ? (next, []) : next.Begin(known, heard, promised);
     }
 
-    /// <summary>What a CRM waits for before it has authority; empty where it has.</summary>
-    /// <param name="leader">The epoch that it leads or campaigns for; null for none.</param>
-    /// <param name="now">The monotonic time.</param>
+    /// <summary>Why the CRM has no authority yet; empty if it has.</summary>
     public string WaitsFor(Leader? leader, TimeSpan now) =>
         leader is null ? "the CRM is waiting for quorum and for its own replica of the state log"
         : HasAuthority(leader, now) ? ""
         : leader.WaitsFor();
 
-    /// <summary>Whether a CRM may answer for the cluster, take commands and carry out what is committed: a majority follows it (S2, S5).</summary>
-    /// <param name="leader">The epoch that it leads or campaigns for; null for none.</param>
-    /// <param name="now">The monotonic time.</param>
+    /// <summary>
+    /// Whether a majority follows the CRM, so that it may answer for the cluster, accept commands and act on commits
+    /// (S2, S5).
+    /// </summary>
     public bool HasAuthority(Leader? leader, TimeSpan now) => leader?.HasAuthority(now, Settings.AuthorityTtl) == true;
 
-    /// <summary>The CRM begins to lead, or gives its place up: another one has as long as this one had.</summary>
+    /// <summary>Restarts the resignation timer, when the CRM leads or resigns.</summary>
     public Campaigns Led(TimeSpan now) => this with { LedAt = now };
 
-    /// <summary>Its epoch is over. Its next one is above the one that deposed it.</summary>
-    public Campaigns Deposed(DeposedReason reason, TimeSpan now) =>
-        this with { ReplicaHeardAt = now, Highest = reason is DeposedReason.HigherEpoch higher ? Math.Max(Highest, higher.Promised.Number) : Highest };
+    /// <summary>The epoch has ended. The next one will be above the one that deposed it.</summary>
+    public Campaigns Deposed(DeposedReason reason, TimeSpan now) => this with
+    {
+        ReplicaHeardAt = now,
+        Highest = reason is DeposedReason.HigherEpoch higher ? Math.Max(Highest, higher.Promised.Number) : Highest,
+    };
 
     /// <summary>
-    /// Only a CRM whose node hears a majority of the votes campaigns: replicas answer whoever reaches them, and a CRM in a cluster of its own would depose
-    /// the one that the majority has.
+    /// A CRM campaigns only if its node reaches a majority of the votes. Replicas answer any CRM, so one in a separate
+    /// cluster would otherwise depose the majority's CRM.
     /// </summary>
-    private (Campaigns Next, ImmutableList<CampaignStep> Steps) Begin(Configuration? known, ImmutableSortedSet<NodeName> heard, Epoch promised)
+    private (Campaigns Next, ImmutableList<CampaignStep> Steps) Begin(
+        Configuration? known, ImmutableSortedSet<NodeName> heard, Epoch promised)
     {
         if (!Votes(known).IsMajority(heard))
             return (this, []);
@@ -118,12 +116,13 @@ internal sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
     }
 
     /// <summary>
-    /// A CRM without authority makes room for another only if the other voters that it hears are a majority without its node. While the genesis waits there is
-    /// nothing that another CRM could do better, and where its own disk hangs as well, its node would leave, not come back before the disk does, and lose its
-    /// guests with its lease.
+    /// A CRM without authority resigns only if the other reachable voters are a majority. Before genesis another CRM
+    /// could do no better. If the local disk hangs too, the node would leave, be unable to rejoin until the disk
+    /// recovers, and lose its lease and its guests.
     /// </summary>
     private bool ShouldResign(Configuration? known, ImmutableSortedSet<NodeName> heard, TimeSpan now) =>
-        now - LedAt > Settings.ResignAfter && IsReplicaAwake(now) && known is not null && Votes(known).IsMajority(heard.Remove(Settings.Self));
+        now - LedAt > Settings.ResignAfter && IsReplicaAwake(now)
+        && known is not null && Votes(known).IsMajority(heard.Remove(Settings.Self));
 
     private Electorate Votes(Configuration? known) => Electorate.Of(known, Settings.Voters);
 

@@ -4,10 +4,10 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Crm;
 
-/// <summary>Which guests each node is to look after: those that HA runs, never one that it is to leave alone.</summary>
+/// <summary>Decides which guests each node health-checks: only those that HA runs.</summary>
 internal static class HealthDuties
 {
-    /// <summary>For every node that is online its checks; none of them while the cluster is disarmed.</summary>
+    /// <summary>The checks of each online node; empty while the cluster is disarmed.</summary>
     public static ImmutableSortedDictionary<NodeName, ImmutableSortedDictionary<ResourceId, HealthCheck>> Of(ClusterState state)
     {
         var duties = state.Nodes.Values.Where(n => n.IsOnline)
@@ -16,7 +16,8 @@ internal static class HealthDuties
         {
             foreach (var (_, resource) in state.Resources)
             {
-                if (resource is { IsWanted: true, Actual: ActualState.Starting or ActualState.Started, Owner: { } owner, Definition.Health: { } check }
+                if (resource is { IsWanted: true, Actual: ActualState.Starting or ActualState.Started }
+                    && resource is { Owner: { } owner, Definition.Health: { } check }
                     && duties.TryGetValue(owner.Node, out var own))
                     own[resource.Id] = check;
             }
@@ -25,13 +26,21 @@ internal static class HealthDuties
         return duties.ToImmutableSortedDictionary(d => d.Key, d => d.Value.ToImmutable());
     }
 
-    /// <summary>A node's checks without those of guests whose storage it does not reach. A reset cannot help them: <c>on-storage-failure</c> says what follows.</summary>
-    public static ImmutableSortedDictionary<ResourceId, HealthCheck> WithStorage(ImmutableSortedDictionary<ResourceId, HealthCheck> checks, ClusterState state, NodeReport? report) =>
-        report?.Storages.Where(storage => !storage.Value.IsReachable).Select(storage => storage.Key).ToList() is { Count: > 0 } down
+    /// <summary>
+    /// Drops the checks of guests whose storage the node cannot reach. A reset cannot help them, and
+    /// <c>on-storage-failure</c> applies instead.
+    /// </summary>
+    public static ImmutableSortedDictionary<ResourceId, HealthCheck> WithStorage(
+        ImmutableSortedDictionary<ResourceId, HealthCheck> checks, ClusterState state, NodeReport? report) =>
+        report?.Storages.Where(s => !s.Value.IsReachable).Select(s => s.Key).ToList() is { Count: > 0 } down
             ? checks.RemoveRange(checks.Keys.Where(id => state.Resources[id].Running.Storages.Any(down.Contains)))
             : checks;
 
-    /// <summary>The guests that HA is to leave alone, on whichever node somebody has moved them to. That the cluster is disarmed, each node knows by itself.</summary>
+    /// <summary>
+    /// The guests that HA must not touch on any node. Disarming is not included: each node knows that itself.
+    /// </summary>
     public static ImmutableSortedSet<ResourceId> LeftAlone(ClusterState state) =>
-        [.. from resource in state.Resources.Values where resource is { Removed: true } or { Requested: RequestedState.Ignored or RequestedState.Disabled } select resource.Id];
+        [.. from resource in state.Resources.Values
+            where resource is { Removed: true } or { Requested: RequestedState.Ignored or RequestedState.Disabled }
+            select resource.Id];
 }

@@ -3,13 +3,14 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Crm;
 
-/// <summary>Tells a cluster in which nothing is under way: what time alone may bring about there is never urgent.</summary>
+/// <summary>Detects an idle cluster, in which no time-triggered decision is urgent.</summary>
 internal static class IdleCheck
 {
-    /// <summary>Whether every node is here and every resource stands as it is requested.</summary>
+    /// <summary>Whether every node is online and every resource is in its requested state.</summary>
     public static bool IsIdle(ClusterState committed, Observations seen)
     {
-        if (!committed.IsArmed || committed.OpenDrill is not null || !seen.Unreachable.IsEmpty || !seen.Absences.IsEmpty || !seen.Proofs.IsEmpty || !seen.PausedMoves.IsEmpty)
+        if (!committed.IsArmed || committed.OpenDrill is not null || !seen.Unreachable.IsEmpty
+            || !seen.Absences.IsEmpty || !seen.Proofs.IsEmpty || !seen.PausedMoves.IsEmpty)
             return false;
         foreach (var node in committed.Nodes.Values)
         {
@@ -19,8 +20,10 @@ internal static class IdleCheck
 
         foreach (var (_, resource) in committed.Resources)
         {
-            if (resource is not ({ Removed: false, Unheard.IsEmpty: true, Requested: RequestedState.Started, Actual: ActualState.Started, MayRun.Count: 1 }
-                or { Removed: false, Requested: RequestedState.Stopped, Actual: ActualState.Stopped, MayRun.IsEmpty: true }))
+            var isSettled = resource is { Removed: false } and (
+                { Unheard.IsEmpty: true, Requested: RequestedState.Started, Actual: ActualState.Started, MayRun.Count: 1 }
+                or { Requested: RequestedState.Stopped, Actual: ActualState.Stopped, MayRun.IsEmpty: true });
+            if (!isSettled)
                 return false;
         }
 

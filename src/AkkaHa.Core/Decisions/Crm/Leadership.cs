@@ -5,8 +5,8 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Crm;
 
 /// <summary>
-/// The two states that an acting CRM works with: the committed one, which effects follow, and the projected one, with all that it proposed,
-/// which further proposals are made on.
+/// The two states of an active CRM. Effects follow the committed state. New proposals are based on the projected state,
+/// which includes all earlier proposals.
 /// </summary>
 internal sealed class Leadership(Leader leader)
 {
@@ -15,8 +15,8 @@ internal sealed class Leadership(Leader leader)
     public Leader Leader { get; set; } = leader;
 
     /// <summary>
-    /// Whether the CRM leads the log, which is all that it needs to propose what it decides. What it orders and answers, and what operators command, needs authority, too
-    /// (<see cref="Campaigns.HasAuthority"/>).
+    /// Whether the CRM leads the log, which is enough to propose its own decisions. Orders, replies and operator
+    /// commands also need authority (<see cref="Campaigns.HasAuthority"/>).
     /// </summary>
     public bool IsLeading => Leader.Phase == LeaderPhase.Leading;
 
@@ -24,10 +24,9 @@ internal sealed class Leadership(Leader leader)
 
     public ClusterState Projected { get; private set; } = ClusterState.Empty;
 
-    /// <summary>The state machine starts from a snapshot.</summary>
     public void Restore(ClusterState snapshot) => Committed = Projected = snapshot;
 
-    /// <summary>Applies a committed entry; says why if it changed nothing.</summary>
+    /// <summary>Applies a committed entry. Returns the state machine's refusal, if any.</summary>
     public string? Commit(LogEntry entry)
     {
         var applied = ClusterStateMachine.Apply(Committed, entry);
@@ -44,20 +43,20 @@ internal sealed class Leadership(Leader leader)
             _unplaced.Enqueue(command);
     }
 
-    /// <summary>The batch got its places in the log.</summary>
+    /// <summary>The batch was appended at these indexes.</summary>
     public void Place(long firstIndex, long lastIndex)
     {
         for (var index = firstIndex; index <= lastIndex; index++)
             Projected = ClusterStateMachine.Apply(Projected, new LogEntry(index, Leader.Epoch, _unplaced.Dequeue())).State;
     }
 
-    /// <summary>The log wrote an entry of its own behind all that was proposed.</summary>
+    /// <summary>The log appended an entry of its own after all proposals.</summary>
     public void Note(LogEntry entry)
     {
         if (Projected.AppliedIndex == entry.Index - 1)
             Projected = ClusterStateMachine.Apply(Projected, entry).State;
     }
 
-    /// <summary>The batch was not taken in.</summary>
+    /// <summary>The batch was rejected.</summary>
     public void Forget() => _unplaced.Clear();
 }

@@ -16,38 +16,43 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Crm;
 
 /// <summary>
-/// Decides what the acting CRM proposes next. A function of the projected state (the log with all that is proposed) and of what is seen;
-/// nothing it decides takes effect before its commit.
+/// Decides what the active CRM proposes next, as a pure function of the projected state (the log plus all proposals)
+/// and the observations. No decision takes effect before it is committed.
 /// </summary>
 public static class Manager
 {
     /// <summary>
-    /// The next proposals, none if all stands as it should. Nodes come before resources, and a round changes one layer only, so that every
-    /// proposal is made on the state that the ones before it leave. What the state machine would refuse is never proposed: it would leave the
-    /// state as it is, and be proposed again without end.
+    /// The next proposals; empty if there is nothing to do. Nodes come before resources, and a round changes only one
+    /// layer, so that each proposal sees the result of the earlier ones. A command that the state machine would refuse
+    /// is never proposed: it would change nothing and be proposed again forever.
     /// </summary>
     /// <remarks>
-    /// A CRM whose node does not hear a majority of the votes decides nothing (S2), even where it can still commit: to a CRM in a cluster of
-    /// its own all others look lost.
+    /// A CRM whose node cannot reach a majority of the votes decides nothing (S2), even if it can still commit: from a
+    /// separate cluster, all other nodes appear lost.
     /// </remarks>
     public static ImmutableList<LogCommand> Decide(ClusterState projected, Observations seen, ManagerSettings settings)
     {
         if (projected.Configuration is not { } configuration || !configuration.IsMajority(seen.Reached))
             return [];
-        var arrivals = DirectHandOvers.Decide(projected, seen).Where(command => IsApplicable(projected, command)).ToImmutableList();
+        var arrivals = DirectHandOvers.Decide(projected, seen)
+            .Where(command => IsApplicable(projected, command)).ToImmutableList();
         if (!arrivals.IsEmpty)
             return arrivals;
-        // Disarmed, it only takes note of what comes and goes by itself, and ends what is under way: a guest between two nodes would stand still.
+        // Disarmed, it only records what happens and finishes migrations, whose guests would otherwise stay paused.
         if (!projected.IsArmed)
         {
-            return [.. Admissions.Decide(projected, seen, settings).Concat(Copies.WhileDisarmed(projected, seen)).Concat(MigrationsByHand.Decide(projected, seen)).Concat(NextStep.WhileDisarmed(projected, seen))
-                .Concat(projected.Resources.Values.Where(r => r.Actual == ActualState.Migrating).Select(r => MigrationSteps.Decide(projected, r, seen)).OfType<LogCommand>())
+            return [.. Admissions.Decide(projected, seen, settings)
+                .Concat(Copies.WhileDisarmed(projected, seen))
+                .Concat(MigrationsByHand.Decide(projected, seen))
+                .Concat(NextStep.WhileDisarmed(projected, seen))
+                .Concat(projected.Resources.Values.Where(r => r.Actual == ActualState.Migrating)
+                    .Select(r => MigrationSteps.Decide(projected, r, seen)).OfType<LogCommand>())
                 .Where(command => IsApplicable(projected, command))];
         }
 
         if (seen.AreAllUpgraded && !projected.ExemptsHosts)
             return [new EnableExemptions()];
-        // The writers first: a node that leaves or is lost takes its report with it.
+        // Disk writers come first: the report of a node that leaves or is lost is discarded.
         var nodes = EvidenceNotes.Writers(projected, seen)
             .Concat(Proofs(projected, seen))
             .Concat(Admissions.Decide(projected, seen, settings))
@@ -59,22 +64,25 @@ public static class Manager
             .ToImmutableList();
         if (!nodes.IsEmpty)
             return nodes;
-        var findings = Copies.Decide(projected, seen).Concat(MigrationsByHand.Decide(projected, seen)).Where(command => IsApplicable(projected, command)).ToImmutableList();
+        var findings = Copies.Decide(projected, seen).Concat(MigrationsByHand.Decide(projected, seen))
+            .Where(command => IsApplicable(projected, command)).ToImmutableList();
         if (!findings.IsEmpty)
             return findings;
         var sights = new NodeSights(projected, seen);
         var steps = ImmutableList.CreateBuilder<LogCommand>();
         foreach (var (_, resource) in projected.Resources)
         {
-            // That boots have answered was looked up for the step itself, under the same look; to ask again for thousands takes as long as deciding.
-            if (NextStep.Decide(projected, resource, seen, sights) is { } step && (step is ReleaseUnheard || IsApplicable(projected, step)))
+            // ReleaseUnheard was just checked against the same state. Rechecking thousands would double the cost.
+            if (NextStep.Decide(projected, resource, seen, sights) is { } step
+                && (step is ReleaseUnheard || IsApplicable(projected, step)))
                 steps.Add(step);
         }
 
         if (steps.Count > 0)
             return steps.ToImmutable();
-        // What runs nowhere comes before what only runs in the wrong place; each layer sees the load that the one before it makes.
-        var starts = Plan.Starts(projected, seen, settings.Placement).Where(command => IsApplicable(projected, command)).ToImmutableList();
+        // Guests that are down come before misplaced ones. Each layer sees the load that the previous one adds.
+        var starts = Plan.Starts(projected, seen, settings.Placement)
+            .Where(command => IsApplicable(projected, command)).ToImmutableList();
         if (!starts.IsEmpty)
             return starts;
         var stranded = StorageFailures.Decide(projected, seen, settings.Placement)
@@ -82,18 +90,22 @@ public static class Manager
             .Where(command => IsApplicable(projected, command)).ToImmutableList();
         if (!stranded.IsEmpty)
             return stranded;
-        var evacuation = Evacuation.Decide(projected, seen, settings.Placement).Where(command => IsApplicable(projected, command)).ToImmutableList();
+        var evacuation = Evacuation.Decide(projected, seen, settings.Placement)
+            .Where(command => IsApplicable(projected, command)).ToImmutableList();
         if (!evacuation.IsEmpty)
             return evacuation;
-        var repair = RuleRepair.Decide(projected, seen, settings.Placement).Where(command => IsApplicable(projected, command)).ToImmutableList<LogCommand>();
+        var repair = RuleRepair.Decide(projected, seen, settings.Placement)
+            .Where(command => IsApplicable(projected, command)).ToImmutableList<LogCommand>();
         if (!repair.IsEmpty)
             return repair;
-        var failback = Failback.Decide(projected, seen, settings.Placement).Where(command => IsApplicable(projected, command)).ToImmutableList<LogCommand>();
+        var failback = Failback.Decide(projected, seen, settings.Placement)
+            .Where(command => IsApplicable(projected, command)).ToImmutableList<LogCommand>();
         return !failback.IsEmpty ? failback : [.. DrillSteps.Decide(projected, seen, settings)];
     }
 
-    /// <summary>Whether the state machine would apply the command to this state: what is refused is not worth a proposal.</summary>
-    public static bool IsApplicable(ClusterState projected, LogCommand command) => ClusterStateMachine.Refusal(projected, command) is null;
+    /// <summary>Whether the state machine would accept the command in this state.</summary>
+    public static bool IsApplicable(ClusterState projected, LogCommand command) =>
+        ClusterStateMachine.Refusal(projected, command) is null;
 
     private static IEnumerable<LogCommand> Proofs(ClusterState state, Observations seen) =>
         from proof in seen.Proofs

@@ -9,8 +9,8 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Crm;
 
 /// <summary>
-/// What the committed state asks of the world. Level-triggered: an order stands until a report answers it, so a lost message or a new CRM
-/// changes nothing but the time it takes.
+/// Derives orders from the committed state. They are level-triggered: an order stands until a report answers it, so a
+/// lost message or a new CRM only causes a delay.
 /// </summary>
 internal static class Orders
 {
@@ -22,24 +22,27 @@ internal static class Orders
         var strange = Strangers.Guests(committed, seen);
         foreach (var (_, resource) in committed.Resources)
         {
-            // Disarmed, HA only ends the migrations that are under way.
+            // Disarmed, HA only finishes running migrations.
             if (!committed.IsArmed && !IsBetweenNodes(resource, nodes))
                 continue;
-            // Nearly all stand as ordered, and their nodes have said so.
+            // The common case: the owner has already answered the newest order.
             if (resource.Actual != ActualState.Migrating && resource.MayRun.Count == 1 && resource.Owner is { } session
                 && nodes.Of(session)?.Report?.Of(resource.Id) is { } answered && answered.Token >= resource.Token)
                 continue;
             foreach (var order in Asked(committed, seen, resource).Concat(Copies.Orders(committed, resource, nodes)))
             {
-                // Its start was committed before somebody said that the guest lives elsewhere.
+                // The start was committed before an unadmitted node reported the guest.
                 if (order is Order.Start { IsConfirmation: false } && strange.Contains(order.Id))
                     continue;
                 if (order.Token <= Token.None || !IsOpen(committed, seen, order.Session, out var node))
                     continue;
                 if (seen.ReportOf(node)?.Of(order.Id) is not { } known || known.Token < order.Token)
                     orders.Add(order);
-                // A second copy writes on until it has ended, and a migration that was given up hides every copy on its destination: a kill that failed is no answer.
-                else if (order is Order.Stop stop && (resource.IsSplit || resource.Migration is { Phase: MigrationPhase.Aborting }) && !known.IsReleased)
+                // Repeat a failed kill: a second copy keeps writing, and an aborting migration hides any copy on its
+                // target.
+                else if (order is Order.Stop stop
+                    && (resource.IsSplit || resource.Migration is { Phase: MigrationPhase.Aborting })
+                    && !known.IsReleased)
                     orders.Add(stop with { IsRepeated = true });
             }
         }
@@ -47,9 +50,11 @@ internal static class Orders
         return orders.ToImmutable();
     }
 
-    // After one that was given up, the guest may still stand still on its node.
-    private static bool IsBetweenNodes(ResourceRecord resource, NodeSights nodes) => resource.Actual == ActualState.Migrating
-        || (resource is { Actual: ActualState.Started, Owner: { } session } && nodes.Of(session)?.Report?.Of(resource.Id) is { State: GuestState.Sending or GuestState.AtSwitchOver });
+    // After an aborted migration the guest may still be paused on its source.
+    private static bool IsBetweenNodes(ResourceRecord resource, NodeSights nodes) =>
+        resource.Actual == ActualState.Migrating
+        || (resource is { Actual: ActualState.Started, Owner: { } session }
+            && nodes.Of(session)?.Report?.Of(resource.Id) is { State: GuestState.Sending or GuestState.AtSwitchOver });
 
     private static IEnumerable<Order> Asked(ClusterState committed, Observations seen, ResourceRecord resource)
     {
@@ -59,14 +64,25 @@ internal static class Orders
             return [];
         return resource.Actual switch
         {
-            // What is not wanted any more is not started, though its start was committed before (S6). While a copy may be alive elsewhere nothing is started either,
-            // but whether it runs there must be answered: else nobody takes the other one over.
+            // A committed start is not sent once the guest is no longer wanted (S6). Nor is it sent while a copy may be
+            // alive elsewhere, but the owner must then attest, or the other copy is never adopted.
             ActualState.Starting when resource is { Requested: RequestedState.Started, Removed: false } =>
-                [resource.MayStartOn(session.Boot) ? new Order.Start(session, resource.Running, resource.Token) : new Order.Attest(session, resource.Id, resource.Token)],
-            ActualState.Started when resource is { Requested: RequestedState.Started, Removed: false } && resource.MayStartOn(session.Boot) =>
-                [new Order.Start(session, resource.Running, resource.Token) { IsConfirmation = true, ClaimsDisks = !resource.IsStartInDoubt }],
-            // It runs there, but a migration away may have left it standing still.
-            ActualState.Started => [new Order.Resume(session, resource.Id, resource.Token) { RunsAs = resource.IsStartInDoubt || !resource.MayStartOn(session.Boot) ? null : resource.Running }],
+                [resource.MayStartOn(session.Boot)
+                    ? new Order.Start(session, resource.Running, resource.Token)
+                    : new Order.Attest(session, resource.Id, resource.Token)],
+            ActualState.Started when resource is { Requested: RequestedState.Started, Removed: false }
+                && resource.MayStartOn(session.Boot) =>
+                [new Order.Start(session, resource.Running, resource.Token)
+                {
+                    IsConfirmation = true,
+                    ClaimsDisks = !resource.IsStartInDoubt,
+                }],
+            // An outgoing migration may have left it paused.
+            ActualState.Started =>
+                [new Order.Resume(session, resource.Id, resource.Token)
+                {
+                    RunsAs = resource.IsStartInDoubt || !resource.MayStartOn(session.Boot) ? null : resource.Running,
+                }],
             ActualState.Stopping or ActualState.Relocating => [StopOf(resource, session)],
             _ => [],
         };
@@ -89,22 +105,22 @@ internal static class Orders
     }
 
     private static bool IsOpen(ClusterState committed, Observations seen, Session session, out NodeRecord node) =>
-        committed.Nodes.TryGetValue(session.Node, out node!) && node.Session == session && node.IsOnline && seen.Members.Contains(node.Name);
+        committed.Nodes.TryGetValue(session.Node, out node!)
+        && node.Session == session && node.IsOnline && seen.Members.Contains(node.Name);
 
     /// <summary>
-    /// The nodes to be asked what runs there, with the index of the newest committed entry: those whose report is of another boot than the
-    /// admitted one and may be from before it, those whose boot was lost or proven dead since they reported, those that have not answered yet for a resource that HA did not watch, and members that have not reported yet.
+    /// The nodes to ask for a new report as of the newest committed entry: those whose report is from another boot and
+    /// may predate the admission, those declared lost or proven dead since they reported, those that owe an answer for
+    /// an unwatched resource, and members that have not reported.
     /// </summary>
     public static ImmutableSortedSet<NodeName> ToBeAsked(ClusterState committed, Observations seen)
     {
-        // A member that has said nothing yet may not know where the CRM is.
+        // A member that has not reported may not know where the CRM is.
         var nodes = seen.Members.Where(n => !seen.Reports.ContainsKey(n)).ToImmutableSortedSet().ToBuilder();
         foreach (var report in seen.Reports.Values)
         {
-            if (seen.Members.Contains(report.Session.Node) && committed.Nodes.TryGetValue(report.Session.Node, out var node)
-                && (node.Admitted != report.Session.Boot ? report.AsOf < node.AdmittedIndex
-                    : node.Fence is { Open: true } || node.OutlivesProof ? report.AsOf < node.DenialIndex
-                    : node.Condition == NodeCondition.Offline && !node.IsProvenBefore(report)))
+            if (seen.Members.Contains(report.Session.Node)
+                && committed.Nodes.TryGetValue(report.Session.Node, out var node) && IsStale(node, report))
                 nodes.Add(report.Session.Node);
         }
 
@@ -117,7 +133,8 @@ internal static class Orders
                 continue;
             foreach (var boot in resource.Unheard)
             {
-                if (committed.Nodes.TryGetValue(boot.Node, out var node) && AnsweringReport(node, boot, seen) is { } report && report.AsOf < resource.UnheardSince)
+                if (committed.Nodes.TryGetValue(boot.Node, out var node)
+                    && AnsweringReport(node, boot, seen) is { } report && report.AsOf < resource.UnheardSince)
                     nodes.Add(boot.Node);
             }
         }
@@ -125,13 +142,18 @@ internal static class Orders
         return nodes.ToImmutable();
     }
 
-    // A boot that is back while it is being fenced must answer too: where its device fails, its own word is the only proof.
+    private static bool IsStale(NodeRecord node, NodeReport report) =>
+        node.Admitted != report.Session.Boot ? report.AsOf < node.AdmittedIndex
+        : node.Fence is { Open: true } || node.OutlivesProof ? report.AsOf < node.DenialIndex
+        : node.Condition == NodeCondition.Offline && !node.IsProvenBefore(report);
+
+    // A boot that returns during its fence must answer too: if its device fails, its report is the only proof.
     private static NodeReport? AnsweringReport(NodeRecord node, Boot boot, Observations seen) =>
         node.IsOnline ? seen.ReportOf(node)
-        : node.Fence is { Open: true } && seen.Members.Contains(node.Name) && seen.Reports.TryGetValue(node.Name, out var report) && report.Session.Boot == boot ? report
+        : node.Fence is { Open: true } && seen.Members.Contains(node.Name)
+            && seen.Reports.TryGetValue(node.Name, out var report) && report.Session.Boot == boot ? report
         : null;
 
-    /// <summary>The fence attempts that are open.</summary>
     public static ImmutableList<FenceTask> OpenFences(ClusterState committed) =>
         [.. from node in committed.Nodes.Values
             where committed.IsArmed && node is { Condition: NodeCondition.Lost, Fence.Open: true, DenialIndex: not null }
@@ -151,7 +173,9 @@ internal static class Orders
                 || (node.DenialIndex > fenced.Fence!.StartedIndex && node.Proof is not { Kind: ProofKind.CleanLeave }))
             select node.Name];
 
-    /// <summary>The lost boots whose death the passing of time can prove: those that were admitted with an armed watchdog, and go by their leases.</summary>
+    /// <summary>
+    /// The lost boots that time can prove dead: those with an armed watchdog whose guests obey the lease.
+    /// </summary>
     public static ImmutableList<BoundCase> OpenBounds(ClusterState committed) =>
         [.. from node in committed.Nodes.Values
             where node is { Condition: NodeCondition.Lost, DenialIndex: not null, Admitted: not null }
@@ -160,7 +184,7 @@ internal static class Orders
             select new BoundCase(node.Admitted!.Value, node.DenialIndex!.Value, node.Terms) { HasAreas = hasAreas }];
 
     /// <summary>
-    /// Members that report in a session that was given up: only a new one is believed, so their LRMs are asked to open one.
+    /// Members that report in an abandoned session. Only a new session is accepted, so their LRMs must open one.
     /// </summary>
     public static ImmutableList<Session> ToBeReopened(ClusterState committed, Observations seen) =>
         [.. from report in seen.Reports.Values
@@ -170,10 +194,12 @@ internal static class Orders
                 && (node.Condition == NodeCondition.Offline || node.Fence is not null || node.OutlivesProof)
             select report.Session];
 
-    /// <summary>Sessions whose clean leave is committed and that still say that they leave: they wait to be told.</summary>
+    /// <summary>Sessions whose clean leave is committed, and that still wait to be notified.</summary>
     public static ImmutableList<Session> Left(ClusterState committed, Observations seen) =>
         [.. from report in seen.Reports.Values
-            where report.IsLeaving && committed.Nodes.TryGetValue(report.Session.Node, out var node) && node.Session == report.Session
-                && node is { Condition: NodeCondition.Offline, Proof.Kind: ProofKind.CleanLeave } && node.Proof.Boot == report.Session.Boot
+            where report.IsLeaving
+                && committed.Nodes.TryGetValue(report.Session.Node, out var node) && node.Session == report.Session
+                && node is { Condition: NodeCondition.Offline, Proof.Kind: ProofKind.CleanLeave }
+                && node.Proof.Boot == report.Session.Boot
             select report.Session];
 }

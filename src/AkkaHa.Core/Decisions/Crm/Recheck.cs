@@ -2,11 +2,9 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Crm;
 
-/// <summary>
-/// Tells whether there is anything to decide anew: deciding costs a pass over all resources, and in an idle cluster nothing changes but the time.
-/// </summary>
+/// <summary>Skips decision passes whose inputs have not changed, since each one visits all resources.</summary>
 /// <param name="pause">
-/// How long nothing is decided while nothing changes; what only time brings about waits that long at most, and four times as long in a cluster at rest.
+/// The longest delay of a time-triggered decision. It is four times as long in an idle cluster.
 /// </param>
 internal sealed class Recheck(TimeSpan pause)
 {
@@ -14,7 +12,7 @@ internal sealed class Recheck(TimeSpan pause)
 
     private const int RestingPauses = 4;
 
-    // Reports and commits come in bursts, one from each node: one pass does for all of them, and nobody notices the wait.
+    // Reports and commits arrive in bursts, one per node. A short delay lets one pass cover them all.
     private static readonly TimeSpan Breath = TimeSpan.FromMilliseconds(4);
 
     private Sight? _last;
@@ -22,13 +20,15 @@ internal sealed class Recheck(TimeSpan pause)
     private TimeSpan _lookedAt;
     private TimeSpan? _endedAt;
 
-    /// <summary>Whether to look now; if so, what is seen now counts as looked at.</summary>
+    /// <summary>Whether a pass is due. If so, the inputs are recorded as handled.</summary>
     public bool IsDue(ClusterState projected, ClusterState committed, Observations seen, bool hasAuthority, TimeSpan now)
     {
         var sight = new Sight(projected, committed, seen.Timeless, hasAuthority);
-        if (_last is { } last && ReferenceEquals(last.Projected, sight.Projected) && ReferenceEquals(last.Committed, sight.Committed)
+        if (_last is { } last
+            && ReferenceEquals(last.Projected, sight.Projected) && ReferenceEquals(last.Committed, sight.Committed)
             && last.HasAuthority == hasAuthority && last.Seen == sight.Seen
-            && (now - _lookedAt < pause || (now - _lookedAt < pause * RestingPauses && (_isIdle ??= IdleCheck.IsIdle(committed, seen)))))
+            && (now - _lookedAt < pause
+                || (now - _lookedAt < pause * RestingPauses && (_isIdle ??= IdleCheck.IsIdle(committed, seen)))))
             return false;
         _last = sight;
         _isIdle = null;
@@ -36,9 +36,9 @@ internal sealed class Recheck(TimeSpan pause)
         return true;
     }
 
-    /// <summary>The pass that <see cref="IsDue"/> asked for is over.</summary>
+    /// <summary>The pass that <see cref="IsDue"/> asked for has ended.</summary>
     public void Rest(TimeSpan now) => _endedAt = now;
 
-    /// <summary>How long the next pass has to wait so that there is one for a burst of news; zero if it may begin now.</summary>
+    /// <summary>How long the next pass must wait to cover a whole burst; zero if it may begin now.</summary>
     public TimeSpan Wait(TimeSpan now) => _endedAt is { } at && now - at < Breath ? at + Breath - now : TimeSpan.Zero;
 }

@@ -2,13 +2,15 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Decisions.Crm;
 
-/// <summary>The searches that were sent and may still be on their way. They carry whole definitions, so they are sent again only after a while, or when they ask for more.</summary>
-/// <param name="retryAfter">How long a search may stay unanswered before it is sent again.</param>
+/// <summary>
+/// Tracks the searches in flight. They carry whole definitions, so they are resent only after
+/// <paramref name="retryAfter"/>, or when they name more guests.
+/// </summary>
 internal sealed class SentSearches(TimeSpan retryAfter)
 {
     private readonly Dictionary<Session, (HashSet<ResourceId> Guests, TimeSpan At)> _sent = [];
 
-    /// <summary>Those of the open searches that are to be sent now; they count as sent.</summary>
+    /// <summary>The searches to send now. They are recorded as sent.</summary>
     public IEnumerable<GuestSearch> Due(IEnumerable<GuestSearch> open, TimeSpan now)
     {
         foreach (var search in open)
@@ -21,6 +23,5 @@ internal sealed class SentSearches(TimeSpan retryAfter)
         }
     }
 
-    /// <summary>Another CRM sends its own.</summary>
     public void Clear() => _sent.Clear();
 }

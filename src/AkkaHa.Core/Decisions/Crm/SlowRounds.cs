@@ -5,19 +5,16 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Crm;
 
-/// <summary>A round that takes too long.</summary>
-/// <param name="Subject">The resource it is about, or the CRM's node.</param>
-/// <param name="Text">What takes so long, and what it waits for.</param>
+/// <summary>A commit or order that takes too long. The subject is the resource or the CRM's node.</summary>
 internal sealed record SlowRound(string Subject, string Text);
 
-/// <summary>Notices, once each, the commits and orders that take too long. What it remembers can be lost with its CRM.</summary>
-/// <param name="StopTimeout">The shutdown time of a guest with so many MiB that has no timeout of its own.</param>
+/// <summary>Reports each slow commit and order once. Its state need not survive the CRM.</summary>
+/// <param name="StopTimeout">The default shutdown timeout of a guest, by its memory in MiB.</param>
 internal sealed record SlowRounds(Func<int, TimeSpan> StopTimeout)
 {
-    /// <summary>How long a commit may take.</summary>
     public static readonly TimeSpan CommitLimit = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a start may take, and a stop beyond the time that the guest has to shut down.</summary>
+    /// <summary>How long a start may take, and a stop beyond the guest's shutdown timeout.</summary>
     public static readonly TimeSpan OrderLimit = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan _interval = TimeSpan.FromSeconds(1);
@@ -26,15 +23,16 @@ internal sealed record SlowRounds(Func<int, TimeSpan> StopTimeout)
 
     private (long Index, Wait Wait)? Commit { get; init; }
 
-    private ImmutableDictionary<(ResourceId Id, Token Token), Wait> Ordered { get; init; } = ImmutableDictionary<(ResourceId, Token), Wait>.Empty;
+    private ImmutableDictionary<(ResourceId Id, Token Token), Wait> Ordered { get; init; } =
+        ImmutableDictionary<(ResourceId, Token), Wait>.Empty;
 
     private TimeSpan? LookedAt { get; init; }
 
-    /// <summary>When the start or stop that is under way was first seen; null if there is none.</summary>
+    /// <summary>When the current start or stop was first observed; null if there is none.</summary>
     public TimeSpan? OrderedAt(ResourceRecord resource) =>
         Ordered.TryGetValue((resource.Id, resource.Token), out var wait) ? wait.Since : null;
 
-    /// <summary>Looks at the commit under way.</summary>
+    /// <summary>Checks the pending commit.</summary>
     public (SlowRounds Next, SlowRound? Slow) OfCommit(Leader leader, TimeSpan now)
     {
         var next = leader.CommitIndex + 1;
@@ -45,11 +43,12 @@ internal sealed record SlowRounds(Func<int, TimeSpan> StopTimeout)
         if (known.Wait.IsTold || now - known.Wait.Since < CommitLimit)
             return (this, null);
         var missing = leader.Voters.Values.Where(v => v.Match < next).Select(v => v.Voter.Node);
-        return (this with { Commit = (next, known.Wait with { IsTold = true }) }, new SlowRound(leader.Epoch.Node.Value, FormattableString.Invariant(
-            $"the commit of entry {next} has taken {(now - known.Wait.Since).TotalSeconds:0} s so far: it waits for the replicas of {string.Join(", ", missing)}")));
+        var slow = new SlowRound(leader.Epoch.Node.Value, FormattableString.Invariant(
+            $"the commit of entry {next} has taken {(now - known.Wait.Since).TotalSeconds:0} s so far: it waits for the replicas of {string.Join(", ", missing)}"));
+        return (this with { Commit = (next, known.Wait with { IsTold = true }) }, slow);
     }
 
-    /// <summary>Looks at the guests that are being started and stopped.</summary>
+    /// <summary>Checks the guests that are starting or stopping.</summary>
     public (SlowRounds Next, ImmutableList<SlowRound> Slow) OfOrders(ClusterState committed, Observations seen)
     {
         if (seen.Now - LookedAt < _interval)
@@ -58,7 +57,8 @@ internal sealed record SlowRounds(Func<int, TimeSpan> StopTimeout)
         var slow = ImmutableList.CreateBuilder<SlowRound>();
         foreach (var (_, resource) in committed.Resources)
         {
-            if (resource.Owner is not { } owner || resource.Actual is not (ActualState.Starting or ActualState.Stopping or ActualState.Relocating))
+            if (resource.Owner is not { } owner
+                || resource.Actual is not (ActualState.Starting or ActualState.Stopping or ActualState.Relocating))
                 continue;
             var wait = Ordered.TryGetValue((resource.Id, resource.Token), out var known) ? known : new Wait(seen.Now, false);
             var shutdown = resource.StopWithin ?? PlatformStartup.StopTimeoutOf(resource.Definition)
@@ -66,7 +66,8 @@ internal sealed record SlowRounds(Func<int, TimeSpan> StopTimeout)
             var limit = resource.Actual == ActualState.Starting ? OrderLimit : OrderLimit + shutdown;
             if (!wait.IsTold && seen.Now - wait.Since >= limit)
             {
-                slow.Add(new SlowRound(resource.Id.ToString(), Describe(committed, resource, owner.Node, seen, seen.Now - wait.Since)));
+                slow.Add(new SlowRound(
+                    resource.Id.ToString(), Describe(committed, resource, owner.Node, seen, seen.Now - wait.Since)));
                 wait = wait with { IsTold = true };
             }
 

@@ -11,18 +11,20 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Crm;
 
-/// <summary>What operators may give to the log, and what is wrong with it beyond what the log itself can tell.</summary>
+/// <summary>
+/// Validates operator commands, with the checks that the state machine cannot make from the log alone.
+/// </summary>
 internal static class Submissions
 {
-    /// <summary>Whether a command is one that operators give.</summary>
     public static bool MayBeGiven(LogCommand command) => command is
         AddResource or RemoveResource or SetRequested or SetResource or ClearError
         or PutGroup or RemoveGroup or PutAffinity or RemoveAffinity
         or BeginRolling or StopRolling
-        or MoveResource or SetMaintenance or BeginLeave or CancelLeave or SetShutdownPolicy or Thaw or ReleaseNode or ReplaceMachine or SetArmed or ApproveFencing or SwitchPower or JudgeDevice
+        or MoveResource or SetMaintenance or BeginLeave or CancelLeave or SetShutdownPolicy or Thaw
+        or ReleaseNode or ReplaceMachine or SetArmed or ApproveFencing or SwitchPower or JudgeDevice
         or BeginDrill or StopDrill or ScheduleDrill or UnscheduleDrill;
 
-    /// <summary>The disks at which a node has to look before it can be said whether a command is refused; none for nearly all commands.</summary>
+    /// <summary>The disks that a node must inspect before the command can be validated; usually none.</summary>
     public static IReadOnlyCollection<DiskUse> DisksToLookAt(ClusterState projected, LogCommand command) => command switch
     {
         AddResource c => DiskRefusals.ToLookAt(projected, c.Definition),
@@ -30,21 +32,29 @@ internal static class Submissions
         _ => [],
     };
 
-    /// <summary>Whether another command has given a guest a disk since the look began. That one may be this command's disk under another name.</summary>
+    /// <summary>
+    /// Whether another command has added a disk since the inspection began. It may be an alias of this command's disk.
+    /// </summary>
     public static bool MissesDisks(ClusterState projected, LogCommand command, IEnumerable<DiskUse> lookedAt) =>
-        DisksToLookAt(projected, command).Select(use => use.Identity.Place).Except(lookedAt.Select(use => use.Identity.Place)).Any();
+        DisksToLookAt(projected, command).Select(use => use.Identity.Place)
+            .Except(lookedAt.Select(use => use.Identity.Place)).Any();
 
-    /// <summary>The node that looks at those disks.</summary>
+    /// <summary>The node that inspects those disks.</summary>
     public static NodeName WhoLooksAtDisks(ClusterState projected, LogCommand command, Observations seen, NodeName self) =>
-        ((command as AddResource)?.Definition ?? (command as SetResource)?.Definition) is { } definition ? DiskRefusals.WhoLooks(projected, definition, seen, self) : self;
+        ((command as AddResource)?.Definition ?? (command as SetResource)?.Definition) is { } definition
+            ? DiskRefusals.WhoLooks(projected, definition, seen, self)
+            : self;
 
-    /// <summary>Why a command is refused before it is proposed; null where it can be.</summary>
-    public static string? Refusal(ClusterState projected, LogCommand command, Observations seen, ManagerSettings settings) => command switch
+    /// <summary>Why a command is refused; null if it can be proposed.</summary>
+    public static string? Refusal(
+        ClusterState projected, LogCommand command, Observations seen, ManagerSettings settings) => command switch
     {
-        AddResource c => NumberRefusal(projected, c.Definition, seen) ?? DiskRefusal(projected, c.Definition, seen) ?? ClusterStateMachine.Refusal(projected, c),
-        SetResource c => DiskRefusal(projected, c.Definition, seen) ?? TimeRefusal(c.Definition.Id, c.Until, seen) ?? RequestRefusal(projected, c.Definition.Id, c.Requested)
+        AddResource c => NumberRefusal(projected, c.Definition, seen) ?? DiskRefusal(projected, c.Definition, seen)
             ?? ClusterStateMachine.Refusal(projected, c),
-        SetRequested c => TimeRefusal(c.Id, c.Until, seen) ?? RequestRefusal(projected, c.Id, c.Requested) ?? ClusterStateMachine.Refusal(projected, c),
+        SetResource c => DiskRefusal(projected, c.Definition, seen) ?? TimeRefusal(c.Definition.Id, c.Until, seen)
+            ?? RequestRefusal(projected, c.Definition.Id, c.Requested) ?? ClusterStateMachine.Refusal(projected, c),
+        SetRequested c => TimeRefusal(c.Id, c.Until, seen) ?? RequestRefusal(projected, c.Id, c.Requested)
+            ?? ClusterStateMachine.Refusal(projected, c),
         RemoveResource c => MoveRefusals.OfLettingGo(projected, c.Id) ?? ClusterStateMachine.Refusal(projected, c),
         MoveResource c => MoveChecks.Refusal(projected, c, seen, settings.Placement),
         BeginRolling c => RollingChecks.Refusal(projected, c, seen, settings.Placement),
@@ -54,17 +64,17 @@ internal static class Submissions
         _ => ClusterStateMachine.Refusal(projected, command),
     };
 
-    /// <summary>What people are told on a node without a majority where no CRM has answered.</summary>
-    /// <param name="node">That node.</param>
-    /// <param name="waitsFor">What it waits for.</param>
-    /// <param name="isCommand">Whether it was a command: a CRM may have taken it in before the majority was lost.</param>
+    /// <summary>
+    /// The error on a node without quorum when no CRM has answered. A CRM may have accepted a command before quorum was
+    /// lost.
+    /// </summary>
     public static string Unanswered(NodeName node, string waitsFor, bool isCommand) =>
         $"{node}: {waitsFor}. Nothing can be changed, started or placed without quorum. "
         + "Run 'akkaha quorum status' for recovery steps."
         + (isCommand ? " The command may already be committed; check 'akkaha status' once quorum is restored." : "");
 
     /// <summary>
-    /// All that a command asks for, itself last: what strict rules tie to a resource that is moved moves with it, as one change of the log.
+    /// Expands a move to the guests that strict rules tie to it, as one batch. The given command comes last.
     /// </summary>
     public static ImmutableArray<LogCommand> Whole(ClusterState projected, LogCommand command)
     {
@@ -79,8 +89,8 @@ internal static class Submissions
     }
 
     /// <summary>
-    /// The command, with a new guest pinned to a machine type and a processor model that every node has: an upgrade of QEMU changes neither, and it can
-    /// migrate everywhere. A guest that is added again keeps what it was pinned to.
+    /// Pins a new guest to a machine type and a CPU model that every node has, so that it can migrate anywhere and a
+    /// QEMU upgrade changes neither. A guest that is added again keeps its pinned values.
     /// </summary>
     public static LogCommand Pinned(ClusterState projected, LogCommand command, Observations seen)
     {
@@ -90,7 +100,9 @@ internal static class Submissions
         if (command is not AddResource add || add.Definition.Driver is { IsFollowed: true })
             return command;
         var definition = add.Definition;
-        var known = projected.Resources.TryGetValue(definition.Id, out var resource) && !resource.Removed ? resource.Definition.Hardware : null;
+        var known = projected.Resources.TryGetValue(definition.Id, out var resource) && !resource.Removed
+            ? resource.Definition.Hardware
+            : null;
         var hardware = definition.Hardware;
         var isVersioned = hardware.Machine is { } machine && MachineType.FamilyOf(machine) is null;
         return add with
@@ -102,18 +114,22 @@ internal static class Submissions
                     AgentChannel = known?.AgentChannel ?? hardware.AgentChannel,
                     Machine = isVersioned ? hardware.Machine
                         : known is not null ? known.Machine
-                        : MachineType.Pinned(hardware.Machine, [.. seen.Reports.Values.Select(r => r.Machine).Where(m => m != NodeReport.NoGuests)]),
-                    Cpu = hardware.Cpu ?? (known is not null ? known.Cpu : CpuModel.Common([.. seen.Reports.Values.Select(r => r.Cpu).Where(c => c != NodeReport.NoGuests)])),
+                        : MachineType.Pinned(
+                            hardware.Machine,
+                            [.. seen.Reports.Values.Select(r => r.Machine).Where(m => m != NodeReport.NoGuests)]),
+                    Cpu = hardware.Cpu ?? (known is not null ? known.Cpu : CpuModel.Common(
+                        [.. seen.Reports.Values.Select(r => r.Cpu).Where(c => c != NodeReport.NoGuests)])),
                 },
             },
         };
     }
 
-    /// <summary>The command with who gives it, where the log is to remember that.</summary>
+    /// <summary>Adds the operator's name to the commands that log it.</summary>
     public static LogCommand Signed(LogCommand command, string by) => command is BeginDrill drill ? drill with { By = by } : command;
 
-    /// <summary>What is proposed for a command that an operator gives, or why it is refused.</summary>
-    public static (ImmutableArray<LogCommand> Commands, string? Refusal) Decide(ClusterState projected, LogCommand given, Observations seen, ManagerSettings settings)
+    /// <summary>The commands to propose for an operator's command, or why it is refused.</summary>
+    public static (ImmutableArray<LogCommand> Commands, string? Refusal) Decide(
+        ClusterState projected, LogCommand given, Observations seen, ManagerSettings settings)
     {
         if (!MayBeGiven(given))
             return ([], $"{given.Describe()} is not an operator command");
@@ -130,19 +146,26 @@ internal static class Submissions
         };
         if (DriverRefusals.Of(projected, command, seen) is { } ofDriver)
             return ([], ofDriver);
-        return (Refusal(projected, command, seen, settings) ?? LostNodeRefusal(projected, command)) is { } refusal ? ([], refusal) : ([.. Adoption(projected, command, seen), .. Whole(projected, command)], null);
+        return (Refusal(projected, command, seen, settings) ?? LostNodeRefusal(projected, command)) is { } refusal
+            ? ([], refusal)
+            : ([.. Adoption(projected, command, seen), .. Whole(projected, command)], null);
     }
 
     /// <summary>
-    /// The log does not follow a guest that HA leaves alone. Before such a guest gives up its disks, it is adopted where it runs: then it keeps them while it lives.
+    /// The log does not track an ignored or disabled guest. Before one releases its disks, it is adopted where it runs,
+    /// so that it keeps them until it exits.
     /// </summary>
     private static IEnumerable<LogCommand> Adoption(ClusterState projected, LogCommand command, Observations seen) =>
-        GivesUpDisks(projected, command) is { Removed: false, IsAdoptable: true } resource && Copies.ByHand(resource, new NodeSights(projected, seen)) is [var adoption] ? [adoption] : [];
+        GivesUpDisks(projected, command) is { Removed: false, IsAdoptable: true } resource
+        && Copies.ByHand(resource, new NodeSights(projected, seen)) is [var adoption] ? [adoption] : [];
 
-    /// <summary>A node that is lost cannot say whether such a guest runs there, and its disks would be free for others.</summary>
+    /// <summary>A lost node cannot report whether such a guest runs there, so its disks must not be released.</summary>
     private static string? LostNodeRefusal(ClusterState projected, LogCommand command) =>
-        GivesUpDisks(projected, command) is { Removed: false, Owner: null, Requested: RequestedState.Ignored or RequestedState.Disabled } resource
-        && projected.Nodes.Values.FirstOrDefault(node => node is { Condition: NodeCondition.Lost, HoldsStrangers: true } && node.DenialIndex > resource.Token.Index) is { } lost
+        GivesUpDisks(projected, command) is
+            { Removed: false, Owner: null, Requested: RequestedState.Ignored or RequestedState.Disabled } resource
+        && projected.Nodes.Values.FirstOrDefault(node =>
+            node is { Condition: NodeCondition.Lost, HoldsStrangers: true } && node.DenialIndex > resource.Token.Index)
+            is { } lost
             ? $"{resource.Id} keeps its disks for now: it is {resource.Requested.Word()}, so it may have been started "
                 + $"on {lost.Name}, which is lost and not proven off. Wait until that node is back or fenced, "
                 + $"or make sure that it is off and run: akkaha fence confirm {lost.Name} --i-know-it-is-off"
@@ -157,10 +180,13 @@ internal static class Submissions
 
     private static ImmutableSortedSet<ResourceId> Unwatched(ClusterState projected, Observations seen) =>
         [.. from resource in projected.Resources.Values
-            where resource.IsWanted && !(resource.Owner is { } owner && seen.ReportOf(projected.Nodes[owner.Node])?.Of(resource.Id) is { State: GuestState.Running })
+            where resource.IsWanted && !(resource.Owner is { } owner
+                && seen.ReportOf(projected.Nodes[owner.Node])?.Of(resource.Id) is { State: GuestState.Running })
             select resource.Id];
 
-    /// <summary>The guest that had the number before may run on. What is added under it again would be taken for that one, and a copy of it ended.</summary>
+    /// <summary>
+    /// The previous guest with this ID may still run. The new one would be mistaken for it, and one of them killed.
+    /// </summary>
     private static string? NumberRefusal(ClusterState projected, ResourceDefinition definition, Observations seen)
     {
         if (!projected.Resources.TryGetValue(definition.Id, out var before) || before is not { Removed: true, MayRun.IsEmpty: false })

@@ -6,18 +6,18 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Crm;
 
-/// <summary>A guest that should run and does not.</summary>
-/// <param name="Id">The guest.</param>
-/// <param name="Text">What it waits for.</param>
+/// <summary>A guest that should run, and what it waits for.</summary>
 internal sealed record WaitingGuest(ResourceId Id, string Text);
 
-/// <summary>Notices, once each, the guests that should run and find no node for a while. What it remembers can be lost with its CRM.</summary>
+/// <summary>
+/// Reports once each guest that has waited too long for its start. Its state need not survive the CRM.
+/// </summary>
 internal sealed record WaitingGuests
 {
-    /// <summary>How long a guest may wait before people are told.</summary>
+    /// <summary>How long a guest may wait before the alert.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long a node that was rebooted on purpose may be away before people are told of the guests that wait for it.</summary>
+    /// <summary>The same for a guest that is held for its node's planned reboot.</summary>
     public static readonly TimeSpan FrozenLimit = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan _interval = TimeSpan.FromSeconds(5);
@@ -28,8 +28,8 @@ internal sealed record WaitingGuests
 
     private TimeSpan? LookedAt { get; init; }
 
-    /// <summary>Looks at the guests that wait now.</summary>
-    public (WaitingGuests Next, ImmutableList<WaitingGuest> News) Look(ClusterState committed, Observations seen, PlacementSettings settings)
+    public (WaitingGuests Next, ImmutableList<WaitingGuest> News) Look(
+        ClusterState committed, Observations seen, PlacementSettings settings)
     {
         if (seen.Now - LookedAt < _interval)
             return (this, []);
@@ -40,7 +40,8 @@ internal sealed record WaitingGuests
                 waits[id] = Waits.TryGetValue(id, out var known) ? known : new Wait(seen.Now, false);
         }
 
-        var due = waits.Where(w => !w.Value.IsTold && seen.Now - w.Value.Since >= LimitOf(committed.Resources[w.Key])).Select(w => w.Key).Order().ToList();
+        var due = waits.Where(w => !w.Value.IsTold && seen.Now - w.Value.Since >= LimitOf(committed.Resources[w.Key]))
+            .Select(w => w.Key).Order().ToList();
         if (due.Count == 0)
             return (this with { Waits = waits.ToImmutable(), LookedAt = seen.Now }, []);
         var blockers = Plan.Check(committed, seen, settings)
@@ -56,14 +57,15 @@ internal sealed record WaitingGuests
         return (
             this with { Waits = waits.ToImmutable(), LookedAt = seen.Now },
             [
-                .. frozen[false].Select(id => new WaitingGuest(id, FormattableString.Invariant($"{id} should run and has waited for {Limit.TotalSeconds:0} s: {blockers[id].Describe()}"))),
+                .. frozen[false].Select(id => new WaitingGuest(id, FormattableString.Invariant(
+                    $"{id} should run and has waited for {Limit.TotalSeconds:0} s: {blockers[id].Describe()}"))),
                 .. frozen[true].GroupBy(id => committed.Resources[id].LastNode).Select(guests => Frozen(guests.Key, [.. guests])),
             ]);
     }
 
     private static TimeSpan LimitOf(ResourceRecord resource) => resource.Actual == ActualState.Frozen ? FrozenLimit : Limit;
 
-    // A host may have many.
+    // One alert per host, which may have many guests.
     private static WaitingGuest Frozen(NodeName? node, ImmutableList<ResourceId> guests) => new(
         guests[0],
         string.Create(

@@ -4,25 +4,29 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Drills;
 
-/// <summary>Canaries count on their disks, and notice when somebody else does: read before a fault and after it, they prove that nothing ran twice.</summary>
+/// <summary>
+/// A canary keeps a counter on its disk and detects a second writer. Readings before and after a fault prove that
+/// nothing ran twice.
+/// </summary>
 internal static class CanaryDuties
 {
-    // A storage that hangs tells nothing.
+    // A hung storage never answers.
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(15);
 
-    /// <summary>The canaries whose disks are to be read now; none where there is nothing to read.</summary>
+    /// <summary>The canaries whose disks must be read now.</summary>
     public static ImmutableList<ResourceDefinition> ToBeRead(ClusterState committed, Observations seen) =>
         committed.OpenDrill is { Phase: DrillPhase.Preparing or DrillPhase.Returning } drill && !IsCounted(drill, seen)
             ? [.. Canaries(committed).Select(r => r.Definition)]
             : [];
 
-    /// <summary>What their disks have told, for the phase of the drill in which they were to be read.</summary>
-    /// <param name="drill">The drill as it was then.</param>
-    /// <param name="conflicts">How often somebody else wrote there; null where that could not be read.</param>
-    /// <param name="problem">Why not; empty where it could.</param>
-    public static CanaryCount Count(Drill drill, long? conflicts, string problem) => new(drill.Index, drill.StruckAt is not null, conflicts, problem);
+    /// <summary>
+    /// The result of a reading, tied to the drill phase that requested it. <paramref name="conflicts"/> counts the
+    /// writes by others. It is null if the disks were unreadable, and <paramref name="problem"/> then says why.
+    /// </summary>
+    public static CanaryCount Count(Drill drill, long? conflicts, string problem) =>
+        new(drill.Index, drill.StruckAt is not null, conflicts, problem);
 
-    /// <summary>The canaries that run again, and count as recovered once they are seen to write.</summary>
+    /// <summary>The canaries that run again, but count as recovered only after their first write.</summary>
     internal static IEnumerable<ResourceRecord> AwaitedWriters(ClusterState state, Drill drill, Observations seen) =>
         from guest in drill is { StruckAt: not null, Interrupted: null } ? drill.Guests : []
         where seen.CanaryWrites is not null && guest.RunsAt is null && FirstWrite(drill, guest.Id, seen) is null
@@ -37,9 +41,10 @@ internal static class CanaryDuties
     internal static Observations WithWrite(Observations seen, CanaryWrite write) =>
         seen with { CanaryWrites = seen.CanaryWrites?.RemoveAll(old => old.Drill < write.Drill).Add(write) };
 
-    internal static IEnumerable<ResourceRecord> Canaries(ClusterState state) => state.Resources.Values.Where(r => r.IsWanted && r.Definition.IsCanary);
+    internal static IEnumerable<ResourceRecord> Canaries(ClusterState state) =>
+        state.Resources.Values.Where(r => r.IsWanted && r.Definition.IsCanary);
 
-    /// <summary>Whether nothing more is to be learnt from them in this phase.</summary>
+    /// <summary>Whether this phase's reading is done, unnecessary or timed out.</summary>
     internal static bool IsRead(ClusterState state, Drill drill, Observations seen) =>
         !Canaries(state).Any() || IsCounted(drill, seen) || seen.Clock - drill.PhaseSince > Limit;
 
@@ -52,7 +57,8 @@ internal static class CanaryDuties
         if (Conflicts(drill, seen) is not { } now || drill.ConflictsBefore is not { } before)
             yield return $"the disks of canaries could not be read, so nobody can say whether one ran twice{(seen.Canaries is { Problem.Length: > 0 and var problem } ? $": {problem}" : "")}";
         else if (now > before)
-            yield return FormattableString.Invariant($"canaries found {now - before} times that somebody else had written on their disks: two copies ran at once");
+            yield return FormattableString.Invariant(
+                $"canaries found {now - before} times that somebody else had written on their disks: two copies ran at once");
     }
 
     private static bool IsCounted(Drill drill, Observations seen) =>

@@ -4,26 +4,28 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Drills;
 
 /// <summary>
-/// Has a node break something of its own for a drill. It is told for a moment only, and takes it once in a session: what it does ends by itself, and
-/// begins no second time.
+/// Orders a node to inject a fault for a drill. The order is sent only briefly, and is accepted once per session. The
+/// fault ends by itself.
 /// </summary>
-/// <param name="Session">The session.</param>
-/// <param name="Drill">The drill, by its log entry.</param>
-/// <param name="Kind">What is to be broken.</param>
-/// <param name="Lasts">After how long it ends at the latest; zero to end it now, where that can be.</param>
+/// <param name="Session">The target session.</param>
+/// <param name="Drill">The drill's log index.</param>
+/// <param name="Kind">The kind of fault.</param>
+/// <param name="Lasts">The fault's maximum duration; zero ends it now, if possible.</param>
 internal sealed record DrillBlow(Session Session, long Drill, DrillKind Kind, TimeSpan Lasts)
 {
-    // A blow that comes late would hit a cluster that has gone on.
+    // A late fault would hit a cluster that has moved on.
     private static readonly TimeSpan Moment = TimeSpan.FromSeconds(10);
 
-    /// <summary>What the struck node is to be told now; null for nothing.</summary>
+    /// <summary>The order to send to the drill's node now, if any.</summary>
     public static DrillBlow? Due(ClusterState committed, Observations seen)
     {
-        if (committed.OpenDrill is not { StruckAt: { } struck, StruckSession: { } session } drill || committed.Nodes[drill.Node].Session != session)
+        if (committed.OpenDrill is not { StruckAt: { } struck, StruckSession: { } session } drill
+            || committed.Nodes[drill.Node].Session != session)
             return null;
         return drill.Kind switch
         {
-            DrillKind.Partition or DrillKind.ServiceStop or DrillKind.Storage when drill is { Phase: DrillPhase.Struck, Interrupted: null } =>
+            DrillKind.Partition or DrillKind.ServiceStop or DrillKind.Storage
+                when drill is { Phase: DrillPhase.Struck, Interrupted: null } =>
                 seen.Clock - struck < Moment ? new DrillBlow(session, drill.Index, drill.Kind, drill.Lasts) : null,
             DrillKind.Storage => new DrillBlow(session, drill.Index, drill.Kind, TimeSpan.Zero),
             _ => null,

@@ -4,14 +4,17 @@ using Cronos;
 
 namespace AkkaHa.Core.Decisions.Drills;
 
-/// <summary>When scheduled drills are due, and whether the cluster is well enough for them.</summary>
+/// <summary>Decides when scheduled drills are due, and whether the cluster is healthy enough for them.</summary>
 internal static class DrillCalendar
 {
-    /// <summary>When it is due next; null for never.</summary>
+    /// <summary>The next due time; null for never.</summary>
     public static DateTimeOffset? Next(DrillSchedule schedule) =>
-        CronExpression.TryParse(schedule.Cron, out var cron) && cron.GetNextOccurrence(schedule.After.UtcDateTime) is { } next ? new DateTimeOffset(next, TimeSpan.Zero) : null;
+        CronExpression.TryParse(schedule.Cron, out var cron)
+        && cron.GetNextOccurrence(schedule.After.UtcDateTime) is { } next
+            ? new DateTimeOffset(next, TimeSpan.Zero)
+            : null;
 
-    /// <summary>What is wrong with a schedule; null where nothing is.</summary>
+    /// <summary>Why a schedule is invalid; null if it is valid.</summary>
     public static string? Problem(DrillSchedule schedule) =>
         !CronExpression.TryParse(schedule.Cron, out _)
             ? $"'{schedule.Cron}' is not a cron expression: expected minute, hour, day, month and day of the week, "
@@ -20,7 +23,7 @@ internal static class DrillCalendar
         : schedule.Window <= TimeSpan.Zero ? "The window must be longer than 0 s."
         : null;
 
-    /// <summary>The drill that begins now, or is given up.</summary>
+    /// <summary>Begins or skips a drill that is due.</summary>
     internal static IEnumerable<LogCommand> Decide(ClusterState state, Observations seen, ManagerSettings settings)
     {
         foreach (var schedule in state.DrillSchedules)

@@ -7,11 +7,11 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Drills;
 
 /// <summary>
-/// Why no drill is begun now. It is to show what the cluster does about a fault, and not to be one: the others must be well, and do without the node.
+/// Decides why a drill cannot begin. A drill must not cause an outage, so the other nodes must be healthy and able to
+/// replace its node.
 /// </summary>
 internal static class DrillRefusals
 {
-    /// <summary>The reason; null where nothing speaks against it.</summary>
     public static string? Of(ClusterState state, BeginDrill command, Observations seen, ManagerSettings settings)
     {
         if (ClusterStateMachine.Refusal(state, command) is { } refusal)
@@ -21,34 +21,45 @@ internal static class DrillRefusals
             return $"{node.Name}: {impossible}";
         if (command.IsForced)
             return null;
-        var doubts = Illness(state, seen).Concat(command.Kind is DrillKind.Crm or DrillKind.Migrate ? [] : Losses(state, command, node, seen, settings)).ToImmutableList();
+        var doubts = Illness(state, seen)
+            .Concat(command.Kind is DrillKind.Crm or DrillKind.Migrate
+                ? []
+                : Losses(state, command, node, seen, settings))
+            .ToImmutableList();
         return doubts.IsEmpty
             ? null
             : $"{node.Name}: the drill was not started. {string.Join(" ", doubts)} Use --force to start it anyway.";
     }
 
-    /// <summary>Whether the fault of the drill would leave no majority of the votes.</summary>
+    /// <summary>Whether the drill's fault would cost the cluster its quorum.</summary>
     public static bool CostsMajority(ClusterState state, DrillKind kind, NodeName node, Observations seen) =>
         (Drill.TakesDown(kind) || kind == DrillKind.Crm) && !RemainingVotes.AreMajority(state, seen, node);
 
-    /// <summary>What the fault would take down with the node that is not at stake; null if nothing. Much may have changed since the drill was begun.</summary>
+    /// <summary>
+    /// The guests that the fault would take down although the drill must not risk them; null if none. Much may have
+    /// changed since the drill began.
+    /// </summary>
     internal static string? Bystanders(ClusterState state, Drill drill, Observations seen)
     {
         if (drill.IsForced || !drill.TakesNodeDown)
             return null;
         var node = state.Nodes[drill.Node];
         return Unwatched(state, node, seen).FirstOrDefault()?.TrimEnd('.')
-            ?? (Some(There(state, node, seen).Where(r => drill.KeepsOff(r, node.Name))) is { } left ? $"{left} would go down there" : null);
+            ?? (Some(There(state, node, seen).Where(r => drill.KeepsOff(r, node.Name))) is { } left
+                ? $"{left} would go down there"
+                : null);
     }
 
-    /// <summary>Why a drill that only tries guests would pass without trying any; null where one is there.</summary>
+    /// <summary>Why a migration or storage drill would pass without testing any guest; null if it has one.</summary>
     internal static string? NothingToShow(ClusterState state, Drill drill) =>
-        drill.Kind is DrillKind.Migrate or DrillKind.Storage && !state.Resources.Values.Any(r => r.IsWanted && IsOn(r, drill.Node) && (r.Definition.IsCanary || drill.RisksAll))
+        drill.Kind is DrillKind.Migrate or DrillKind.Storage
+        && !state.Resources.Values.Any(
+            r => r.IsWanted && IsOn(r, drill.Node) && (r.Definition.IsCanary || drill.RisksAll))
             ? $"no canary runs on {drill.Node}, and none could be migrated there. "
                 + "Move one there with 'akkaha relocate', then run the drill again"
             : null;
 
-    /// <summary>What no word of an operator changes.</summary>
+    /// <summary>A refusal that <c>--force</c> cannot override.</summary>
     private static string? Impossible(ClusterState state, BeginDrill command, Observations seen, ManagerSettings settings)
     {
         if (CostsMajority(state, command.Kind, command.Node, seen))
@@ -60,14 +71,17 @@ internal static class DrillRefusals
                 $"it has no fence device (akkaha.fencing.nodes.{command.Node}) that can power it off and on.",
             DrillKind.Crm when seen.Epoch.Node != command.Node =>
                 $"the CRM runs on {seen.Epoch.Node}; run this drill on that node.",
-            DrillKind.Partition or DrillKind.ServiceStop when !settings.CanSwitch(command.Node) && !state.Nodes[command.Node].Terms.IsArmed =>
+            DrillKind.Partition or DrillKind.ServiceStop
+                when !settings.CanSwitch(command.Node) && !state.Nodes[command.Node].Terms.IsArmed =>
                 "it has neither a power fence device nor an armed watchdog, so its guests would wait for an operator "
                 + "to confirm that it is off.",
-            DrillKind.Storage when seen.ReportOf(state.Nodes[command.Node]) is not { } report || !report.Storages.Values.Any(s => s.IsShared) =>
+            DrillKind.Storage when seen.ReportOf(state.Nodes[command.Node]) is not { } report
+                || !report.Storages.Values.Any(s => s.IsShared) =>
                 "it has no shared storage.",
             DrillKind.Migrate or DrillKind.Storage when !state.Resources.Values.Any(r => IsMovable(r, command)) =>
                 "it has no canary to test with. Add one with 'akkaha drill canary', or use --guests all.",
-            DrillKind.PowerOff or DrillKind.Crm or DrillKind.Migrate or DrillKind.Maintenance or DrillKind.Partition or DrillKind.ServiceStop or DrillKind.Storage => null,
+            DrillKind.PowerOff or DrillKind.Crm or DrillKind.Migrate or DrillKind.Maintenance
+                or DrillKind.Partition or DrillKind.ServiceStop or DrillKind.Storage => null,
             _ => throw new InvariantViolation($"the drill of {command.Node} is of the unknown kind {command.Kind}"),
         };
     }
@@ -75,7 +89,6 @@ internal static class DrillRefusals
     private static bool IsMovable(ResourceRecord resource, BeginDrill command) =>
         resource.IsWanted && (resource.Definition.IsCanary || (command.RisksAll && IsOn(resource, command.Node)));
 
-    /// <summary>What is not as it should be already.</summary>
     private static IEnumerable<string> Illness(ClusterState state, Observations seen)
     {
         if (state.Rolling is { IsActive: true })
@@ -90,9 +103,11 @@ internal static class DrillRefusals
     }
 
     /// <summary>What would be lost with the node.</summary>
-    private static IEnumerable<string> Losses(ClusterState state, BeginDrill command, NodeRecord node, Observations seen, ManagerSettings settings)
+    private static IEnumerable<string> Losses(
+        ClusterState state, BeginDrill command, NodeRecord node, Observations seen, ManagerSettings settings)
     {
-        var stuck = WhatIf.Fail(state, seen, settings.Placement, [node.Name]).Moves.Where(m => m.Decision.Chosen is null).Select(m => state.Resources[m.Resource]);
+        var stuck = WhatIf.Fail(state, seen, settings.Placement, [node.Name]).Moves
+            .Where(m => m.Decision.Chosen is null).Select(m => state.Resources[m.Resource]);
         if (Some(stuck) is { } homeless)
             yield return $"No other node has room for {homeless} (see 'akkaha plan --fail {node.Name}').";
         if (!Drill.Empties(command.Kind))
@@ -101,7 +116,9 @@ internal static class DrillRefusals
             yield return $"Its fence device {string.Join(", ", node.DoubtedDevices)} is not trusted.";
         foreach (var loss in Drill.TakesDown(command.Kind) ? Unwatched(state, node, seen) : [])
             yield return loss;
-        if (!command.RisksAll && Some(There(state, node, seen).Where(r => r.IsWanted && !r.Definition.IsCanary && !MovesLive(r, node))) is { } still)
+        var restarted = There(state, node, seen)
+            .Where(r => r.IsWanted && !r.Definition.IsCanary && !MovesLive(r, node));
+        if (!command.RisksAll && Some(restarted) is { } still)
             yield return $"{still} cannot migrate live and would be restarted on another node.";
     }
 
@@ -113,7 +130,7 @@ internal static class DrillRefusals
             yield return FormattableString.Invariant($"{strangers} unmanaged guests would go down there.");
     }
 
-    // The log does not follow a guest that is ignored: where somebody has moved it, only the node tells.
+    // The log does not track an ignored guest: after a manual migration, only the node's report shows it.
     private static IEnumerable<ResourceRecord> There(ClusterState state, NodeRecord node, Observations seen) =>
         state.Resources.Values.Where(r => IsOn(r, node.Name) || seen.ReportOf(node)?.Of(r.Id) is { IsReleased: false });
 

@@ -6,22 +6,25 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Drills;
 
 /// <summary>
-/// A drill has a node switched off, and another one fails for good reason: then no majority may be left that could have the first one switched on again. Any
-/// node does it that has heard of the drill. Power that comes on proves nothing and starts nothing, so no majority is needed. A voter that was left out of
-/// a new generation stays off: it could form the old majority.
+/// Powers a drill's node on again if quorum was lost while it was off, as when another node really fails. Any node that
+/// knows of the drill does this. Powering on proves and starts nothing, so it needs no majority. A voter that was
+/// excluded from a new generation stays off: it could form the old majority.
 /// </summary>
 internal static class DrillRescue
 {
-    // What is off for longer may be off on purpose by now.
+    // A node that has been off for longer may be off on purpose by now.
     private static readonly TimeSpan ValidFor = TimeSpan.FromHours(1);
 
-    /// <summary>What is to be switched on, after how long outside of any quorate cluster, and the devices that are not believed; null for nothing.</summary>
-    /// <param name="committed">What this node knows as committed.</param>
-    /// <param name="self">This node.</param>
-    /// <param name="clock">The wall clock.</param>
-    public static (PowerTask Task, TimeSpan After, ImmutableSortedSet<(NodeName Node, string Device)> Doubted)? Due(ClusterState committed, NodeName self, DateTimeOffset clock) =>
-        committed.OpenDrill is { Kind: DrillKind.PowerOff, StruckAt: { } struckAt, Phase: DrillPhase.Struck or DrillPhase.Healing } drill
+    /// <summary>
+    /// The power-on task, how long this node must be without quorum first, and the distrusted devices; null if nothing
+    /// is due.
+    /// </summary>
+    public static (PowerTask Task, TimeSpan After, ImmutableSortedSet<(NodeName Node, string Device)> Doubted)? Due(
+        ClusterState committed, NodeName self, DateTimeOffset clock) =>
+        committed.OpenDrill is
+            { Kind: DrillKind.PowerOff, StruckAt: { } struckAt, Phase: DrillPhase.Struck or DrillPhase.Healing } drill
         && drill.Node != self && !committed.LeftOut.Contains(drill.Node) && clock - struckAt < ValidFor
-            ? (new PowerTask(drill.Node, new PowerRequest(IsOn: true, drill.Index, Open: true)), drill.Lasts, DeviceDoubts.Of(committed))
+            ? (new PowerTask(drill.Node, new PowerRequest(IsOn: true, drill.Index, Open: true)),
+                drill.Lasts, DeviceDoubts.Of(committed))
             : null;
 }

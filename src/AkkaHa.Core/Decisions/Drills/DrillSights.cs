@@ -4,37 +4,45 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Drills;
 
-/// <summary>What there is to see of a fault and its end: each thing is told once, whichever CRM sees it.</summary>
+/// <summary>Observes a drill's fault and recovery. Each event is recorded once, whichever CRM sees it.</summary>
 internal static class DrillSights
 {
-    /// <summary>The step that records what is new, in the present phase.</summary>
+    /// <summary>The step that records the new events, without changing the phase.</summary>
     public static StepDrill News(ClusterState state, Drill drill, Observations seen)
     {
         var news = new StepDrill(drill.Index, drill.Phase, seen.Clock);
         if (drill.StruckAt is null)
             return news;
-        ImmutableList<DrillGuest> recovered = [.. drill.Guests.Where(g => g.RunsAt is null).Select(g => Recovered(state, drill, g, seen)).OfType<DrillGuest>()];
+        ImmutableList<DrillGuest> recovered =
+            [.. drill.Guests.Where(g => g.RunsAt is null)
+                .Select(g => Recovered(state, drill, g, seen)).OfType<DrillGuest>()];
         var moments = Moments(state.Nodes[drill.Node], drill, seen)
             .Where(m => !drill.Timeline.Exists(known => known.Event == m.Event && known.Subject == m.Subject))
-            .Concat(recovered.Select(g => new DrillMoment(g.RunsAt!.Value, "resource-started", g.Id.ToString(), $"{g.Id} runs on {g.To}")))
+            .Concat(recovered.Select(
+                g => new DrillMoment(g.RunsAt!.Value, "resource-started", g.Id.ToString(), $"{g.Id} runs on {g.To}")))
             .OrderBy(m => m.At);
         return news with { Moments = [.. moments], Recovered = recovered };
     }
 
-    /// <summary>Whether the struck node runs again as before.</summary>
-    public static bool IsBack(NodeRecord node, Drill drill, Observations seen) => node.IsOnline && seen.Reached.Contains(node.Name) && drill.Kind switch
-    {
-        DrillKind.Maintenance or DrillKind.Migrate => true,
-        DrillKind.Storage => seen.ReportOf(node)?.Storages.Values.All(s => s.IsUp) == true,
-        // A fault that did not reach it has ended by then.
-        DrillKind.Crm or DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop =>
-            drill.StruckAt is not { } struck || node.Session != drill.StruckSession || seen.Clock - struck > drill.Lasts || seen.DrillProblem?.Drill == drill.Index,
-        _ => throw new InvariantViolation($"the drill of {drill.Node} is of the unknown kind {drill.Kind}"),
-    };
+    /// <summary>Whether the drill's node has recovered.</summary>
+    public static bool IsBack(NodeRecord node, Drill drill, Observations seen) =>
+        node.IsOnline && seen.Reached.Contains(node.Name) && drill.Kind switch
+        {
+            DrillKind.Maintenance or DrillKind.Migrate => true,
+            DrillKind.Storage => seen.ReportOf(node)?.Storages.Values.All(s => s.IsUp) == true,
+            // If the fault never reached the node, the session is the same, and only its duration ends it.
+            DrillKind.Crm or DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop =>
+                drill.StruckAt is not { } struck || node.Session != drill.StruckSession
+                || seen.Clock - struck > drill.Lasts || seen.DrillProblem?.Drill == drill.Index,
+            _ => throw new InvariantViolation($"the drill of {drill.Node} is of the unknown kind {drill.Kind}"),
+        };
 
-    /// <summary>Whether a guest that was hit runs where the fault does not reach it. It may be on its way back already: until it is handed over it runs there.</summary>
+    /// <summary>
+    /// Whether an affected guest runs safe from the fault. One that is migrating back counts until the hand-over.
+    /// </summary>
     public static bool HasRecovered(ResourceRecord resource, Drill drill) =>
-        (resource.Actual == ActualState.Started || resource.Migration?.Phase == MigrationPhase.Preparing) && resource.Owner is { } owner
+        (resource.Actual == ActualState.Started || resource.Migration?.Phase == MigrationPhase.Preparing)
+        && resource.Owner is { } owner
         && (owner.Node != drill.Node || (drill.EmptiesNode && resource.StartedAt > drill.StruckAt));
 
     private static IEnumerable<DrillMoment> Moments(NodeRecord node, Drill drill, Observations seen)
@@ -44,7 +52,8 @@ internal static class DrillSights
         if (!drill.TakesNodeDown)
             yield break;
         if (node.Condition != NodeCondition.Online)
-            yield return new DrillMoment(seen.Clock, "node-lost", node.Name.Value, $"{node.Name} is declared lost; its guests wait for fencing");
+            yield return new DrillMoment(
+                seen.Clock, "node-lost", node.Name.Value, $"{node.Name} is declared lost; its guests wait for fencing");
         if (node is { Condition: NodeCondition.Offline, Proof: { } proof })
             yield return new DrillMoment(seen.Clock, "fence-confirmed", node.Name.Value, $"{node.Name} is proven off by {proof.By}");
         if (drill.Phase >= DrillPhase.Healing && IsBack(node, drill, seen))

@@ -7,66 +7,78 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Drills;
 
 /// <summary>
-/// How the open drill goes on: guests move away, the fault is committed, watched and taken back, guests return. It comes after all other decisions and
-/// holds none of them up.
+/// Advances the open drill: guests migrate away, the fault is committed, observed and removed, and guests return.
+/// Drills come after all other decisions and delay none of them.
 /// </summary>
 internal static class DrillSteps
 {
-    /// <summary>How long guests may take to move away, and to come back.</summary>
+    /// <summary>How long guests may take to migrate away, and to return.</summary>
     public static readonly TimeSpan MoveLimit = TimeSpan.FromMinutes(15);
 
-    /// <summary>How long a drill that was forced waits for guests that perhaps nobody takes.</summary>
+    /// <summary>How long a forced drill waits for guests that may fit on no other node.</summary>
     public static readonly TimeSpan ForcedMoveLimit = TimeSpan.FromMinutes(2);
 
-    /// <summary>How long the recovery is watched beyond the time that it may take.</summary>
+    /// <summary>How long the recovery is observed beyond its RTO.</summary>
     public static readonly TimeSpan WatchLimit = TimeSpan.FromMinutes(2);
 
     /// <summary>How long a node may take to come back: servers test their memory first.</summary>
     public static readonly TimeSpan BackLimit = TimeSpan.FromMinutes(20);
 
-    /// <summary>Whether the acting CRM is to give its place to another one.</summary>
     public static bool MustResign(ClusterState committed, Epoch own) =>
-        committed.OpenDrill is { Kind: DrillKind.Crm, Phase: DrillPhase.Struck, Interrupted: null } drill && drill.StruckIn == own;
+        committed.OpenDrill is { Kind: DrillKind.Crm, Phase: DrillPhase.Struck, Interrupted: null } drill
+        && drill.StruckIn == own;
 
-    /// <summary>What is due.</summary>
     internal static IEnumerable<LogCommand> Decide(ClusterState state, Observations seen, ManagerSettings settings)
     {
         if (state.OpenDrill is not { } drill)
             return DrillCalendar.Decide(state, seen, settings);
         var news = DrillSights.News(state, drill, seen);
-        // Healing would switch it on, and it could form the old majority.
-        if (drill is { TakesNodeDown: true, Phase: DrillPhase.Struck or DrillPhase.Healing } && state.LeftOut.Contains(drill.Node))
-            return [Interrupt(drill, news, $"{drill.Node} was named as dead by 'akkaha quorum expected', so the drill does not switch it on") with { Phase = DrillPhase.Ended, Conflicts = CanaryDuties.Conflicts(drill, seen) }];
+        // Healing would power the node on, and it could form the old majority.
+        if (drill is { TakesNodeDown: true, Phase: DrillPhase.Struck or DrillPhase.Healing }
+            && state.LeftOut.Contains(drill.Node))
+        {
+            var why = $"{drill.Node} was named as dead by 'akkaha quorum expected', so the drill does not switch it on";
+            var interrupted = Interrupt(drill, news, why);
+            return [interrupted with { Phase = DrillPhase.Ended, Conflicts = CanaryDuties.Conflicts(drill, seen) }];
+        }
+
         if (drill.Interrupted is null && Interruption(state, drill, seen) is { } interruption)
             return [Interrupt(drill, news, interruption)];
-        if (drill is { Phase: DrillPhase.Preparing, Interrupted: null } && Invitation(state, drill, seen, settings) is { } invitation)
+        if (drill is { Phase: DrillPhase.Preparing, Interrupted: null }
+            && Invitation(state, drill, seen, settings) is { } invitation)
             return [invitation];
-        // A drill that is stopped early heals while its node is still online. The fault goes on, and the node is fenced after that.
-        if (drill is { Phase: DrillPhase.Healing, TakesNodeDown: true } && state.IsArmed && state.Nodes[drill.Node] is { Condition: NodeCondition.Offline, Power: null })
+        // A drill that is stopped early heals while its node is still online. The fault continues, and the node is
+        // fenced later.
+        if (drill is { Phase: DrillPhase.Healing, TakesNodeDown: true } && state.IsArmed
+            && state.Nodes[drill.Node] is { Condition: NodeCondition.Offline, Power: null })
             return [new SwitchPower(drill.Node, On: true, "the drill is over")];
         if (Next(state, drill, seen) is { } next)
         {
-            // Guests took minutes to move away; a voter may have gone since the drill was begun.
+            // The evacuation takes minutes, so a voter may have failed since the drill began.
             if (next == DrillPhase.Struck && DrillRefusals.CostsMajority(state, drill.Kind, drill.Node, seen))
                 return [Interrupt(drill, news, $"without {drill.Node} the cluster would have no majority of the votes any more")];
             if (next == DrillPhase.Struck && DrillRefusals.Bystanders(state, drill, seen) is { } bystanders)
                 return [Interrupt(drill, news, bystanders)];
             if (next == DrillPhase.Struck && DrillRefusals.NothingToShow(state, drill) is { } nothing)
                 return [Interrupt(drill, news, nothing)];
-            // A node that is not proven off is not switched on again before it is.
+            // The state machine refuses to power the node on before it is proven off.
             var step = Ending(state, drill, news, seen) with { Phase = next };
             if (ClusterStateMachine.Refusal(state, step) is null)
                 return [step with { Moments = step.Moments.AddRange(DrillWords.Beginning(state, drill, next, seen.Clock)) }];
             if (drill.Interrupted is null && seen.Clock - drill.PhaseSince > Patience(drill))
                 return [Interrupt(drill, news, DrillWords.NotRecovered(state, drill, Patience(drill)))];
             if (seen.Clock - drill.PhaseSince > Patience(drill) + BackLimit)
-                return [step with { Phase = DrillPhase.Ended, Issues = step.Issues.Add($"{drill.Node} was not proven off, and so was not switched on again; 'akkaha status' tells how it stands") }];
+            {
+                var issue =
+                    $"{drill.Node} was not proven off, and so was not switched on again; 'akkaha status' tells how it stands";
+                return [step with { Phase = DrillPhase.Ended, Issues = step.Issues.Add(issue) }];
+            }
         }
 
         return news.HasNews ? [news] : [];
     }
 
-    /// <summary>The phase that is due; null while the present one goes on.</summary>
+    /// <summary>The next phase; null while the current one continues.</summary>
     private static DrillPhase? Next(ClusterState state, Drill drill, Observations seen)
     {
         var isInterrupted = drill.Interrupted is not null;
@@ -74,18 +86,27 @@ internal static class DrillSteps
         return drill.Phase switch
         {
             DrillPhase.Preparing => isInterrupted ? DrillPhase.Returning
-                : (IsEmptied(state, drill) || (drill.IsForced && lasts > ForcedMoveLimit)) && CanaryDuties.IsRead(state, drill, seen) ? DrillPhase.Struck
+                : (IsEmptied(state, drill) || (drill.IsForced && lasts > ForcedMoveLimit))
+                    && CanaryDuties.IsRead(state, drill, seen) ? DrillPhase.Struck
                 : null,
-            DrillPhase.Struck => isInterrupted || HasRecovered(state, drill, seen) || lasts > Patience(drill) ? DrillPhase.Healing : null,
-            // One that went for another reason is nothing that the drill could bring back. What became of the guests belongs to the report all the same.
-            DrillPhase.Healing => (DrillSights.IsBack(state.Nodes[drill.Node], drill, seen) || lasts > BackLimit || HasGoneByItself(state, drill))
+            DrillPhase.Struck =>
+                isInterrupted || HasRecovered(state, drill, seen) || lasts > Patience(drill)
+                    ? DrillPhase.Healing
+                    : null,
+            // The drill cannot bring back a node that failed for another reason, but still reports on its guests.
+            DrillPhase.Healing =>
+                (DrillSights.IsBack(state.Nodes[drill.Node], drill, seen) || lasts > BackLimit
+                    || HasGoneByItself(state, drill))
                 && (AreUp(state, drill) || lasts > drill.Rto + WatchLimit) ? DrillPhase.Returning : null,
-            DrillPhase.Returning => (!Away(state, drill).Any() && CanaryDuties.IsRead(state, drill, seen)) || lasts > MoveLimit ? DrillPhase.Ended : null,
+            DrillPhase.Returning =>
+                (!Away(state, drill).Any() && CanaryDuties.IsRead(state, drill, seen)) || lasts > MoveLimit
+                    ? DrillPhase.Ended
+                    : null,
             _ => throw new InvariantViolation($"the drill of {drill.Node} is open in the unknown phase {drill.Phase}"),
         };
     }
 
-    /// <summary>The news, with what is to be said of the phase that ends.</summary>
+    /// <summary>Adds the results of the ending phase to the step.</summary>
     private static StepDrill Ending(ClusterState state, Drill drill, StepDrill news, Observations seen)
     {
         var step = news with { Conflicts = CanaryDuties.Conflicts(drill, seen) };
@@ -98,19 +119,26 @@ internal static class DrillSteps
                     .Select(canary => $"{canary.Id} runs, but has not written to its disk");
                 return step with { Issues = [DrillWords.NotRecovered(state, drill, Patience(drill)), .. silent] };
             case DrillPhase.Healing:
-                var healed = drill is { RecoveredAt: null, Guests.IsEmpty: false } && AllRun(state, drill, seen) ? Recovering(drill, step, seen)
+                var healed = drill is { RecoveredAt: null, Guests.IsEmpty: false } && AllRun(state, drill, seen)
+                    ? Recovering(drill, step, seen)
                     : drill.Interrupted is null || AreUp(state, drill) ? step
                     : step with { Issues = [DrillWords.NotRecovered(state, drill, seen.Clock - drill.StruckAt!.Value)] };
-                return DrillSights.IsBack(state.Nodes[drill.Node], drill, seen) || HasGoneByItself(state, drill) ? healed : healed with
+                var isNodeAccountedFor =
+                    DrillSights.IsBack(state.Nodes[drill.Node], drill, seen) || HasGoneByItself(state, drill);
+                return isNodeAccountedFor ? healed : healed with
                 {
-                    Issues = healed.Issues.Add(FormattableString.Invariant($"{drill.Node} did not come back within {BackLimit.TotalMinutes:0} minutes; 'akkaha status' tells how it stands")),
+                    Issues = healed.Issues.Add(FormattableString.Invariant(
+                        $"{drill.Node} did not come back within {BackLimit.TotalMinutes:0} minutes; 'akkaha status' tells how it stands")),
                 };
             case DrillPhase.Returning:
                 var away = Away(state, drill).Select(r => r.Id).ToList();
-                var isLostAgain = drill.Timeline.Exists(m => m.Event == "node-admitted") && !DrillSights.IsBack(state.Nodes[drill.Node], drill, seen);
+                var isLostAgain = drill.Timeline.Exists(m => m.Event == "node-admitted")
+                    && !DrillSights.IsBack(state.Nodes[drill.Node], drill, seen);
                 return step with
                 {
-                    Recovered = step.Recovered.AddRange(drill.Guests.Where(g => g.RunsAt is null && RunsOn(state, g)).Select(g => g with { To = g.From })),
+                    Recovered = step.Recovered.AddRange(
+                        drill.Guests.Where(g => g.RunsAt is null && RunsOn(state, g))
+                            .Select(g => g with { To = g.From })),
                     Issues =
                     [
                         .. isLostAgain ? (string[])[$"{drill.Node} came back, and was lost again"] : [],
@@ -123,19 +151,27 @@ internal static class DrillSteps
         }
     }
 
-    /// <summary>The news, with when all that was hit ran again.</summary>
+    /// <summary>Adds the time at which all affected guests ran again.</summary>
     private static StepDrill Recovering(Drill drill, StepDrill news, Observations seen)
     {
-        // An interruption is committed first: another CRM may lead for longer than this step knows of it.
-        var recovered = drill.Guests.Select(g => news.Recovered.Find(r => r.Id == g.Id) ?? g).Max(g => g.RunsAt) ?? drill.Timeline.Find(m => m.Event == "crm-active")?.At ?? seen.Clock;
+        // An interruption is committed first, so the new CRM may have been active since before this step.
+        var recovered = drill.Guests.Select(g => news.Recovered.Find(r => r.Id == g.Id) ?? g).Max(g => g.RunsAt)
+            ?? drill.Timeline.Find(m => m.Event == "crm-active")?.At
+            ?? seen.Clock;
         var took = recovered - drill.StruckAt!.Value;
-        return news with { RecoveredAt = recovered, Issues = drill.Interrupts && took > drill.Rto ? [DrillWords.Late(drill, took)] : [] };
+        return news with
+        {
+            RecoveredAt = recovered,
+            Issues = drill.Interrupts && took > drill.Rto ? [DrillWords.Late(drill, took)] : [],
+        };
     }
 
-    /// <summary>How long the recovery is watched. Moving guests live takes as long as their memory is large, and nobody waits for it.</summary>
+    /// <summary>
+    /// A live migration gets longer: its duration depends on the guest's memory, and it causes no downtime.
+    /// </summary>
     private static TimeSpan Patience(Drill drill) => drill.Interrupts ? drill.Rto + WatchLimit : MoveLimit;
 
-    /// <summary>What is no part of the drill and needs the whole cluster's attention.</summary>
+    /// <summary>Why the drill must be interrupted, such as a real failure; null if it may continue.</summary>
     private static string? Interruption(ClusterState state, Drill drill, Observations seen)
     {
         foreach (var node in state.Nodes.Values)
@@ -145,7 +181,7 @@ internal static class DrillSteps
                 continue;
             if (node.Condition != NodeCondition.Online)
                 return $"{node.Name} went meanwhile, and not for the drill: {node.Reason}";
-            // It was back before anybody could give it up, as where no majority was left.
+            // It returned before it could be declared lost, as when there was no quorum.
             if (node.Proof is { Kind: ProofKind.NewBoot })
                 return $"{node.Name} went meanwhile, and not for the drill: it has booted anew";
         }
@@ -153,16 +189,21 @@ internal static class DrillSteps
         if (seen.DrillProblem is { } problem && problem.Drill == drill.Index)
             return problem.Problem;
         return drill.Phase == DrillPhase.Preparing && seen.Clock - drill.PhaseSince > MoveLimit
-            ? FormattableString.Invariant($"what runs on {drill.Node} could not be moved away within {MoveLimit.TotalMinutes:0} minutes")
+            ? FormattableString.Invariant(
+                $"what runs on {drill.Node} could not be moved away within {MoveLimit.TotalMinutes:0} minutes")
             : null;
     }
 
-    private static StepDrill Interrupt(Drill drill, StepDrill news, string why) =>
-        news with { Interrupted = why, Moments = news.Moments.Add(new DrillMoment(news.At, "drill", drill.Node.Value, $"interrupted: {why}")) };
+    private static StepDrill Interrupt(Drill drill, StepDrill news, string why) => news with
+    {
+        Interrupted = why,
+        Moments = news.Moments.Add(new DrillMoment(news.At, "drill", drill.Node.Value, $"interrupted: {why}")),
+    };
 
-    private static bool HasGoneByItself(ClusterState state, Drill drill) => !drill.TakesNodeDown && state.Nodes[drill.Node].Condition != NodeCondition.Online;
+    private static bool HasGoneByItself(ClusterState state, Drill drill) =>
+        !drill.TakesNodeDown && state.Nodes[drill.Node].Condition != NodeCondition.Online;
 
-    /// <summary>A canary is asked to the node if none is there, so that the drill has something to show.</summary>
+    /// <summary>Migrates a canary to the node if it has none, so that the drill has a guest to test.</summary>
     private static MoveResource? Invitation(ClusterState state, Drill drill, Observations seen, ManagerSettings settings)
     {
         if (!drill.EmptiesNode && drill.Kind != DrillKind.Migrate)
@@ -179,34 +220,45 @@ internal static class DrillSteps
             .FirstOrDefault(move => MoveChecks.Refusal(state, move, seen, settings.Placement) is null);
     }
 
-    /// <summary>Whether nothing runs there any more that is not at stake, and nothing is on its way there or from there.</summary>
+    /// <summary>Whether the node runs only guests that the drill may risk, and no migration involves it.</summary>
     private static bool IsEmptied(ClusterState state, Drill drill) => !state.Resources.Values.Any(r =>
-        r.IsWanted && r.Actual != ActualState.Error && (Moves(r, drill.Node) || (r.Owner?.Node == drill.Node && (drill.KeepsOff(r, drill.Node) || r.Actual != ActualState.Started))));
+        r.IsWanted && r.Actual != ActualState.Error
+        && (Moves(r, drill.Node)
+            || (r.Owner?.Node == drill.Node && (drill.KeepsOff(r, drill.Node) || r.Actual != ActualState.Started))));
 
-    private static bool Moves(ResourceRecord resource, NodeName node) => resource.Migration is { } migration && (migration.Source.Node == node || migration.Target.Node == node);
+    private static bool Moves(ResourceRecord resource, NodeName node) =>
+        resource.Migration is { } migration && (migration.Source.Node == node || migration.Target.Node == node);
 
     private static bool HasRecovered(ClusterState state, Drill drill, Observations seen) => drill.Kind switch
     {
         DrillKind.Maintenance => Evacuations.Left(state, state.Nodes[drill.Node]).Count == 0 && AllRun(state, drill, seen),
         DrillKind.Migrate or DrillKind.Storage => AllRun(state, drill, seen),
-        DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop => (state.Nodes[drill.Node].Condition == NodeCondition.Offline || DrillSights.IsBack(state.Nodes[drill.Node], drill, seen)) && AllRun(state, drill, seen),
+        DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop =>
+            (state.Nodes[drill.Node].Condition == NodeCondition.Offline
+                || DrillSights.IsBack(state.Nodes[drill.Node], drill, seen))
+            && AllRun(state, drill, seen),
         DrillKind.Crm => seen.Epoch != drill.StruckIn,
         _ => throw new InvariantViolation($"the drill of {drill.Node} is of the unknown kind {drill.Kind}"),
     };
 
     private static bool AllRun(ClusterState state, Drill drill, Observations seen) =>
-        drill.Guests.All(g => !state.Resources.TryGetValue(g.Id, out var resource) || !resource.IsWanted || DrillSights.HasRecovered(resource, drill))
+        drill.Guests.All(g => !state.Resources.TryGetValue(g.Id, out var resource) || !resource.IsWanted
+            || DrillSights.HasRecovered(resource, drill))
         && !CanaryDuties.AwaitedWriters(state, drill, seen).Any();
 
-    /// <summary>Whether nothing that was hit waits to run again, wherever that is.</summary>
+    /// <summary>Whether no affected guest still waits to run, on any node.</summary>
     private static bool AreUp(ClusterState state, Drill drill) =>
-        drill.Guests.All(g => !state.Resources.TryGetValue(g.Id, out var resource) || !resource.IsWanted || resource.Actual is ActualState.Started or ActualState.Error);
+        drill.Guests.All(g => !state.Resources.TryGetValue(g.Id, out var resource) || !resource.IsWanted
+            || resource.Actual is ActualState.Started or ActualState.Error);
 
-    /// <summary>Whether a guest still runs where the drill found it: a real failure may end a drill before anything has moved.</summary>
+    /// <summary>
+    /// Whether a guest still runs on its original node: a real failure may end a drill before any move.
+    /// </summary>
     private static bool RunsOn(ClusterState state, DrillGuest guest) =>
-        state.Resources.TryGetValue(guest.Id, out var resource) && resource is { Actual: ActualState.Started, Owner: { } owner } && owner.Node == guest.From;
+        state.Resources.TryGetValue(guest.Id, out var resource)
+        && resource is { Actual: ActualState.Started, Owner: { } owner } && owner.Node == guest.From;
 
-    /// <summary>What still waits to go back to the node.</summary>
+    /// <summary>The guests that have yet to return to the node.</summary>
     private static IEnumerable<ResourceRecord> Away(ClusterState state, Drill drill) =>
         state.Nodes[drill.Node].IsOnline ? state.Resources.Values.Where(r => r.IsWanted && r.ReturnTo == drill.Node) : [];
 }

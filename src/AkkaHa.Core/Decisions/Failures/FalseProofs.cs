@@ -4,8 +4,8 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Failures;
 
 /// <summary>
-/// Boots that were declared dead and answer all the same. What ran there was started elsewhere on the strength of that proof, so disks may have had two
-/// writers: nothing that can happen to a cluster is worse, and whoever runs it has to be told.
+/// Detects boots that were proven dead but still respond. Their guests were started elsewhere on that proof, so disks
+/// may have had two writers. This is the worst possible failure, and operators must be alerted.
 /// </summary>
 internal static class FalseProofs
 {
@@ -14,13 +14,13 @@ internal static class FalseProofs
     /// <summary>Whether a problem in the status is such an alarm.</summary>
     public static bool IsAlarm(string problem) => problem.StartsWith(Alarm, StringComparison.Ordinal);
 
-    /// <summary>What is to be recorded about a report that contradicts a proof; null where it contradicts none.</summary>
+    /// <summary>The incident for a report that contradicts a proof; null if it contradicts none.</summary>
     internal static RecordIncident? Of(ClusterState state, NodeRecord node, NodeReport report)
     {
         var boot = report.Session.Boot;
         if (node.Admitted != boot)
         {
-            // Boots end when the next one begins: this is a machine that was set back to an earlier state, or a copy of it.
+            // A boot ends when the next begins, so this host is a clone or was reverted to a snapshot.
             return node.EarlierBoots.Contains(boot.Id) && report.AsOf >= node.AdmittedIndex
                 ? Tell(
                     state,
@@ -31,7 +31,8 @@ internal static class FalseProofs
                 : null;
         }
 
-        return node is { Condition: NodeCondition.Offline, Proof: { } proof } && proof.Boot == boot && node.IsProvenBefore(report) && IsContradicted(proof, report)
+        return node is { Condition: NodeCondition.Offline, Proof: { } proof } && proof.Boot == boot
+            && node.IsProvenBefore(report) && IsContradicted(proof, report)
             ? Tell(
                 state,
                 boot,
@@ -41,15 +42,18 @@ internal static class FalseProofs
             : null;
     }
 
-    /// <summary>The nodes that run in a boot that stands as proven off, for status: until they start anew, or are lost.</summary>
+    /// <summary>
+    /// A status message for each node that runs in a boot that was proven off, until it reboots or is lost.
+    /// </summary>
     public static IEnumerable<string> Problems(ClusterState state) =>
         from node in state.Nodes.Values
-        where node is { Condition: NodeCondition.Online, Proof: { Kind: ProofKind.Device or ProofKind.Operator } } && node.Proof.Boot == node.Admitted
+        where node is { Condition: NodeCondition.Online, Proof: { Kind: ProofKind.Device or ProofKind.Operator } }
+            && node.Proof.Boot == node.Admitted
         select $"{Alarm}{node.Admitted} was proven off by {node.Proof!.By} but is running. "
             + $"Its guests' disks may have had two writers: check them. Find out what {node.Proof.By} really controls "
             + $"('akkaha fence test {node.Name}'), fix it, and restart {node.Name}.";
 
-    // After its bound a boot may live, without its guests; and one that said itself that it runs nothing may run something later.
+    // A boot may outlive its bound if its guests do not. One that reported no guests may run some later.
     private static bool IsContradicted(Proof proof, NodeReport report) => proof.Kind switch
     {
         ProofKind.Device or ProofKind.Operator => true,
@@ -61,7 +65,7 @@ internal static class FalseProofs
     private static RecordIncident? Tell(ClusterState state, Boot boot, string proof, NodeReport report, string hint)
     {
         var lead = $"{Alarm}{proof}, and answers all the same.";
-        // Once, though its guests end one after the other.
+        // Record it only once, although the text changes as its guests exit.
         if (state.Incidents.Any(i => i.Text.StartsWith(lead, StringComparison.Ordinal)))
             return null;
         var guests = report.Guests.Values.Where(g => !g.IsReleased).Select(g => g.Id).ToList();

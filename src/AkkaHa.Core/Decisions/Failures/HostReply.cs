@@ -1,6 +1,6 @@
 namespace AkkaHa.Core.Decisions.Failures;
 
-/// <summary>What came of a TCP connection to a node's port.</summary>
+/// <summary>The result of a TCP connection attempt to a node's port.</summary>
 public enum HostReply
 {
     /// <summary>No reply in time.</summary>

@@ -5,12 +5,13 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Failures;
 
 /// <summary>
-/// Which nodes are lost, computed from the log and the membership: an admitted boot without a member or a newer incarnation, at once if it was
-/// downed or an operator has named it as dead, after a grace if it left or the CRM is new.
+/// Decides from the log and the membership which nodes are lost: admitted boots that have neither a member nor a newer
+/// incarnation. A boot is lost at once if it was downed or an operator declared it dead, and after a grace period if it
+/// left or the CRM is new.
 /// </summary>
 internal static class LostNodes
 {
-    /// <summary>The commands that take lost boots for lost, and start fencing those that are.</summary>
+    /// <summary>The commands that declare boots lost, and that start fencing the lost ones.</summary>
     public static IEnumerable<LogCommand> Decide(ClusterState state, Observations seen, ManagerSettings settings)
     {
         foreach (var node in state.Nodes.Values)
@@ -18,15 +19,21 @@ internal static class LostNodes
             if (node.Admitted is not { } boot)
                 continue;
             if (node.Condition == NodeCondition.Online && Reason(state, node, seen, settings) is { } reason)
+            {
                 yield return NodeGrace.LeftAlone(node, seen, settings) ?? (LogCommand)Loss(node, reason, seen, settings);
-            else if (node is { Condition: NodeCondition.Lost, Fence: null } && CanFence(state, node, settings) && !IsBack(node, seen, settings) && !MayBeOnItsWay(node, seen, settings)
-                && !MayBeBooting(state, node, seen, settings))
-                yield return FenceStorm.HoldsBack(state, node, seen.Clock, settings.FenceStormLimit) ? FenceStorm.Incident(node, settings.FenceStormLimit) : new StartFence(boot);
+            }
+            else if (node is { Condition: NodeCondition.Lost, Fence: null } && IsFenceDue(state, node, seen, settings))
+            {
+                yield return FenceStorm.HoldsBack(state, node, seen.Clock, settings.FenceStormLimit)
+                    ? FenceStorm.Incident(node, settings.FenceStormLimit)
+                    : new StartFence(boot);
+            }
         }
     }
 
     /// <summary>
-    /// The nodes that may come back and are waited for. One without power does not: as long as the wait lasts, their fence devices are worth a look.
+    /// The nodes that the CRM waits for. Their fence devices are polled meanwhile, since a node without power will not
+    /// return.
     /// </summary>
     public static IEnumerable<NodeName> Awaited(ClusterState state, Observations seen) =>
         seen.Members.IsSupersetOf(state.Nodes.Keys)
@@ -36,7 +43,9 @@ internal static class LostNodes
                   && ((IsUnfenced(node, seen) && !seen.WithoutPower.Contains(node.Name)) || HoldsUp(state, node) || IsOffAgain(node))
               select node.Name;
 
-    /// <summary>An operator's word ends the grace of a node that was downed or never seen by this CRM.</summary>
+    /// <summary>
+    /// An operator's confirmation ends the grace of a node that was downed or never seen by this CRM.
+    /// </summary>
     internal static LoseNode? ByWord(ClusterState state, Boot boot, Observations seen, ManagerSettings settings) =>
         state.IsArmed
             && state.Nodes.GetValueOrDefault(boot.Node) is { IsOnline: true } node && node.Admitted == boot
@@ -45,12 +54,10 @@ internal static class LostNodes
             ? Loss(node, $"{node.Name} has not joined, and an operator confirmed that it is off", seen, settings)
             : null;
 
-    /// <summary>Whether time proves a node dead once it is denied: its watchdog is armed, and its guests go by the lease.</summary>
+    /// <summary>Whether time proves a denied node dead: its watchdog is armed, and its guests obey the lease.</summary>
     public static bool EndsByTime(NodeRecord node) => node.Terms.IsArmed && node.LeaseFreeSince is null;
 
-    /// <summary>What the proof that a lost node is off waits for, for people.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="isMember">Whether it is a member all the same.</param>
+    /// <summary>The status text that says what a lost node's proof waits for.</summary>
     public static string WaitsFor(NodeRecord node, bool isMember) =>
         node.Fence is not null ? "under way"
         : node.OutlivesProof && isMember ? "not fenced while it is reachable"
@@ -60,62 +67,75 @@ internal static class LostNodes
                 + $"lease: {FencePursuit.WayOut(node.Name)}"
         : $"{node.Name} has neither a fence device nor an armed watchdog: {FencePursuit.WayOut(node.Name)}";
 
+    private static bool IsFenceDue(ClusterState state, NodeRecord node, Observations seen, ManagerSettings settings) =>
+        CanFence(state, node, settings) && !IsBack(node, seen, settings)
+        && !MayBeOnItsWay(node, seen, settings) && !MayBeBooting(state, node, seen, settings);
+
     private static bool CanFence(ClusterState state, NodeRecord node, ManagerSettings settings) =>
         settings.Fenceable?.Contains(node.Name) != false || StorageFences.CanFenceAny(state, node, settings);
 
-    private static LoseNode Loss(NodeRecord node, string reason, Observations seen, ManagerSettings settings) => new(node.Admitted!.Value, reason)
-    {
-        At = seen.Clock,
-        Since = seen.MissedSince(node.Name),
-        IsUntimed = seen.MissedSince(node.Name) is null,
-        Quarantines = Quarantine.IsDue(node, seen.Clock, settings.FlapLimit),
-        HoldsStrangers = true,
-    };
+    private static LoseNode Loss(NodeRecord node, string reason, Observations seen, ManagerSettings settings) =>
+        new(node.Admitted!.Value, reason)
+        {
+            At = seen.Clock,
+            Since = seen.MissedSince(node.Name),
+            IsUntimed = seen.MissedSince(node.Name) is null,
+            Quarantines = Quarantine.IsDue(node, seen.Clock, settings.FlapLimit),
+            HoldsStrangers = true,
+        };
 
     private static bool IsUnfenced(NodeRecord node, Observations seen) =>
         node is { Condition: NodeCondition.Online, Admitted: not null }
         || (node is { Condition: NodeCondition.Lost, Fence: null } && seen.HasNeverSeen(node.Name));
 
-    // Such a host is read at once: somebody may pull its plugs next, and then its controller can prove nothing.
+    // Such a host is read at once: it may be unplugged next, and then its BMC can prove nothing.
     private static bool IsOffAgain(NodeRecord node) => node is { HostMayBeOn: true, Power: { WasOn: true, Open: false } };
 
     /// <summary>Whether a guest waits for a node whose host may be on.</summary>
     private static bool HoldsUp(ClusterState state, NodeRecord node) =>
-        node.HostMayBeOn && state.Resources.Values.Any(resource => resource.IsWanted && resource.Unheard.Contains(node.Admitted!.Value));
+        node.HostMayBeOn
+        && state.Resources.Values.Any(resource => resource.IsWanted && resource.Unheard.Contains(node.Admitted!.Value));
 
     private static string? Reason(ClusterState state, NodeRecord node, Observations seen, ManagerSettings settings)
     {
         if (seen.Members.Contains(node.Name))
-            return seen.IsSilent(node.Name, settings.SilenceLimit) ? FormattableString.Invariant($"{node.Name} is a member, but its LRM has reported nothing for {settings.SilenceLimit.TotalSeconds:0.#} s") : null;
+        {
+            return seen.IsSilent(node.Name, settings.SilenceLimit)
+                ? FormattableString.Invariant(
+                    $"{node.Name} is a member, but its LRM has reported nothing for {settings.SilenceLimit.TotalSeconds:0.#} s")
+                : null;
+        }
+
         if (seen.WithoutPower.Contains(node.Name))
             return $"{node.Name} is not a member, and its fence devices report it as off";
-        // An operator keeps it off, so no grace would bring it back. That it is off is still to be proven. One that has been a member under this CRM is like any other.
+        // An operator keeps it off, so it gets no grace, but it still needs a proof. A node that has been a member
+        // under this CRM is treated like any other.
         if (state.LeftOut.Contains(node.Name) && !(seen.Absences.GetValueOrDefault(node.Name)?.Since > seen.LeadingSince))
             return $"{node.Name} was declared dead by 'akkaha quorum expected'";
         if (NodeGrace.Protects(state, node, seen, settings))
             return null;
-        // A daemon that is being restarted said so before it went: its silence tells nothing, and its lease is as long as it may take.
+        // A restarting daemon announced its absence, so its grace lasts as long as its restart lease.
         var grace = node.Terms.IsRestarting && node.Terms.NodeTtl > settings.RejoinGrace ? node.Terms.NodeTtl : settings.RejoinGrace;
         var absence = seen.Absences.GetValueOrDefault(node.Name);
-        // People disarm for work on the network, and arm as soon as it is done. A node that was cut off meanwhile has not joined yet.
+        // Operators disarm for network work and arm right after it. A node that was cut off has not rejoined yet.
         if (seen.ArmedAt is { } armed && !(absence?.Since > armed) && seen.Now - armed < settings.RejoinGrace)
             return null;
         if (absence is not null)
         {
             if (absence.Downed && !node.Terms.IsRestarting)
                 return $"{node.Name} was downed by the split-brain resolver";
-            // While nobody led, nobody could let it in again.
+            // It could not be readmitted while no CRM was leading.
             var since = absence.Since > seen.LeadingSince ? absence.Since : seen.LeadingSince;
             return seen.Now - since >= grace ? $"{node.Name} left the cluster and did not rejoin" : null;
         }
 
-        // It may still be in the cluster of before, and leave that only when it has had no majority for a while.
+        // It may still be in the previous cluster, which it leaves only after the quorum timeout.
         return seen.Now - seen.LeadingSince >= grace + settings.QuorumTimeout
             ? $"{node.Name} was not a member when this CRM took over"
             : null;
     }
 
-    // It may have come back since the backup and run guests. Then it needs as long to join as one that the log takes for online.
+    // It may have returned since the backup and run guests. It then gets as long to join as an online node.
     private static bool MayBeOnItsWay(NodeRecord node, Observations seen, ManagerSettings settings) =>
         node.MayHaveReturned && seen.Now - seen.LeadingSince < settings.RejoinGrace + settings.QuorumTimeout;
 

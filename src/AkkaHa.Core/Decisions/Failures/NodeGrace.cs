@@ -9,7 +9,6 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// </summary>
 internal static class NodeGrace
 {
-    /// <summary>Whether the node is not to be declared lost yet.</summary>
     public static bool Protects(ClusterState state, NodeRecord node, Observations seen, ManagerSettings settings)
     {
         var absence = seen.Absences.GetValueOrDefault(node.Name);

@@ -4,8 +4,9 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.Decisions.Failures;
 
 /// <summary>
-/// Since when the outlets of each fence level have read off. A machine runs on for a moment without them: it writes its disks, and it answers a call. So outlets count
-/// only when they have read off for <see cref="HostAnswers.RunDown"/>. That goes for those of other silent nodes too, which may feed the node that is fenced.
+/// Since when the outlets of each fence level have read off. A host briefly keeps running without them, writing its
+/// disks and answering polls, so they count only after <see cref="HostAnswers.RunDown"/>. The same applies to the
+/// outlets of other silent nodes, which may feed the target.
 /// </summary>
 internal sealed record OutletReadings
 {
@@ -14,16 +15,17 @@ internal sealed record OutletReadings
     /// <summary>Whether the last reading of a level was "off".</summary>
     public bool AreOff(int level) => OffSince.ContainsKey(level);
 
-    /// <summary>When the last of the machines that a level has read off is dead.</summary>
+    /// <summary>When all hosts that a level reads as off are dead.</summary>
     public TimeSpan RunDownAt(int level) => OffSince[level].Values.Max() + HostAnswers.RunDown;
 
-    /// <summary>A level has read these nodes off, and no others.</summary>
+    /// <summary>A level has read exactly these nodes as off.</summary>
     public OutletReadings With(int level, ImmutableSortedSet<NodeName> off, TimeSpan now)
     {
         var before = OffSince.GetValueOrDefault(level, []);
-        return this with { OffSince = OffSince.SetItem(level, off.ToImmutableDictionary(node => node, node => before.GetValueOrDefault(node, now))) };
+        var since = off.ToImmutableDictionary(node => node, node => before.GetValueOrDefault(node, now));
+        return this with { OffSince = OffSince.SetItem(level, since) };
     }
 
-    /// <summary>A level has failed, and begins anew.</summary>
+    /// <summary>A level has failed, and starts over.</summary>
     public OutletReadings Without(int level) => this with { OffSince = OffSince.Remove(level) };
 }

@@ -5,8 +5,9 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Failures;
 
 /// <summary>
-/// Carries out one order to switch the power of a node that runs nothing. On: every device of the node, the last level first, since outlets come
-/// before the management controller behind them. Off: level by level until all devices of one read off. Neither proves anything.
+/// Executes one request to power an idle node on or off. Power-on uses every device, last level first, since outlets
+/// must be on before the BMC behind them. Power-off tries level by level until all devices of one read off. Neither is
+/// a proof.
 /// </summary>
 internal sealed record PowerPursuit
 {
@@ -17,18 +18,19 @@ internal sealed record PowerPursuit
     private readonly TimeSpan _pause;
     private readonly ImmutableList<ImmutableList<string>> _turns;
 
-    /// <summary>Begins with the first permission.</summary>
-    /// <param name="self">The node that switches.</param>
-    /// <param name="task">The order.</param>
-    /// <param name="levels">The names of the devices of each fence level of the node.</param>
-    /// <param name="pause">The pause after the first round that failed.</param>
+    /// <summary>
+    /// <paramref name="levels"/> holds the device names of each fence level, and <paramref name="pause"/> follows the
+    /// first failed round.
+    /// </summary>
     public PowerPursuit(NodeName self, PowerTask task, ImmutableList<ImmutableList<string>> levels, TimeSpan pause)
     {
         (_self, _task, _pause) = (self, task, pause);
-        _turns = task.Request.IsOn ? [.. levels.Reverse().SelectMany(level => level).Distinct().Select(ImmutableList.Create)] : levels;
+        _turns = task.Request.IsOn
+            ? [.. levels.Reverse().SelectMany(level => level).Distinct().Select(ImmutableList.Create)]
+            : levels;
     }
 
-    /// <summary>How it ended, as a sentence; null while it goes on.</summary>
+    /// <summary>The final message; null while the operation is running.</summary>
     public string? Result { get; private init; }
 
     private ImmutableList<string> Done { get; init; } = [];
@@ -45,11 +47,10 @@ internal sealed record PowerPursuit
 
     private string Word => _task.Request.IsOn ? "on" : "off";
 
-    /// <summary>The CRM has authority: what is due may begin.</summary>
-    /// <param name="now">The monotonic time.</param>
-    /// <param name="until">Until when the authority holds: no device is asked later.</param>
-    /// <param name="refusal">Why a device must not be used for the node; null where nothing speaks against it.</param>
-    /// <returns>The devices to be used now, all at once; none where nothing is due.</returns>
+    /// <summary>
+    /// Returns the devices to use now, in parallel. The CRM has authority until <paramref name="until"/>, and no device
+    /// is used after that. <paramref name="refusal"/> says why a device must not be used.
+    /// </summary>
     public (PowerPursuit Next, ImmutableList<string> Use) Proceed(TimeSpan now, TimeSpan until, Func<string, string?> refusal)
     {
         if (IsBusy || Result is not null || now < NotBefore || now > until)
@@ -63,19 +64,22 @@ internal sealed record PowerPursuit
             : (next with { IsBusy = true }, devices);
     }
 
-    /// <summary>The devices in use have ended. All must read the node's power as it is wanted, and read power at all: a mailbox that is clear, or a node's shell, is none.</summary>
+    /// <summary>
+    /// The devices have finished. All must read the requested state, and must really read power, which an SBD mailbox
+    /// or an SSH command does not.
+    /// </summary>
     public PowerPursuit Switched(ImmutableList<(bool IsAsWanted, bool ReadsPower, string Detail)> answers) =>
-        Switched(answers.All(a => a is { IsAsWanted: true, ReadsPower: true }), string.Join(" ", answers.Select(a => a.Detail)));
+        Switched(
+            answers.All(a => a is { IsAsWanted: true, ReadsPower: true }),
+            string.Join(" ", answers.Select(a => a.Detail)));
 
-    /// <summary>The devices in use have ended.</summary>
-    /// <param name="isDone">Whether all of them read the node's power as it is wanted.</param>
-    /// <param name="detail">What they said.</param>
+    /// <summary>The devices have finished. <paramref name="isDone"/> means that all read the requested state.</summary>
     public PowerPursuit Switched(bool isDone, string detail) => this with
     {
         IsBusy = false,
         Done = isDone ? Done.Add(detail) : Done,
         Failed = isDone ? Failed : Failed.Add(detail),
-        // One level that is off is enough; to come on, a node may need all of its devices.
+        // One level suffices to power off, but powering on may need all devices.
         Turn = isDone && !_task.Request.IsOn ? _turns.Count : Turn,
     };
 

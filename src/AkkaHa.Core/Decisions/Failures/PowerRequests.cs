@@ -5,16 +5,18 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Failures;
 
-/// <summary>Which nodes are switched on or off beside the fencing of lost ones.</summary>
+/// <summary>Decides which nodes are powered on or off, apart from fencing.</summary>
 internal static class PowerRequests
 {
-    /// <summary>The open orders. A node that was admitted meanwhile has none: it is on, and may run guests.</summary>
+    /// <summary>
+    /// The open requests. A node that has since been admitted has none: it is on, and may run guests.
+    /// </summary>
     public static ImmutableList<PowerTask> Open(ClusterState committed) =>
         [.. from node in committed.Nodes.Values
             where committed.IsArmed && node is { Condition: NodeCondition.Offline, Power.Open: true } && !IsOutdated(committed, node)
             select new PowerTask(node.Name, node.Power!)];
 
-    /// <summary>Why an operator's order is not taken now, beyond what the log can tell; null where it is.</summary>
+    /// <summary>Why an operator's request is refused; null if it is accepted.</summary>
     public static string? Refusal(ClusterState projected, SwitchPower command, Observations seen, ManagerSettings settings)
     {
         if (ClusterStateMachine.Refusal(projected, command) is { } refusal)
@@ -28,13 +30,16 @@ internal static class PowerRequests
                     : $". If it then shows as lost, run 'akkaha fence confirm {command.Node} --i-know-it-is-off'.");
         }
 
-        return !command.On && projected.Nodes[command.Node].Condition == NodeCondition.Online && !RemainingVotes.AreMajority(projected, seen, command.Node)
+        return !command.On && projected.Nodes[command.Node].Condition == NodeCondition.Online
+            && !RemainingVotes.AreMajority(projected, seen, command.Node)
             ? $"{command.Node}: without this node the cluster would lose quorum and could not recover guests. "
                 + "Bring another node back first."
             : null;
     }
 
-    /// <summary>What has ended, what has power again, and which fenced nodes are switched on again by policy.</summary>
+    /// <summary>
+    /// Closes finished requests, notes hosts that have power again, and powers fenced nodes on by policy.
+    /// </summary>
     internal static IEnumerable<LogCommand> Decide(ClusterState state, Observations seen, ManagerSettings settings)
     {
         foreach (var ended in seen.Switched)
@@ -46,17 +51,20 @@ internal static class PowerRequests
                 $"{node.Name} was not powered on: 'akkaha quorum expected' declared it dead after the request");
         foreach (var notice in EvidenceNotes.PowerReturns(state, seen))
             yield return notice;
-        // Voters that were left out do not know of it, and would form the old majority: only a person knows when they can reach this cluster.
+        // Excluded voters do not know that they are, and would form the old majority. Only an operator knows when they
+        // can reach this cluster.
         foreach (var name in settings.SwitchedOnAgain.Except(state.LeftOut).Where(n => settings.Fenceable?.Contains(n) != false))
         {
-            // Not one that fails again and again, nor one whose end a person has seen to or has shut down.
-            if (state.Nodes.TryGetValue(name, out var node) && node is { Condition: NodeCondition.Offline, Power: null, DenialIndex: not null, IsQuarantined: false, Proof.Kind: ProofKind.Device or ProofKind.Bound }
-                && node.Proof.Boot == node.Admitted)
+            // Skip a node that keeps failing, or that an operator has confirmed off or shut down.
+            if (state.Nodes.TryGetValue(name, out var node)
+                && node is { Condition: NodeCondition.Offline, Power: null, DenialIndex: not null, IsQuarantined: false }
+                && node.Proof is { Kind: ProofKind.Device or ProofKind.Bound } && node.Proof.Boot == node.Admitted)
                 yield return new SwitchPower(name, On: true, "it was fenced, and akkaha.fencing.after-fence is on");
         }
     }
 
-    // Who gave the order did not know that the node would be left out.
+    // The request predates the node's exclusion from the voters.
     private static bool IsOutdated(ClusterState state, NodeRecord node) =>
-        node.Power is { IsOn: true, Open: true } order && state.LeftOut.Contains(node.Name) && order.Index < state.Configuration?.Index;
+        node.Power is { IsOn: true, Open: true } order
+        && state.LeftOut.Contains(node.Name) && order.Index < state.Configuration?.Index;
 }

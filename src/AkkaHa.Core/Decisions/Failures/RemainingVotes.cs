@@ -3,12 +3,13 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Failures;
 
-/// <summary>Whether the cluster can do without a node that is to be switched off, or to lose its connections.</summary>
+/// <summary>
+/// Checks whether the cluster keeps quorum without a node that is about to be powered off or isolated.
+/// </summary>
 internal static class RemainingVotes
 {
-    /// <summary>
-    /// Whether the nodes that are left have a majority of the votes. One that the log has given up goes, too, though it may still be heard.
-    /// </summary>
+    /// <summary>A node that the log has as lost or offline does not count, even if it is still reachable.</summary>
     public static bool AreMajority(ClusterState state, Observations seen, NodeName without) =>
-        state.Configuration?.IsMajority(seen.Reached.Where(name => name != without && state.Nodes.GetValueOrDefault(name)?.IsOnline != false)) == true;
+        state.Configuration?.IsMajority(seen.Reached.Where(
+            name => name != without && state.Nodes.GetValueOrDefault(name)?.IsOnline != false)) == true;
 }

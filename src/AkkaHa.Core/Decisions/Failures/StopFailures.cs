@@ -6,15 +6,17 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Failures;
 
 /// <summary>
-/// What a stop that failed leads to where <c>on-stop-failure = fence</c>: the node takes nothing new, its healthy guests move away, then it is
-/// given up and fenced. Only the proof of its end lets the guest be started elsewhere.
+/// Handles a failed stop under <c>on-stop-failure = fence</c>: the node gets no new guests, is evacuated, and is then
+/// declared lost and fenced. The guest starts elsewhere only after the proof.
 /// </summary>
 internal static class StopFailures
 {
-    /// <summary>How long the healthy guests have to move away. What is left then ends with the node, and is recovered.</summary>
+    /// <summary>
+    /// How long the evacuation may take. The remaining guests go down with the node and are recovered.
+    /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    /// <summary>The next steps. Nodes are given up one after another, since each costs a vote.</summary>
+    /// <summary>The next steps. Nodes are declared lost one at a time, since each costs a vote.</summary>
     public static IEnumerable<LogCommand> Decide(ClusterState state, Observations seen, ManagerSettings settings)
     {
         var isGivenUp = false;
@@ -34,7 +36,9 @@ internal static class StopFailures
             else if (!isGivenUp && IsTime(state, node, node.Condemned, seen) && CanBeFenced(state, node, seen, settings))
             {
                 isGivenUp = true;
-                yield return new LoseNode(node.Admitted!.Value, $"{node.Condemned.Id} could not be stopped on {node.Name} ({node.Condemned.Reason}), and its on-stop-failure is fence")
+                yield return new LoseNode(
+                    node.Admitted!.Value,
+                    $"{node.Condemned.Id} could not be stopped on {node.Name} ({node.Condemned.Reason}), and its on-stop-failure is fence")
                 {
                     At = seen.Clock,
                     Fences = IsFenceable(node, settings),
@@ -43,7 +47,7 @@ internal static class StopFailures
         }
     }
 
-    /// <summary>Whether a guest's failed stop is the node's business already: then the resource waits for the node's end, not for an operator.</summary>
+    /// <summary>Whether a guest whose stop failed waits for its node's fence instead of an operator.</summary>
     public static bool IsPursued(ResourceRecord resource, NodeRecord node) =>
         resource.Definition.OnStopFailure == StopFailurePolicy.Fence && node.Condemned is not null;
 
@@ -63,14 +67,15 @@ internal static class StopFailures
     private static bool IsStuck(ClusterState state, NodeRecord node, ResourceId id, Observations seen) =>
         state.Resources.TryGetValue(id, out var resource) && resource.Definition.OnStopFailure == StopFailurePolicy.Fence
         && resource.Actual is ActualState.Stopping or ActualState.Relocating && resource.Owner == node.Session
-        // A node that does not report now said so once; only another answer ends it.
-        && (seen.ReportOf(node)?.Of(id) is not { } guest || (guest.State == GuestState.StopFailed && guest.Token >= resource.Token));
+        // Without a current report the failure stands. Only a new answer clears it.
+        && (seen.ReportOf(node)?.Of(id) is not { } guest
+            || (guest.State == GuestState.StopFailed && guest.Token >= resource.Token));
 
     private static bool IsTime(ClusterState state, NodeRecord node, Condemnation condemned, Observations seen) =>
         seen.Clock - condemned.Since >= Patience || seen.Clock < condemned.Since
         || Evacuations.Left(state, node).All(id => id == condemned.Id || IsStuck(state, node, id, seen));
 
-    // What would cost the cluster its majority, or could never be proven, is not begun: the resource goes into error instead.
+    // If the fence would cost quorum or could never be proven, the resource goes into error instead.
     private static bool CanBeFenced(ClusterState state, NodeRecord node, Observations seen, ManagerSettings settings) =>
         (settings.CanSwitch(node.Name) || LostNodes.EndsByTime(node))
         && RemainingVotes.AreMajority(state, seen, node.Name);

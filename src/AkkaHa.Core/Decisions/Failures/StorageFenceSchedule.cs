@@ -6,7 +6,7 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// <summary>Decides when the CRM has a guest's storage clients registered, and when it fences them.</summary>
 internal sealed class StorageFenceSchedule(Func<ManagerSettings> settings)
 {
-    /// <summary>How long a proof that also ends the guest's process gets, if one is likely.</summary>
+    /// <summary>How long to wait for a likely proof that also kills the guest's process.</summary>
     public static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(5);
 
     public static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);

@@ -3,31 +3,34 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Decisions.Failures;
 
-/// <summary>A fence device in its part for one node.</summary>
-/// <param name="Node">The node that it is to switch.</param>
-/// <param name="Device">What the device is called.</param>
+/// <summary>A fence device, and a node that it is configured for.</summary>
 internal readonly record struct DeviceUse(NodeName Node, string Device) : IComparable<DeviceUse>
 {
     /// <inheritdoc />
-    public int CompareTo(DeviceUse other) => (Node.CompareTo(other.Node), string.CompareOrdinal(Device, other.Device)) is (0, var byDevice) ? byDevice : Node.CompareTo(other.Node);
+    public int CompareTo(DeviceUse other) =>
+        (Node.CompareTo(other.Node), string.CompareOrdinal(Device, other.Device)) is (0, var byDevice)
+            ? byDevice
+            : Node.CompareTo(other.Node);
 }
 
 /// <summary>
-/// What the tests of a node's fence devices have shown. One bad answer is no news yet: a busy host or controller answers late now and then, so the device is
-/// tested again first.
+/// The results of fence device tests. A busy host or BMC sometimes answers late, so a device is retested before its
+/// failure is reported.
 /// </summary>
 internal sealed record TestedDevices
 {
-    /// <summary>After how long the devices are tested again while something is wrong. A node that has been away for so long has no power left from an orderly end.</summary>
+    /// <summary>
+    /// The retest interval while something is wrong. A node that has been away this long has finished any clean
+    /// shutdown.
+    /// </summary>
     public static readonly TimeSpan AgainSoon = TimeSpan.FromMinutes(1);
 
-    /// <summary>After how long they are tested again when a node has come.</summary>
+    /// <summary>The delay of the test after a node has joined.</summary>
     public static readonly TimeSpan AfterNewNode = TimeSpan.FromSeconds(10);
 
-    /// <summary>No device was tested yet.</summary>
     public static TestedDevices None { get; } = new();
 
-    /// <summary>Those that have failed twice in a row, and have not worked since.</summary>
+    /// <summary>The devices that failed twice in a row and have not worked since.</summary>
     public ImmutableSortedSet<DeviceUse> Failing { get; private init; } = [];
 
     private ImmutableSortedSet<DeviceUse> Suspected { get; init; } = [];
@@ -36,28 +39,33 @@ internal sealed record TestedDevices
     internal TestedDevices Keep(Func<DeviceUse, bool> isConfigured) =>
         new() { Failing = [.. Failing.Where(isConfigured)], Suspected = [.. Suspected.Where(isConfigured)] };
 
-    /// <summary>When they are tested again; null where the next regular test will do.</summary>
-    /// <param name="afterDoubt">After how long one that has failed once is.</param>
-    /// <param name="isAnyAway">Whether a node is away: only then crossed devices show.</param>
+    /// <summary>The delay of the next test; null if the regular one suffices.</summary>
+    /// <param name="afterDoubt">The delay after a first failure.</param>
+    /// <param name="isAnyAway">Whether a node is away. Crossed devices show only then.</param>
     public TimeSpan? Again(TimeSpan afterDoubt, bool isAnyAway) =>
-        // An SBD disk gets its slots only when the daemons start, and a person who mends a device wants to know.
+        // An SBD disk gets its slots only when the daemons start, and an operator who fixes a device wants feedback.
         !Suspected.IsEmpty ? afterDoubt : !Failing.IsEmpty || isAnyAway ? AgainSoon : null;
 
-    /// <summary>When they are tested again since a node has gone; null where none has.</summary>
-    /// <param name="before">The nodes that were away before.</param>
-    /// <param name="away">Those that are away now.</param>
-    public static TimeSpan? AfterLoss(IEnumerable<NodeName> before, IEnumerable<NodeName> away) => away.Except(before).Any() ? AgainSoon : null;
+    /// <summary>The delay of the next test if another node is now away; otherwise null.</summary>
+    public static TimeSpan? AfterLoss(IEnumerable<NodeName> before, IEnumerable<NodeName> away) =>
+        away.Except(before).Any() ? AgainSoon : null;
 
-    /// <summary>Some of them were tested, by the node itself or for a person; what was not tested stays as it was.</summary>
-    /// <param name="works">Which of them work.</param>
-    /// <returns>What is known now, and which devices are news: those that fail from now on, and those that work again.</returns>
-    public (TestedDevices Next, ImmutableSortedSet<DeviceUse> Broken, ImmutableSortedSet<DeviceUse> Mended) Hear(IReadOnlyDictionary<DeviceUse, bool> works)
+    /// <summary>
+    /// Adds the results of an automatic or manual test; untested devices keep their status. Also returns the devices
+    /// that have begun to fail, and those that work again.
+    /// </summary>
+    public (TestedDevices Next, ImmutableSortedSet<DeviceUse> Broken, ImmutableSortedSet<DeviceUse> Mended) Hear(
+        IReadOnlyDictionary<DeviceUse, bool> works)
     {
         var bad = works.Where(use => !use.Value).Select(use => use.Key).ToImmutableSortedSet();
         var good = works.Where(use => use.Value).Select(use => use.Key).ToImmutableSortedSet();
         var broken = bad.Intersect(Suspected).Except(Failing);
         return (
-            new TestedDevices { Failing = Failing.Except(good).Union(broken), Suspected = Suspected.Except(good).Union(bad).Except(broken).Except(Failing) },
+            new TestedDevices
+            {
+                Failing = Failing.Except(good).Union(broken),
+                Suspected = Suspected.Except(good).Union(bad).Except(broken).Except(Failing),
+            },
             broken,
             Failing.Intersect(good));
     }

@@ -4,16 +4,17 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Lifecycle;
 
-/// <summary>Which guests are, or were, away for longer than they are promised (<c>--rto</c>).</summary>
+/// <summary>Finds the guests that are or were down for longer than their RTO (<c>--rto</c>).</summary>
 internal static class RecoveryPromises
 {
-    /// <summary>A sentence for each.</summary>
-    /// <param name="state">The committed state.</param>
-    /// <param name="clock">The wall clock; null where it is not known, or the state is old.</param>
+    /// <summary>
+    /// A message for each. <paramref name="clock"/> is null if the time is unknown or the state is stale.
+    /// </summary>
     public static IEnumerable<string> Problems(ClusterState state, DateTimeOffset? clock) =>
-        state.Resources.Values.Where(r => r is { IsWanted: true, Definition.Rto: not null }).Select(r => Problem(r, clock)).OfType<string>();
+        state.Resources.Values.Where(r => r is { IsWanted: true, Definition.Rto: not null })
+            .Select(r => Problem(r, clock)).OfType<string>();
 
-    /// <summary>What is wrong with a resource's last recovery; null where it kept the promise.</summary>
+    /// <summary>The message if the last recovery exceeded the RTO; otherwise null.</summary>
     public static string? OfLast(ResourceRecord resource) => resource.LastAway is { } away && away > resource.Definition.Rto
         ? $"{resource.Id} was down for {Time(away)} in its last recovery; "
             + $"its RTO is {Time(resource.Definition.Rto.Value)}"

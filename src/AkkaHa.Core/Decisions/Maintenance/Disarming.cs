@@ -4,16 +4,16 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Maintenance;
 
-/// <summary>Tells a session that the cluster is armed, or disarmed: whether its node's guests go by the lease.</summary>
-/// <param name="Session">The session that is told; every other one refuses it.</param>
-/// <param name="IsArmed">Whether the lease counts.</param>
-/// <param name="Index">The committed disarming; for armed, the newest entry that the CRM knows as committed.</param>
+/// <summary>Notifies a session that the cluster is armed or disarmed.</summary>
+/// <param name="Session">The addressee; any other session refuses it.</param>
+/// <param name="IsArmed">Whether its guests must obey the lease.</param>
+/// <param name="Index">The index of the disarming, or when armed, the CRM's newest committed index.</param>
 internal sealed record LeaseRule(Session Session, bool IsArmed, long Index);
 
 /// <summary>
-/// Lets guests live without leases while the cluster is disarmed, for work on the network that the leases need. The
-/// log says first that a boot may do so, then the boot is told; the log takes it back only after the boot has answered that it goes by its lease
-/// again and follows no earlier disarming. In between no time proves it dead.
+/// Lets guests run without leases while the cluster is disarmed, for work on the network that leases depend on. The log
+/// marks a boot as lease-free before the boot is notified. It clears the mark only after the boot has confirmed that it
+/// obeys its lease again and ignores earlier disarmings. In between, time cannot prove it dead.
 /// </summary>
 internal static class Disarming
 {
@@ -22,7 +22,7 @@ internal static class Disarming
     /// <summary>Whether a problem in the status says that the cluster is disarmed now.</summary>
     public static bool IsInForce(string problem) => problem.StartsWith(Disarmed, StringComparison.Ordinal);
 
-    /// <summary>The members that have not answered yet how their guests are to live.</summary>
+    /// <summary>The rules that members have not acknowledged yet.</summary>
     public static ImmutableList<LeaseRule> ToBeTold(ClusterState committed, Observations seen)
     {
         var rules = ImmutableList.CreateBuilder<LeaseRule>();
@@ -32,21 +32,23 @@ internal static class Disarming
                 continue;
             if (!committed.IsArmed && report.LeaseFreeSince != since)
                 rules.Add(new LeaseRule(report.Session, IsArmed: false, since));
-            // A log that was restored may be shorter than the one that disarmed it.
+            // A restored log may be shorter than the one that disarmed the node.
             else if (committed.IsArmed && !HasArmed(node, report))
-                rules.Add(new LeaseRule(report.Session, IsArmed: true, Math.Max(committed.AppliedIndex, report.LeaseFreeSince ?? 0)));
+                rules.Add(new LeaseRule(
+                    report.Session, IsArmed: true, Math.Max(committed.AppliedIndex, report.LeaseFreeSince ?? 0)));
         }
 
         return rules.ToImmutable();
     }
 
-    /// <summary>The boots that have answered that they go by their leases again.</summary>
+    /// <summary>Rearms the boots that have confirmed that they obey their leases again.</summary>
     internal static IEnumerable<RearmBoot> Decide(ClusterState state, Observations seen) =>
         from node in state.Nodes.Values
-        where state.IsArmed && node is { IsOnline: true, LeaseFreeSince: not null } && seen.ReportOf(node) is { } report && HasArmed(node, report)
+        where state.IsArmed && node is { IsOnline: true, LeaseFreeSince: not null }
+            && seen.ReportOf(node) is { } report && HasArmed(node, report)
         select new RearmBoot(seen.ReportOf(node)!.Session, seen.ReportOf(node)!.ArmedAt);
 
-    /// <summary>How far the nodes have followed, as sentences; none where nothing is to be told.</summary>
+    /// <summary>Status messages about the nodes' progress in disarming or arming.</summary>
     public static IEnumerable<string> Problems(ClusterState state, Observations? seen)
     {
         var online = state.Nodes.Values.Where(n => n.IsOnline).ToList();
@@ -63,12 +65,15 @@ internal static class Disarming
                     + "after a restore). Restart its daemon; its guests keep running: systemctl restart akkaha";
         }
 
-        foreach (var node in state.Nodes.Values.Where(n => state.IsArmed && n is { LeaseFreeSince: not null, OutlivesProof: false, Condition: not NodeCondition.Offline }))
+        foreach (var node in state.Nodes.Values.Where(n => state.IsArmed
+            && n is { LeaseFreeSince: not null, OutlivesProof: false, Condition: not NodeCondition.Offline }))
             yield return $"{node.Name} may run guests without a lease: until it confirms that it is armed, "
                 + "only a fence device or an operator can prove it off";
     }
 
-    private static bool HasArmed(NodeRecord node, NodeReport report) => report.LeaseFreeSince is null && report.ArmedAt > node.LeaseFreeSince;
+    private static bool HasArmed(NodeRecord node, NodeReport report) =>
+        report.LeaseFreeSince is null && report.ArmedAt > node.LeaseFreeSince;
 
-    private static string Names(List<NodeRecord> nodes) => nodes.Count == 0 ? "no node" : string.Join(", ", nodes.Select(n => n.Name));
+    private static string Names(List<NodeRecord> nodes) =>
+        nodes.Count == 0 ? "no node" : string.Join(", ", nodes.Select(n => n.Name));
 }

@@ -7,15 +7,15 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Maintenance;
 
 /// <summary>
-/// Empties nodes that are in maintenance or about to go, within the rules, and brings back what it moved. It spreads what it moves: each move is
-/// placed under the load that the ones before it make.
+/// Evacuates nodes that are in maintenance or about to leave, within the rules, and later returns the guests. Each move
+/// is placed under the load of the earlier ones, which spreads the guests.
 /// </summary>
 internal static class Evacuation
 {
-    /// <summary>How many guests of one node move at once: more would only share its network.</summary>
+    /// <summary>The concurrent moves per node. More would only share its bandwidth.</summary>
     public const int MovesPerNode = 4;
 
-    /// <summary>After so many migrations that failed, a guest whose node goes away is stopped and started elsewhere instead.</summary>
+    /// <summary>After this many failed migrations, a guest of a leaving node is restarted elsewhere instead.</summary>
     public const int MigrationTries = 3;
 
     /// <summary>The moves and stops that are due.</summary>
@@ -37,7 +37,8 @@ internal static class Evacuation
             var step = resource.Actual switch
             {
                 ActualState.Frozen when !MaintenanceTransitions.WaitsForItsNode(state, resource) => new Thaw(resource.Id),
-                ActualState.Started when resource.Owner is { } owner && state.Nodes.TryGetValue(owner.Node, out var node) && node.IsOnline =>
+                ActualState.Started when resource.Owner is { } owner
+                    && state.Nodes.TryGetValue(owner.Node, out var node) && node.IsOnline =>
                     Running(state, seen, resource, node, round, moving),
                 _ => null,
             };
@@ -47,7 +48,8 @@ internal static class Evacuation
     }
 
     private static LogCommand? Running(
-        ClusterState state, Observations seen, ResourceRecord resource, NodeRecord node, PlacementRound round, Dictionary<NodeName, int> moving)
+        ClusterState state, Observations seen, ResourceRecord resource, NodeRecord node, PlacementRound round,
+        Dictionary<NodeName, int> moving)
     {
         if (resource.Requested != RequestedState.Started || resource.Removed)
             return null;
@@ -64,8 +66,12 @@ internal static class Evacuation
     {
         if (seen.PausedMoves.Contains(resource.Id) || moving.GetValueOrDefault(node.Name) >= MovesPerNode)
             return null;
-        // What could not be moved to one node is tried with another.
-        var free = MoveChecks.Placeable(resource) with { FailedNodes = resource.FailedTarget is { } last ? [last] : [], FailedAt = null };
+        // After a failed move, try another target.
+        var free = MoveChecks.Placeable(resource) with
+        {
+            FailedNodes = resource.FailedTarget is { } last ? [last] : [],
+            FailedAt = null,
+        };
         var live = round.Best(free, out _);
         // A guest that can migrate nowhere is restarted elsewhere only if it would go down with its node.
         var isDoomed = node.Leaving is not null || node.Condemned is not null;
@@ -90,17 +96,22 @@ internal static class Evacuation
     }
 
     private static LogCommand? Back(
-        ClusterState state, ResourceRecord resource, NodeRecord node, NodeName home, Observations seen, PlacementRound round, Dictionary<NodeName, int> moving)
+        ClusterState state, ResourceRecord resource, NodeRecord node, NodeName home, Observations seen,
+        PlacementRound round, Dictionary<NodeName, int> moving)
     {
         if (node.Name == home || !state.Nodes.TryGetValue(home, out var back) || !ClusterState.ReturnsAfterMaintenance(resource))
             return new ForgetReturn(resource.Id);
-        if (!back.IsOnline || back.IsEvacuated || moving.GetValueOrDefault(node.Name) >= MovesPerNode || seen.PausedMoves.Contains(resource.Id))
+        if (!back.IsOnline || back.IsEvacuated || moving.GetValueOrDefault(node.Name) >= MovesPerNode
+            || seen.PausedMoves.Contains(resource.Id))
             return null;
-        // A drill that is stopped early cannot take its fault back at once, and the node is online until it is missed.
-        if (state.OpenDrill is { EmptiesNode: true, Phase: DrillPhase.Struck or DrillPhase.Healing } drill && drill.Node == home && !drill.IsAtStake(resource))
+        // A drill that is stopped early cannot remove its fault at once, and the node is online until that is detected.
+        if (state.OpenDrill is { EmptiesNode: true, Phase: DrillPhase.Struck or DrillPhase.Healing } drill
+            && drill.Node == home && !drill.IsAtStake(resource))
             return null;
-        // What belongs together returns together: one that goes alone would be drawn back.
-        if (!state.Affinity.UnitOf(resource.Id).All(id => !state.Resources.TryGetValue(id, out var other) || other.Owner is null || other.ReturnTo == home || IsOn(other, home)))
+        var canUnitReturn = state.Affinity.UnitOf(resource.Id).All(id => !state.Resources.TryGetValue(id, out var other)
+            || other.Owner is null || other.ReturnTo == home || IsOn(other, home));
+        // A unit returns together: a guest that went alone would be moved back by the affinity rule.
+        if (!canUnitReturn)
             return null;
         if (round.UnitRefusal(MoveChecks.Placeable(resource), home) is not null)
             return null;

@@ -4,20 +4,21 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Maintenance;
 
-/// <summary>How far a node is emptied, for people and for who waits to switch it off.</summary>
+/// <summary>The progress of an evacuation, for the status and for callers that wait to power the node off.</summary>
 internal static class Evacuations
 {
-    /// <summary>What is still alive there; empty once the node can go.</summary>
+    /// <summary>The guests that may still run on the node; empty once it can go down.</summary>
     public static IReadOnlyList<ResourceId> Left(ClusterState state, NodeRecord node) =>
         [.. state.Resources.Values.Where(r => r.MayRun.Any(boot => boot == node.Admitted)).Select(r => r.Id)];
 
-    /// <summary>The progress as a sentence; null for a node that nothing is done about.</summary>
-    /// <param name="state">The committed state.</param>
-    /// <param name="node">The node.</param>
-    /// <param name="report">What it says itself: the log does not follow a guest that is ignored.</param>
+    /// <summary>
+    /// The progress as text; null for a node in normal service. The report adds ignored guests, which the log does not
+    /// track.
+    /// </summary>
     public static string? Progress(ClusterState state, NodeRecord node, NodeReport? report)
     {
-        var what = node.Condemned is { } condemned ? $"about to be fenced, since {condemned.Id} cannot be stopped there ({condemned.Reason})"
+        var what = node.Condemned is { } condemned
+            ? $"about to be fenced, since {condemned.Id} cannot be stopped there ({condemned.Reason})"
             : node.Leaving is { } leaving ? $"about to {leaving.Kind.Word()} (policy {leaving.Policy.Word()})"
             : node.Maintenance ? "in maintenance"
             : node.IsQuarantined
@@ -26,9 +27,12 @@ internal static class Evacuations
             : null;
         if (what is null || !node.IsOnline || node is { Leaving: null, Maintenance: false, Condemned: null })
             return what;
-        var left = Left(state, node).Union(report?.Guests.Values.Where(guest => !guest.IsReleased).Select(guest => guest.Id) ?? []).ToList();
+        var left = Left(state, node)
+            .Union(report?.Guests.Values.Where(guest => !guest.IsReleased).Select(guest => guest.Id) ?? []).ToList();
         var named = left.Take(5)
             .Select(id => MigrationText.Progress(report?.Of(id)) is { } sent ? $"{id} ({sent})" : id.ToString());
-        return left.Count == 0 ? $"{what}; empty" : $"{what}; still there: {string.Join(", ", named)}{(left.Count > 5 ? $" and {left.Count - 5} more" : "")}";
+        return left.Count == 0
+            ? $"{what}; empty"
+            : $"{what}; still there: {string.Join(", ", named)}{(left.Count > 5 ? $" and {left.Count - 5} more" : "")}";
     }
 }

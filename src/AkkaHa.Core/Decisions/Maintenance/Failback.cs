@@ -7,23 +7,23 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Maintenance;
 
 /// <summary>
-/// Moves resources back to a node that their group prefers, where the group or the resource itself says so; never otherwise. What
-/// strict rules tie together goes back together or not at all.
+/// Moves resources back to a node that their group prefers, but only if the group or the resource enables failback. A
+/// unit moves together or not at all.
 /// </summary>
 internal static class Failback
 {
-    /// <summary>The moves that are due.</summary>
     public static IEnumerable<MoveResource> Decide(ClusterState state, Observations seen, PlacementSettings settings)
     {
         PlacementRound? round = null;
         foreach (var (_, resource) in state.Resources)
         {
-            // This is asked for every resource with every look, and nearly always answered with no.
-            if (!MayGoBack(state, resource, seen) || state.GroupOf(resource.Definition) is not { } group || !HasBetter(state, group, resource.Owner!.Value.Node)
-                || !state.Affinity.UnitOf(resource.Id).IsEmpty)
+            // This runs for every resource in every pass, and nearly always skips it.
+            if (!MayGoBack(state, resource, seen) || state.GroupOf(resource.Definition) is not { } group
+                || !HasBetter(state, group, resource.Owner!.Value.Node) || !state.Affinity.UnitOf(resource.Id).IsEmpty)
                 continue;
             round ??= new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
-            if (round.Best(MoveChecks.Placeable(resource), out _) is not { } better || Rank.PriorityOf(group, better.Name) >= Rank.PriorityOf(group, resource.Owner!.Value.Node))
+            if (round.Best(MoveChecks.Placeable(resource), out _) is not { } better
+                || Rank.PriorityOf(group, better.Name) >= Rank.PriorityOf(group, resource.Owner!.Value.Node))
                 continue;
             round.Reserve(resource, better.Name);
             yield return Move(state, resource, better.Name);
@@ -31,11 +31,15 @@ internal static class Failback
 
         foreach (var unit in state.Affinity.Units)
         {
-            ImmutableList<ResourceRecord> members = [.. unit.Select(id => state.Resources.GetValueOrDefault(id)).OfType<ResourceRecord>().Where(r => r.Owner is not null)];
-            if (members.IsEmpty || !members.All(m => MayGoBack(state, m, seen) && m.Owner!.Value.Node == members[0].Owner!.Value.Node) || !HasBetter(state, members))
+            ImmutableList<ResourceRecord> members = [.. unit.Select(id => state.Resources.GetValueOrDefault(id))
+                .OfType<ResourceRecord>().Where(r => r.Owner is not null)];
+            var mayMoveTogether = !members.IsEmpty
+                && members.All(m => MayGoBack(state, m, seen) && m.Owner!.Value.Node == members[0].Owner!.Value.Node);
+            if (!mayMoveTogether || !HasBetter(state, members))
                 continue;
             round ??= new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
-            if (round.BestForUnit(members[0]) is not { } target || Sum(state, members, target) >= Sum(state, members, members[0].Owner!.Value.Node))
+            if (round.BestForUnit(members[0]) is not { } target
+                || Sum(state, members, target) >= Sum(state, members, members[0].Owner!.Value.Node))
                 continue;
             foreach (var member in members)
             {
@@ -49,7 +53,7 @@ internal static class Failback
         resource is { Actual: ActualState.Started, IsWanted: true, ReturnTo: null, Owner: not null }
         && state.FailsBack(resource) && !seen.PausedMoves.Contains(resource.Id);
 
-    /// <summary>Whether any node could be better, before placement is asked.</summary>
+    /// <summary>A cheap check before placement: whether the group prefers any usable node.</summary>
     private static bool HasBetter(ClusterState state, ResourceGroup group, NodeName current)
     {
         var own = Rank.PriorityOf(group, current);
@@ -69,11 +73,14 @@ internal static class Failback
             .Any(name => IsUsable(state, name) && Sum(state, members, name) < own);
     }
 
-    private static bool IsUsable(ClusterState state, NodeName name) => state.Nodes.TryGetValue(name, out var node) && node is { IsOnline: true, IsEvacuated: false };
+    private static bool IsUsable(ClusterState state, NodeName name) =>
+        state.Nodes.TryGetValue(name, out var node) && node is { IsOnline: true, IsEvacuated: false };
 
-    private static long Sum(ClusterState state, ImmutableList<ResourceRecord> members, NodeName node) => members.Sum(m => PriorityOn(state, m, node));
+    private static long Sum(ClusterState state, ImmutableList<ResourceRecord> members, NodeName node) =>
+        members.Sum(m => PriorityOn(state, m, node));
 
-    private static long PriorityOn(ClusterState state, ResourceRecord resource, NodeName node) => Rank.PriorityOf(state.GroupOf(resource.Definition), node);
+    private static long PriorityOn(ClusterState state, ResourceRecord resource, NodeName node) =>
+        Rank.PriorityOf(state.GroupOf(resource.Definition), node);
 
     private static MoveResource Move(ClusterState state, ResourceRecord resource, NodeName target) => new(
         resource.Id, target, MoveKind.Migrate,

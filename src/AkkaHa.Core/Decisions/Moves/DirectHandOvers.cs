@@ -42,7 +42,8 @@ internal static class DirectHandOvers
         var hasLeft = source is { IsHandedOver: true, State: GuestState.Sending or GuestState.Departed };
         // A new session has forgotten the message. But a guest that runs only on its target is not worth a restart.
         var hasArrived = target is { IsHandedOver: true, State: GuestState.Starting or GuestState.Running }
-            || (target is { State: GuestState.Running } && (hasLeft || source is { IsReleased: true, IsMovedByHand: false }));
+            || (target is { State: GuestState.Running }
+                && (hasLeft || source is { IsReleased: true, IsMovedByHand: false }));
         if (migration.Phase == MigrationPhase.Preparing)
         {
             var isAlone = (hasLeft || hasArrived) && MigrationSteps.CopyElsewhere(state, resource, seen) is null;
@@ -53,7 +54,9 @@ internal static class DirectHandOvers
         return hasArrived ? new ReleaseGuest(resource.Id, migration.Source, resource.Token, ReleaseCause.Departed, null) : null;
     }
 
-    /// <summary>What a boot says in answer to the migration, or in a later session, which refuses all orders so far.</summary>
+    /// <summary>
+    /// A boot's answer to the migration, or its report from a later session, which refuses all earlier orders.
+    /// </summary>
     private static GuestReport? Answer(ResourceRecord resource, Session ordered, Observations seen)
     {
         if (!seen.Members.Contains(ordered.Node) || seen.Reports.GetValueOrDefault(ordered.Node) is not { } report)

@@ -3,10 +3,10 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Moves;
 
-/// <summary>What a committed migration asks of its two nodes.</summary>
+/// <summary>The orders of a committed migration for its two nodes.</summary>
 internal static class MigrationOrders
 {
-    /// <summary>The orders of its phase, answered ones included.</summary>
+    /// <summary>The orders of the current phase, including answered ones.</summary>
     public static IEnumerable<Order> Of(ClusterState state, ResourceRecord resource, Observations seen)
     {
         if (resource.Migration is not { } migration)
@@ -16,7 +16,10 @@ internal static class MigrationOrders
         {
             case MigrationPhase.Preparing:
                 yield return new Order.Receive(migration.Target, resource.Running, token);
-                var known = state.Nodes.TryGetValue(migration.Target.Node, out var node) && node.Session == migration.Target ? seen.ReportOf(node)?.Of(id) : null;
+                var known =
+                    state.Nodes.TryGetValue(migration.Target.Node, out var node) && node.Session == migration.Target
+                        ? seen.ReportOf(node)?.Of(id)
+                        : null;
                 if (known is { State: GuestState.Incoming, Address: { } address } && known.Token >= token)
                 {
                     yield return new Order.Send(migration.Source, id, token, address)
@@ -33,13 +36,13 @@ internal static class MigrationOrders
                 yield return new Order.Attest(migration.Target, id, token);
                 break;
             case MigrationPhase.Arriving:
-                // A third copy is possible only if a node reported one, or has not answered yet: that is settled first.
+                // A node that has reported a third copy, or has not answered yet, must be resolved first.
                 if (resource.MayStartOn(migration.Target.Boot) && MigrationSteps.CopyElsewhere(state, resource, seen) is null)
                     yield return new Order.Continue(migration.Target, resource.Running, token);
                 break;
             case MigrationPhase.Aborting:
                 yield return new Order.Resume(migration.Source, id, token);
-                // What waits there has nothing to shut down, and what runs there is a second copy.
+                // Kill at once: a waiting target has nothing to shut down, and a running one is a second copy.
                 yield return new Order.Stop(migration.Target, id, token) { Within = TimeSpan.Zero };
                 break;
             default:

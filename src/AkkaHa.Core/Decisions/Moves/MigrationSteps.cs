@@ -4,12 +4,12 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Moves;
 
-/// <summary>What moves a migration from the phase it is in, by what its two nodes answered: one method a phase.</summary>
+/// <summary>Advances a migration from the answers of its two nodes, with one method per phase.</summary>
 internal sealed class MigrationSteps
 {
-    /// <param name="Session">The session that was ordered.</param>
-    /// <param name="Guest">How the guest stands there, as far as that is known.</param>
-    /// <param name="Answer">The same, if it answers the newest order.</param>
+    /// <summary>
+    /// The source or the target. <c>Answer</c> is <c>Guest</c> if that report answers the newest order.
+    /// </summary>
     private sealed record Side(Session Session, GuestReport? Guest, GuestReport? Answer);
 
     private readonly ClusterState _state;
@@ -25,7 +25,7 @@ internal sealed class MigrationSteps
         _target = SideOf(migration.Target);
     }
 
-    // Somebody has resumed or started it there while it was awaited.
+    // It was resumed or started there manually during the migration.
     private bool RunsOnTarget => _target.Guest is { State: GuestState.Incoming, IsSeenRunning: true };
 
     /// <summary>The next command; null while an answer is awaited.</summary>
@@ -44,45 +44,51 @@ internal sealed class MigrationSteps
         };
     }
 
-    /// <summary>A node that runs a copy which is no part of the migration. The source's is one once it has handed the guest over.</summary>
+    /// <summary>A node that runs a copy outside the migration. After the hand-over this includes the source.</summary>
     public static NodeName? CopyElsewhere(ClusterState state, ResourceRecord resource, Observations seen) => (
         from node in state.Nodes.Values
         let migration = resource.Migration!
-        where node.IsOnline && node.Name != migration.Target.Node && (node.Name != migration.Source.Node || migration.Phase == MigrationPhase.Arriving)
-            && seen.ReportOf(node)?.Of(resource.Id) is { State: GuestState.Running } copy && (!copy.IsStill || Standstills.GoesOn(copy.Standstill))
+        where node.IsOnline && node.Name != migration.Target.Node
+            && (node.Name != migration.Source.Node || migration.Phase == MigrationPhase.Arriving)
+            && seen.ReportOf(node)?.Of(resource.Id) is { State: GuestState.Running } copy
+            && (!copy.IsStill || Standstills.GoesOn(copy.Standstill))
         select (NodeName?)node.Name).FirstOrDefault();
 
     private LogCommand? Preparing()
     {
         if (Gone(_target) is { } refused)
             return refused;
-        // A source that stands still may have sent all. It is not told to go on: its memory may be older than the disks by now.
+        // A paused source may have sent everything. It is not resumed: its memory may now be older than the disks.
         if (RunsOnTarget && _source.Guest is not { IsStill: true })
             return (LogCommand?)CopyOnTarget() ?? Abort($"it is already running on {_target.Session.Node}");
-        // Once the destination waits, libvirt may end the source at any moment. Giving up then would end a guest that is only to be left alone.
-        if (_resource.Requested == RequestedState.Stopped || (_resource.Requested != RequestedState.Started && _target.Answer is not { State: GuestState.Incoming }))
+        // Once the target waits, libvirt may kill the source at any moment. Aborting then would kill a guest that is
+        // only to be ignored or disabled.
+        if (_resource.Requested == RequestedState.Stopped
+            || (_resource.Requested != RequestedState.Started && _target.Answer is not { State: GuestState.Incoming }))
             return Abort($"its requested state is {_resource.Requested.Word()}");
-        // Armed, HA gives the node up, and the migration with it.
+        // When armed, HA declares the node lost, which aborts the migration.
         if (!_state.IsArmed && !_seen.Members.Contains(_target.Session.Node))
             return Abort($"{_target.Session.Node} is unreachable");
         if (_source.Guest is { IsReleased: true } ended)
             return Abort($"it exited on {_source.Session.Node}: {ended.Reason ?? "no reason given"}");
         if (_source.Answer is { State: GuestState.Running or GuestState.StopFailed } stays)
             return Abort(stays.Reason ?? $"{_source.Session.Node} failed to send it", stays.Token);
-        // The destination would let it run beside that copy, also where it is paused now. The auditor looks at it once the migration is over.
+        // The target would run beside that copy, even one that is paused now. The auditor handles it afterwards.
         if (CopyElsewhere(_state, _resource, _seen) is { } third)
             return Abort($"it also runs on {third}");
         if (_target.Answer is { State: GuestState.Running } && CopyOnTarget() is { } incident)
             return incident;
         if (_target.Answer is { State: not (GuestState.Incoming or GuestState.Starting) } closed)
             return Abort(closed.Reason ?? $"{_target.Session.Node} failed to receive it");
-        // Not at the switch-over: libvirt has ended the source by then.
+        // Not at the switch-over: libvirt has killed the source by then.
         if (_source.Guest is not { State: GuestState.AtSwitchOver } && StorageLostOnTarget() is { } storage)
             return Abort($"{_target.Session.Node} cannot access storage {storage}");
-        // The hand-over kills the source. Waiting lets the source go on if the destination is lost.
+        // The hand-over kills the source. Waiting lets the source resume if the target is lost.
         if (_seen.Unreachable.Contains(_target.Session.Node))
             return null;
-        return _source.Answer?.State == GuestState.AtSwitchOver && _target.Answer?.State == GuestState.Incoming ? new HandOver(_resource.Id) : null;
+        return _source.Answer?.State == GuestState.AtSwitchOver && _target.Answer?.State == GuestState.Incoming
+            ? new HandOver(_resource.Id)
+            : null;
     }
 
     private LogCommand? HandingOver() =>
@@ -98,23 +104,27 @@ internal sealed class MigrationSteps
         GuestState.StopFailed => new ParkResource(_resource.Id,
             $"{_resource.Id} arrived on {_target.Session.Node} but could be neither resumed nor killed: "
             + $"{_target.Answer.Reason ?? "no reason given"}. Kill it manually, then clear the error."),
-        // A destination may wait long for its storage, and a person who sees the guest stand still starts it elsewhere. What has arrived is older than the disks then.
-        _ when CopyElsewhere(_state, _resource, _seen) is { } other => (LogCommand?)StartedMeanwhile(other) ?? Abort($"it was started on {other} meanwhile"),
+        // While the target waits for its storage, an operator may start the paused guest elsewhere. The migrated memory
+        // is then older than the disks.
+        _ when CopyElsewhere(_state, _resource, _seen) is { } other =>
+            (LogCommand?)StartedMeanwhile(other) ?? Abort($"it was started on {other} meanwhile"),
         _ => null,
     };
 
-    private string? StorageLostOnTarget() => _resource.Running.Storages.FirstOrDefault(storage => Reaches(_source, storage) == true && Reaches(_target, storage) == false);
+    private string? StorageLostOnTarget() => _resource.Running.Storages.FirstOrDefault(
+        storage => Reaches(_source, storage) == true && Reaches(_target, storage) == false);
 
     private bool? Reaches(Side side, string storage) =>
         _state.Nodes.TryGetValue(side.Session.Node, out var node) && _seen.ReportOf(node) is { } report
         && report.Storages.TryGetValue(storage, out var sight) ? sight.IsReachable : null;
 
-    private RecordIncident? CopyOnTarget() => SplitBrain($"ran there already. That copy is stopped, and may have written its disks: stop {_resource.Id}, and check them.");
+    private RecordIncident? CopyOnTarget() => SplitBrain(
+        $"ran there already. That copy is stopped, and may have written its disks: stop {_resource.Id}, and check them.");
 
     private RecordIncident? StartedMeanwhile(NodeName other) =>
         SplitBrain($"was started on {other} meanwhile. That copy goes on, and the one that was moved is stopped. Both may have written its disks: stop {_resource.Id}, and check them.");
 
-    // Giving the migration up ends one copy, so the auditor would never see two. Null once it is told.
+    // Aborting kills one copy, so the auditor would never see two. Null once the incident is recorded.
     private RecordIncident? SplitBrain(string what)
     {
         var text = $"split-brain: {_resource.Id} was to move from {_source.Session.Node} to {_target.Session.Node} (by entry {_resource.Token.Index}), and {what}";
@@ -127,9 +137,10 @@ internal sealed class MigrationSteps
     {
         if (side.Answer is not { IsReleased: true } guest || !_resource.MayRun.Contains(side.Session.Boot))
             return null;
-        // Nobody told the source to end it: somebody may have moved it past HA in that very moment.
+        // The source exited without an order, so the guest may just have been migrated manually.
         var mayLiveOn = side == _source && (guest.State != GuestState.Departed || guest.IsMovedByHand);
-        return new ReleaseGuest(_resource.Id, side.Session, guest.Token, guest.State == GuestState.Departed ? ReleaseCause.Departed : ReleaseCause.Stopped, guest.Reason)
+        var cause = guest.State == GuestState.Departed ? ReleaseCause.Departed : ReleaseCause.Stopped;
+        return new ReleaseGuest(_resource.Id, side.Session, guest.Token, cause, guest.Reason)
         {
             MayLiveOn = mayLiveOn,
             IsMovedByHand = side == _source && guest.IsMovedByHand,
@@ -139,7 +150,9 @@ internal sealed class MigrationSteps
 
     private Side SideOf(Session session)
     {
-        var guest = _state.Nodes.TryGetValue(session.Node, out var node) && node.Session == session ? _seen.ReportOf(node)?.Of(_resource.Id) : null;
+        var guest = _state.Nodes.TryGetValue(session.Node, out var node) && node.Session == session
+            ? _seen.ReportOf(node)?.Of(_resource.Id)
+            : null;
         return new Side(session, guest, guest?.Token >= _resource.Token ? guest : null);
     }
 }

@@ -4,13 +4,13 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Moves;
 
-/// <summary>Whether a move can begin now: what the committed state and placement say against it.</summary>
+/// <summary>Checks a move against the state and the placement rules.</summary>
 internal static class MoveChecks
 {
     // More than any node has.
     private const double NoLimit = 1e6;
 
-    /// <summary>The reason against; null where nothing is.</summary>
+    /// <summary>Why the move is refused; null if it can begin.</summary>
     public static string? Refusal(ClusterState projected, MoveResource move, Observations seen, PlacementSettings settings) =>
         PlacementRefusal(projected, move, seen, settings) ?? LiveRefusal(projected, move, seen);
 
@@ -19,7 +19,8 @@ internal static class MoveChecks
     {
         if (MoveRefusals.Of(projected, move) is { } refusal)
             return refusal;
-        if (move is { IsLiveOnly: true, Id.Kind: ResourceKind.Vm } && projected.Resources[move.Id].Owner is { } owner && MoveRefusals.KindOf(projected, move) == MoveKind.Relocate)
+        if (move is { IsLiveOnly: true, Id.Kind: ResourceKind.Vm } && projected.Resources[move.Id].Owner is { } owner
+            && MoveRefusals.KindOf(projected, move) == MoveKind.Relocate)
         {
             var reason = new[] { owner.Node, move.Target }.Where(node => !projected.Nodes[node].MigratesLive).Select(
                 node => $"the hypervisor on {node} does not support live migration")
@@ -40,7 +41,9 @@ internal static class MoveChecks
             : canForce ? " Use --force to move it anyway." : "");
     }
 
-    /// <summary>The resource as placement is to see it: that it runs where it is now, or failed somewhere before, says nothing against another node.</summary>
+    /// <summary>
+    /// The resource as placement must see it for a move: its current node and earlier failures rule out no node.
+    /// </summary>
     internal static ResourceRecord Placeable(ResourceRecord resource) => resource with { MayRun = [], FailedNodes = [] };
 
     private static string? LiveRefusal(ClusterState state, MoveResource move, Observations seen) =>
@@ -56,7 +59,9 @@ internal static class MoveChecks
         return new PlacementRound(state.With(resource), seen, settings).UnitRefusal(resource, move.Target);
     }
 
-    // What an operator may decide against, and no rule or disk depends on.
-    private static (ClusterState State, PlacementSettings Settings) Widened(ClusterState state, MoveResource move, PlacementSettings settings) =>
-        (state.With(state.Nodes[move.Target] with { IsQuarantined = false }), settings with { MemoryOvercommit = NoLimit, CpuOvercommit = NoLimit });
+    // Lifts the limits that an operator may override, since no rule or disk depends on them.
+    private static (ClusterState State, PlacementSettings Settings) Widened(
+        ClusterState state, MoveResource move, PlacementSettings settings) =>
+        (state.With(state.Nodes[move.Target] with { IsQuarantined = false }),
+            settings with { MemoryOvercommit = NoLimit, CpuOvercommit = NoLimit });
 }

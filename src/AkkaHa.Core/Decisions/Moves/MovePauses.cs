@@ -4,7 +4,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Moves;
 
-/// <summary>Lets a resource be for a while after each migration that was given up: the pauses double, and are lost with the CRM.</summary>
+/// <summary>Exponential backoff for a resource after each aborted migration. It does not survive the CRM.</summary>
 internal sealed class MovePauses
 {
     private static readonly TimeSpan First = TimeSpan.FromSeconds(1);
@@ -12,22 +12,22 @@ internal sealed class MovePauses
 
     private readonly Dictionary<ResourceId, TimeSpan> _until = [];
 
-    /// <summary>Looks for migrations that an entry has given up.</summary>
+    /// <summary>Starts a pause for each migration that an entry has aborted.</summary>
     public void Note(ClusterState before, ClusterState after, TimeSpan now)
     {
         if (ReferenceEquals(before.Resources, after.Resources))
             return;
         foreach (var (id, earlier) in before.Resources)
         {
-            // Only what was migrating can have failed to.
-            if (earlier.Migration is null || !after.Resources.TryGetValue(id, out var resource) || resource.FailedMoves <= earlier.FailedMoves)
+            if (earlier.Migration is null || !after.Resources.TryGetValue(id, out var resource)
+                || resource.FailedMoves <= earlier.FailedMoves)
                 continue;
             var pause = First * Math.Pow(2, Math.Min(resource.FailedMoves - 1, 10));
             _until[id] = now + (pause < Longest ? pause : Longest);
         }
     }
 
-    /// <summary>The resources whose pause has not passed.</summary>
+    /// <summary>The resources that are still in their pause.</summary>
     public ImmutableSortedSet<ResourceId> Running(TimeSpan now)
     {
         if (_until.Count == 0)

@@ -3,16 +3,16 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Decisions.Placement;
 
-/// <summary>One node in a placement decision. They sort from the best to the worst, those that cannot run the resource last.</summary>
+/// <summary>One node in a placement decision. Candidates sort from best to worst, infeasible ones last.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Refusal">Why the resource cannot run there; null where it can.</param>
+/// <param name="Refusal">Why the resource cannot run there; null if it can.</param>
 /// <param name="Running">How many other guests run there or are bound to it.</param>
 public sealed record Candidate(NodeName Node, string? Refusal, int Running) : IComparable<Candidate>
 {
     /// <summary>What keeps the resource from running there.</summary>
     public Obstacle Obstacle { get; init; }
 
-    /// <summary>How good it is.</summary>
+    /// <summary>The node's rank for the resource.</summary>
     public Rank Rank { get; init; }
 
     /// <summary>Memory in MiB that is still free there.</summary>
@@ -35,11 +35,11 @@ public sealed record Candidate(NodeName Node, string? Refusal, int Running) : IC
 
 /// <summary>A placement decision and its reasons: what <c>explain</c> shows.</summary>
 /// <param name="Resource">The resource.</param>
-/// <param name="Chosen">The node that was chosen; null where none is feasible.</param>
+/// <param name="Chosen">The chosen node; null if none is feasible.</param>
 /// <param name="Candidates">Every node with its reason, best first.</param>
 public sealed record PlacementDecision(ResourceId Resource, Candidate? Chosen, ImmutableList<Candidate> Candidates)
 {
-    /// <summary>The resource's group; null where it has none.</summary>
+    /// <summary>The resource's group; null if it has none.</summary>
     public GroupName? Group { get; init; }
 
     /// <summary>The blocker that outranks the placement in <see cref="Why"/>; null without one.</summary>

@@ -6,10 +6,11 @@ namespace AkkaHa.Core.Decisions.Placement;
 
 /// <summary>Why a resource runs where it does, or nowhere.</summary>
 /// <param name="Resource">The resource.</param>
-/// <param name="Standing">Where it stands, as a sentence.</param>
-/// <param name="Rules">Everything that speaks for or against a node: its group, its affinity rules, what it is started after.</param>
+/// <param name="Standing">Its status, as a sentence.</param>
+/// <param name="Rules">Its constraints: group, affinity rules and start dependencies.</param>
 /// <param name="Decision">Every node with its reason, as if it were placed now.</param>
-public sealed record Explanation(ResourceRecord Resource, string Standing, ImmutableList<string> Rules, PlacementDecision Decision)
+public sealed record Explanation(
+    ResourceRecord Resource, string Standing, ImmutableList<string> Rules, PlacementDecision Decision)
 {
     /// <summary>Why it is not started.</summary>
     public ImmutableArray<StartBlocker> Blockers { get; init; } = [];
@@ -18,12 +19,12 @@ public sealed record Explanation(ResourceRecord Resource, string Standing, Immut
 /// <summary>Explains placements.</summary>
 internal static class Explain
 {
-    /// <summary>The explanation for a resource; null where there is none of that id.</summary>
+    /// <summary>The explanation for a resource; null if the ID is unknown.</summary>
     public static Explanation? Of(ClusterState state, Observations seen, PlacementSettings settings, ResourceId id)
     {
         if (!state.Resources.TryGetValue(id, out var resource) || resource.Removed)
             return null;
-        // What waits is placed under the load of what is placed before it.
+        // A waiting guest is placed under the load of those before it.
         var verdict = Plan.Check(state, seen, settings).FirstOrDefault(v => v.Guest.Id == id);
         var blockers = verdict?.Blockers ?? [];
         var mustMigrate = resource.Owner is { } home && state.Nodes.GetValueOrDefault(home.Node) is { Maintenance: true };
@@ -56,8 +57,9 @@ internal static class Explain
     /// <summary>Why it stays where it is though its group prefers another node.</summary>
     private static IEnumerable<string> Away(ClusterState state, ResourceRecord resource, PlacementDecision decision)
     {
-        if (resource is { Actual: ActualState.Started, Owner.Node: var here } && !state.FailsBack(resource) && decision.Chosen is { } best
-            && decision.Candidates.Find(c => c.Node == here) is { } current && best.Rank.Priority < current.Rank.Priority)
+        if (resource is { Actual: ActualState.Started, Owner.Node: var here } && !state.FailsBack(resource)
+            && decision.Chosen is { } best && decision.Candidates.Find(c => c.Node == here) is { } current
+            && best.Rank.Priority < current.Rank.Priority)
             yield return $"it stays on {here} although its group prefers {best.Node}; to enable failback, "
                 + $"run 'akkaha set {resource.Id} --failback on'";
     }

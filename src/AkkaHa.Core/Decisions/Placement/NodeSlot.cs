@@ -3,7 +3,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Placement;
 
-/// <summary>A node while a round of placements is made: what it carries grows with every placement.</summary>
+/// <summary>A node during a placement round. Its load grows with every placement.</summary>
 internal sealed class NodeSlot(int index, NodeRecord node, NodeReport? report, Obstacle obstacle, PlacementSettings settings)
 {
     private readonly long _memoryLimit = (long)(node.MemoryMib * settings.MemoryOvercommit);
@@ -19,7 +19,7 @@ internal sealed class NodeSlot(int index, NodeRecord node, NodeReport? report, O
 
     public NodeReport? Report => report;
 
-    /// <summary>What keeps everything from being started there.</summary>
+    /// <summary>What keeps any guest from starting there.</summary>
     public Obstacle Obstacle { get; private set; } = obstacle;
 
     /// <summary>How many guests run there or are bound to it.</summary>

@@ -12,10 +12,10 @@ public enum Obstacle
     /// <summary>The node is offline.</summary>
     Offline,
 
-    /// <summary>The node is no member of the cluster.</summary>
+    /// <summary>The node is not a cluster member.</summary>
     NotMember,
 
-    /// <summary>The failure detector does not hear the node.</summary>
+    /// <summary>The failure detector cannot reach the node.</summary>
     Unreachable,
 
     /// <summary>The node's LRM has not reported in this session.</summary>
@@ -24,13 +24,13 @@ public enum Obstacle
     /// <summary>The node is in maintenance.</summary>
     Maintenance,
 
-    /// <summary>The node is about to go away.</summary>
+    /// <summary>The node is about to shut down or reboot.</summary>
     Leaving,
 
     /// <summary>The node is about to be fenced, since a guest cannot be stopped there.</summary>
     Condemned,
 
-    /// <summary>A drill breaks the node, and the resource is not at stake.</summary>
+    /// <summary>A drill targets the node, and must not risk this resource.</summary>
     Drill,
 
     /// <summary>The node failed too often and was not released yet.</summary>
@@ -45,19 +45,19 @@ public enum Obstacle
     /// <summary>The node does not have one of its storages.</summary>
     StorageMissing,
 
-    /// <summary>The node does not reach one of its storages.</summary>
+    /// <summary>The node cannot reach one of its storages.</summary>
     StorageDown,
 
-    /// <summary>A resource that it is strictly kept apart from is there.</summary>
+    /// <summary>A strict rule keeps it apart from a resource on the node.</summary>
     Apart,
 
-    /// <summary>The resources that it strictly belongs with are elsewhere.</summary>
+    /// <summary>A strict rule keeps it together with resources on another node.</summary>
     Together,
 
     /// <summary>Too little memory is free.</summary>
     Memory,
 
-    /// <summary>Too few processors are free.</summary>
+    /// <summary>Too few CPUs are free.</summary>
     Cpus,
 
     /// <summary>The node lacks its driver, or something that the driver needs to start it.</summary>

@@ -3,10 +3,13 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Placement;
 
-/// <summary>What is placed first: boot order, then what has the fewest nodes to go to, then the biggest, then the lowest id.</summary>
-internal readonly record struct PlacementPriority(int BootOrder, int Nodes, int MemoryMib, ResourceId Id) : IComparable<PlacementPriority>
+/// <summary>
+/// The order of placement: by boot order, then fewest eligible nodes, then most memory, then lowest ID.
+/// </summary>
+internal readonly record struct PlacementPriority(int BootOrder, int Nodes, int MemoryMib, ResourceId Id)
+    : IComparable<PlacementPriority>
 {
-    /// <summary>What waits for a node. Only what is taken out is put in order: mostly a few of many.</summary>
+    /// <summary>The resources that wait for a node. A heap, since usually only a few of many are dequeued.</summary>
     public static PriorityQueue<ResourceRecord, PlacementPriority> QueueOf(ClusterState state)
     {
         var waiting = new List<(ResourceRecord, PlacementPriority)>();

@@ -3,7 +3,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Placement;
 
-/// <content>Whether a node can run a resource, alone and with all that belongs with it.</content>
+/// <content>Whether a node can run a resource, alone and with its unit.</content>
 internal sealed partial class PlacementRound
 {
     private Obstacle Check(ResourceRecord resource, NodeSlot slot, RuleView view, ResourceGroup? group)
@@ -27,10 +27,12 @@ internal sealed partial class PlacementRound
                 return Obstacle.Cpus;
         }
 
-        return view.UnitOn.Count > 0 && !view.UnitOn.ContainsKey(slot.Index) && !MayMoveUnit(resource, slot, view, group) ? Obstacle.Together : Obstacle.None;
+        return view.UnitOn.Count > 0 && !view.UnitOn.ContainsKey(slot.Index) && !MayMoveUnit(resource, slot, view, group)
+            ? Obstacle.Together
+            : Obstacle.None;
     }
 
-    /// <summary>What a resource needs of a node beside room on it and the neighbours there.</summary>
+    /// <summary>Checks what a resource needs of a node, apart from capacity and affinity.</summary>
     private Obstacle CheckOwn(ResourceRecord resource, NodeSlot slot, ResourceGroup? group)
     {
         if (group is { Restricted: true } && !group.Nodes.ContainsKey(slot.Name))
@@ -53,7 +55,8 @@ internal sealed partial class PlacementRound
     }
 
     /// <summary>
-    /// A resource leaves those that it belongs with only where it cannot run with them, and only for a node that takes them all: they follow it.
+    /// A resource is placed away from its unit only if it cannot run there, and only on a node that fits the whole
+    /// unit, which then follows.
     /// </summary>
     private bool MayMoveUnit(ResourceRecord resource, NodeSlot slot, RuleView view, ResourceGroup? group)
     {
@@ -64,15 +67,16 @@ internal sealed partial class PlacementRound
             alone.Apart[node] = other;
         foreach (var there in view.UnitOn.Keys)
         {
-            // A copy elsewhere is only in doubt: its node answers or is proven dead, and then the resource can join them.
-            if (Check(resource, _slots[there], alone, group) is Obstacle.None or Obstacle.Copy && !HasFailedOn(resource, _slots[there]))
+            // A possible copy elsewhere is temporary: once its node answers or is proven dead, the resource can join.
+            if (Check(resource, _slots[there], alone, group) is Obstacle.None or Obstacle.Copy
+                && !HasFailedOn(resource, _slots[there]))
                 return false;
         }
 
         return true;
     }
 
-    /// <summary>Whether the node takes the resource with all that belongs with it and is not there yet.</summary>
+    /// <summary>Whether the node fits the resource and the members of its unit that are not there yet.</summary>
     private bool TakesUnit(ResourceRecord resource, NodeSlot slot, RuleView view)
     {
         long memory = Occupies(resource, slot) ? 0 : resource.Definition.MemoryMib;

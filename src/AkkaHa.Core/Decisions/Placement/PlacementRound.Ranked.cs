@@ -3,7 +3,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Placement;
 
-/// <content>How good a node is for a resource.</content>
+/// <content>Ranks a node for a resource.</content>
 internal sealed partial class PlacementRound
 {
     private Rank RankOf(ResourceRecord resource, NodeSlot slot, RuleView view, ResourceGroup? group)
@@ -20,7 +20,7 @@ internal sealed partial class PlacementRound
                 priority += Rank.PriorityOf(_state.GroupOf(member.Definition), slot.Name);
                 if (HasFailedOn(member, slot))
                     failed = 1;
-                // Guests that start together go where most of them belong, whichever of them is placed first.
+                // Guests that start together go where most of them ran last, whichever is placed first.
                 if (member.Owner is null && member.LastNode == slot.Name)
                     atHome++;
             }
@@ -35,5 +35,6 @@ internal sealed partial class PlacementRound
     }
 
     private bool HasFailedOn(ResourceRecord resource, NodeSlot slot) =>
-        !resource.FailedNodes.IsEmpty && resource.FailedNodes.Contains(slot.Name) && !StartFailures.IsForgotten(resource.FailedAt, _seen.Clock);
+        !resource.FailedNodes.IsEmpty && resource.FailedNodes.Contains(slot.Name)
+        && !StartFailures.IsForgotten(resource.FailedAt, _seen.Clock);
 }

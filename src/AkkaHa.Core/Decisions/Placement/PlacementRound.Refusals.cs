@@ -3,10 +3,10 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Placement;
 
-/// <content>What keeps a resource from a node, in words.</content>
+/// <content>Describes the obstacles as text.</content>
 internal sealed partial class PlacementRound
 {
-    /// <summary>The same as a sentence; null where the node can run it.</summary>
+    /// <summary>Why the node cannot run the resource; null if it can.</summary>
     public string? Refusal(ResourceRecord resource, NodeName node)
     {
         if (!_byName.TryGetValue(node, out var slot))
@@ -17,8 +17,8 @@ internal sealed partial class PlacementRound
     }
 
     /// <summary>
-    /// Why a node cannot take a resource with all that strict rules tie to it; null where it can. For a move of them all, which need not be
-    /// where they are.
+    /// Why the node cannot run the resource with its whole unit; null if it can. This is for moving the unit, so its
+    /// current node is no obstacle.
     /// </summary>
     public string? UnitRefusal(ResourceRecord resource, NodeName node)
     {
@@ -62,7 +62,8 @@ internal sealed partial class PlacementRound
             $"{resource.Id} must run together with "
             + $"{string.Join(", ", view.Unit.Where(m => !Occupies(m, slot)).Take(3).Select(m => m.Id))}, "
             + $"on {string.Join(", ", view.UnitOn.Keys.Order().Select(i => _slots[i].Name))}",
-        Obstacle.Memory => FormattableString.Invariant($"it has {Math.Max(slot.FreeMemoryMib, 0)} MiB of memory free and {resource.Definition.MemoryMib} MiB are needed"),
+        Obstacle.Memory => FormattableString.Invariant(
+            $"it has {Math.Max(slot.FreeMemoryMib, 0)} MiB of memory free and {resource.Definition.MemoryMib} MiB are needed"),
         Obstacle.Cpus => FormattableString.Invariant(
             $"it has room for {Math.Max(slot.FreeCpus, 0)} vCPUs and {resource.Definition.Cpus} are needed"),
         Obstacle.Driver => DriverFit.Refusal(resource, slot.Report!)

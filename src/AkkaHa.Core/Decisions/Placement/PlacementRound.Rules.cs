@@ -4,7 +4,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Placement;
 
-/// <content>What the rules say of a resource, under what is placed already.</content>
+/// <content>Evaluates a resource's affinity rules against the placements so far.</content>
 internal sealed partial class PlacementRound
 {
     private RuleView ViewOf(ResourceRecord resource)
@@ -62,9 +62,10 @@ internal sealed partial class PlacementRound
         return view;
     }
 
-    /// <summary>Where a member of a unit is for the others: what moves belongs where it goes already.</summary>
+    /// <summary>The nodes on which a member of a unit counts. A moving member already counts on its target.</summary>
     private IEnumerable<int> UnitSlotsOf(ResourceRecord member) =>
-        member.PreferredNode is { } target && member.Actual is not (ActualState.Started or ActualState.Error) && _byName.TryGetValue(target, out var slot)
+        member.PreferredNode is { } target && member.Actual is not (ActualState.Started or ActualState.Error)
+        && _byName.TryGetValue(target, out var slot)
             ? [slot.Index]
             : SlotsOf(member);
 

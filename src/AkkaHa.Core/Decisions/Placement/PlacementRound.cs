@@ -4,10 +4,9 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Placement;
 
 /// <summary>
-/// One look at the cluster for placing: feasible → ranked → chosen, under a load that grows with every placement made in it. Building it costs
-/// one pass over the resources; each further question costs one over the nodes.
+/// A snapshot of the cluster for placement: feasible → ranked → chosen, under a load that grows with every placement.
+/// Building it costs one pass over the resources, and each query one pass over the nodes.
 /// </summary>
-/// <remarks>What keeps a resource from a node, and the words for it, how good a node is, and what the rules say stand in files of their own.</remarks>
 internal sealed partial class PlacementRound
 {
     // A start that takes longer no longer counts against the node's limit, so that it holds up no other guest.
@@ -21,7 +20,9 @@ internal sealed partial class PlacementRound
     private readonly int _startsPerNode;
     private readonly Drill? _drill;
 
-    /// <summary>Takes up the load of the projected state: a resource counts where it is owned, where an order lets it be alive, and where a copy of it is known.</summary>
+    /// <summary>
+    /// Computes the load. A resource counts on its owner, wherever an order lets it run, and wherever a copy is known.
+    /// </summary>
     public PlacementRound(ClusterState state, Observations seen, PlacementSettings settings)
     {
         _state = state;
@@ -32,7 +33,7 @@ internal sealed partial class PlacementRound
         _byName = _slots.ToDictionary(s => s.Name);
         foreach (var (_, resource) in state.Resources)
         {
-            // What somebody has started by hand has its place before anything is placed beside it. What waits for a node is looked for when its turn comes.
+            // Manually started guests are counted first. A guest that waits for a node is searched for in its turn.
             if (resource.Owner is null && resource.Actual != ActualState.Recovery)
                 ReserveWhereItLives(resource);
             if (resource.Owner is { } owner && _byName.TryGetValue(owner.Node, out var slot))
@@ -43,11 +44,13 @@ internal sealed partial class PlacementRound
                     slot.AddStart();
             }
 
-            if (resource.MayRun.Count == resource.Unheard.Count || (resource.MayRun.Count == 1 && resource.MayRun[0] == resource.Owner?.Boot))
+            if (resource.MayRun.Count == resource.Unheard.Count
+                || (resource.MayRun.Count == 1 && resource.MayRun[0] == resource.Owner?.Boot))
                 continue;
             foreach (var boot in resource.MayRun)
             {
-                if (boot != resource.Owner?.Boot && _byName.TryGetValue(boot.Node, out var other) && (!resource.Unheard.Contains(boot) || HasSecondCopy(other, resource)))
+                if (boot != resource.Owner?.Boot && _byName.TryGetValue(boot.Node, out var other)
+                    && (!resource.Unheard.Contains(boot) || HasSecondCopy(other, resource)))
                     other.Add(resource.Definition);
             }
         }
@@ -64,7 +67,7 @@ internal sealed partial class PlacementRound
     /// <summary>Whether running guests are placed only where they can migrate live. A fork does not inherit this.</summary>
     public bool IsForLiveMoves { get; init; }
 
-    /// <summary>Whether any node may have one more start under way.</summary>
+    /// <summary>Whether any node is below its limit of concurrent starts.</summary>
     public bool TakesStarts
     {
         get
@@ -79,7 +82,9 @@ internal sealed partial class PlacementRound
         }
     }
 
-    /// <summary>The node that is best for a resource and all that strict rules tie to it, wherever they are now; null where none takes them all.</summary>
+    /// <summary>
+    /// The best node for a resource and its whole unit, wherever they run now; null if none fits them all.
+    /// </summary>
     public NodeName? BestForUnit(ResourceRecord resource)
     {
         var view = ViewOf(resource);
@@ -100,7 +105,7 @@ internal sealed partial class PlacementRound
         return best?.Name;
     }
 
-    /// <summary>The decision with the reason for every node: for people. It reserves nothing.</summary>
+    /// <summary>The decision with a reason for every node, for operators. It reserves nothing.</summary>
     public PlacementDecision Choose(ResourceRecord resource)
     {
         var view = ViewOf(resource);
@@ -120,14 +125,16 @@ internal sealed partial class PlacementRound
         }
 
         candidates.Sort();
-        var wanted = Preferred(resource) is { } preferred ? candidates.FirstOrDefault(c => c.IsFeasible && c.Node == preferred) : null;
+        var wanted = Preferred(resource) is { } preferred
+            ? candidates.FirstOrDefault(c => c.IsFeasible && c.Node == preferred)
+            : null;
         return new PlacementDecision(resource.Id, wanted ?? candidates.FirstOrDefault(c => c.IsFeasible), [.. candidates])
         {
             Group = group?.Name,
         };
     }
 
-    /// <summary>The best feasible node; null where there is none. The same as <see cref="Choose"/> chooses, at less cost.</summary>
+    /// <summary>The best feasible node, if any. It is the node that <see cref="Choose"/> picks, at less cost.</summary>
     internal NodeSlot? Best(ResourceRecord resource, out Rank rank)
     {
         var view = ViewOf(resource);
@@ -146,7 +153,7 @@ internal sealed partial class PlacementRound
             if (slot.Obstacle != Obstacle.None || Check(resource, slot, view, group) != Obstacle.None)
                 continue;
             var own = RankOf(resource, slot, view, group);
-            // The slots stand in the order of their names: of two equal ones the first stays.
+            // The slots are in name order, and the first wins a tie.
             if (best is not null && own.CompareTo(rank) >= 0)
                 continue;
             best = slot;
@@ -156,14 +163,17 @@ internal sealed partial class PlacementRound
         return best;
     }
 
-    /// <summary>The node that it is moved to, until it fails there. A failure from before its last start does not count: a move is how people try a mended node.</summary>
+    /// <summary>
+    /// The target of its move, until it fails there. A failure before its last start does not count, since operators
+    /// test a repaired node with a move.
+    /// </summary>
     private static NodeName? Preferred(ResourceRecord resource) =>
-        resource.PreferredNode is { } node && (resource is { Relocations: 0, Retries: 0 } || !resource.FailedNodes.Contains(node)) ? node : null;
+        resource.PreferredNode is { } node
+        && (resource is { Relocations: 0, Retries: 0 } || !resource.FailedNodes.Contains(node)) ? node : null;
 
-    /// <summary>Counts a resource on a node for what is placed after it.</summary>
-    /// <param name="resource">The resource.</param>
-    /// <param name="node">Where it goes.</param>
-    /// <param name="starts">Whether its start is ordered now; false for one that only keeps its place.</param>
+    /// <summary>
+    /// Adds a resource to a node's load, and if <paramref name="starts"/> is set, to its concurrent starts.
+    /// </summary>
     public void Reserve(ResourceRecord resource, NodeName node, bool starts = true)
     {
         var slot = _byName[node];
@@ -198,8 +208,9 @@ internal sealed partial class PlacementRound
 
     internal bool TakesLive(ResourceRecord guest, NodeName node) => DriverFit.LiveRefusal(guest, _byName[node].Report) is null;
 
-    // As the destination of a migration by hand has.
-    private static bool HasSecondCopy(NodeSlot slot, ResourceRecord resource) => resource.Owner is not null && slot.Report?.Of(resource.Id) is { IsReleased: false };
+    // For example, the target of a manual migration.
+    private static bool HasSecondCopy(NodeSlot slot, ResourceRecord resource) =>
+        resource.Owner is not null && slot.Report?.Of(resource.Id) is { IsReleased: false };
 
     private void ReserveWhereItLives(ResourceRecord resource)
     {

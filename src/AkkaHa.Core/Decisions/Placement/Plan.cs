@@ -37,11 +37,10 @@ public sealed class Plan
     public static IEnumerable<LogCommand> Starts(ClusterState state, Observations seen, PlacementSettings settings) =>
         Check(state, seen, settings, isFull: false).Select(verdict => verdict.Command).OfType<LogCommand>();
 
-    /// <summary>A verdict for each guest that needs a node or has a blocker.</summary>
-    /// <param name="state">The state.</param>
-    /// <param name="seen">The evidence.</param>
-    /// <param name="settings">The placement settings.</param>
-    /// <param name="isFull">False skips what leads to no command or probe: thousands may wait while few start.</param>
+    /// <summary>
+    /// A verdict for each guest that needs a node or has a blocker. Unless <paramref name="isFull"/> is set, it skips
+    /// work that leads to no command or probe: thousands may wait while few start.
+    /// </summary>
     internal static IEnumerable<CheckedStart> Check(
         ClusterState state, Observations seen, PlacementSettings settings, bool isFull = true)
     {
@@ -58,7 +57,7 @@ public sealed class Plan
         if (waiting.Count == 0)
             yield break;
         var plan = new Plan(check, state, seen, settings, isFull);
-        // A guest that was started manually has its place before anything is placed beside it.
+        // Count manually started guests before placing any others.
         foreach (var (guest, _) in waiting.UnorderedItems)
         {
             foreach (var copy in check.Nodes.Alive(guest.Id))

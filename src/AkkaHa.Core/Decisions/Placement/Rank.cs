@@ -2,18 +2,20 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Decisions.Placement;
 
-/// <summary>How good a feasible node is for a resource: compared from the first member on, lower is better.</summary>
-/// <param name="Partial">1 where not all that belongs with the resource would fit there.</param>
-/// <param name="Failed">1 where it, or something that belongs with it, would not start not long ago.</param>
-/// <param name="Priority">The group's priority, summed over what belongs together; a node out of the group comes after all in it.</param>
-/// <param name="Absent">How much of what belongs with it is not there.</param>
-/// <param name="Soft">How many soft rules the node goes against.</param>
-/// <param name="Away">0 on the node that it ran on last.</param>
+/// <summary>A feasible node's rank for a resource. The members are compared in order, and lower is better.</summary>
+/// <param name="Partial">1 if the resource's whole unit would not fit there.</param>
+/// <param name="Failed">1 if the resource or a member of its unit recently failed to start there.</param>
+/// <param name="Priority">The group priority, summed over the unit. Nodes outside the group come last.</param>
+/// <param name="Absent">How many members of the unit are not there.</param>
+/// <param name="Soft">How many soft rules the node violates.</param>
+/// <param name="Away">0 on the node where it last ran, otherwise 1.</param>
 /// <param name="Running">How many guests run there.</param>
-/// <param name="AtHome">How many of the guests that are to start together with it ran on the node last.</param>
-public readonly record struct Rank(int Partial, int Failed, long Priority, int Absent, int Soft, int Away, int Running, int AtHome = 0) : IComparable<Rank>
+/// <param name="AtHome">How many guests that start together with it last ran there. Subtracted from Away.</param>
+public readonly record struct Rank(
+    int Partial, int Failed, long Priority, int Absent, int Soft, int Away, int Running, int AtHome = 0)
+    : IComparable<Rank>
 {
-    /// <summary>The priority of a node that is not in the group; sums of some thousand still fit.</summary>
+    /// <summary>The priority of a node outside the group. A sum of thousands does not overflow.</summary>
     public const long OutOfGroup = 1L << 40;
 
     /// <inheritdoc />
@@ -33,7 +35,7 @@ public readonly record struct Rank(int Partial, int Failed, long Priority, int A
         return order == 0 ? Running.CompareTo(other.Running) : order;
     }
 
-    /// <summary>The priority of a node in a resource's group; 0 where it has none.</summary>
+    /// <summary>The priority of a node in a resource's group; 0 without a group.</summary>
     public static long PriorityOf(ResourceGroup? group, NodeName node) =>
         group is null ? 0 : group.Nodes.TryGetValue(node, out var priority) ? priority : OutOfGroup;
 }

@@ -4,19 +4,23 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Placement;
 
-/// <summary>What the rules say of one resource, under what is placed already: made once for it, then asked for every node.</summary>
+/// <summary>
+/// One resource's affinity rules, evaluated once against the placements so far and then queried per node.
+/// </summary>
 internal sealed class RuleView
 {
     /// <summary>For a resource that no rule names.</summary>
     public static RuleView None { get; } = new();
 
-    /// <summary>The nodes where something runs that it is strictly kept apart from, by the node's index.</summary>
+    /// <summary>By node index, a resource there that a strict rule keeps it apart from.</summary>
     public Dictionary<int, ResourceId> Apart { get; } = [];
 
-    /// <summary>How many soft rules each node goes against, by the node's index; what is not named goes against <see cref="SoftElsewhere"/>.</summary>
+    /// <summary>By node index, the violated soft rules, relative to <see cref="SoftElsewhere"/>.</summary>
     public Dictionary<int, int> Soft { get; } = [];
 
-    /// <summary>How many soft together-rules have a resource running somewhere: a node without it goes against each.</summary>
+    /// <summary>
+    /// How many soft together-rules have a running resource. A node without that resource violates the rule.
+    /// </summary>
     public int SoftElsewhere { get; set; }
 
     /// <summary>The other wanted resources of its unit.</summary>

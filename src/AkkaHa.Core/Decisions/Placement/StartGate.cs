@@ -4,8 +4,8 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Placement;
 
 /// <summary>
-/// What a resource waits for although a node could run it: those it is started after, its start delay, a lower boot order, and starts under
-/// way. Every wait ends: with what it waits for, or with a time.
+/// Finds what a resource waits for although a node could run it: its dependencies, its start delay, or the start of a
+/// guest with a lower boot order. Every wait ends, with the awaited event or a deadline.
 /// </summary>
 internal sealed class StartGate
 {
@@ -28,14 +28,14 @@ internal sealed class StartGate
         }
     }
 
-    /// <summary>A resource is about to start: those of a higher boot order wait for it.</summary>
+    /// <summary>Makes guests with a higher boot order wait for a resource that is about to start.</summary>
     public void Hold(ResourceRecord resource)
     {
         if (OrderOf(resource) is { } order && (_lowest is null || order < OrderOf(_lowest)))
             _lowest = resource;
     }
 
-    /// <summary>What the resource waits for; null where it may start.</summary>
+    /// <summary>What the resource waits for; null if it may start.</summary>
     public StartBlocker? WaitsFor(ResourceRecord resource)
     {
         var definition = resource.Definition;
@@ -90,7 +90,9 @@ internal sealed class StartGate
             || _seen.ReportOf(node)?.Of(resource.Id) is not { IsStartingUp: true };
     }
 
-    /// <summary>Whether a time is still to come: no further ahead than the wait was long, else the clock was set back meanwhile.</summary>
+    /// <summary>
+    /// Whether a deadline is in the future. If it is further away than the whole wait, the clock was set back.
+    /// </summary>
     private bool IsAhead(DateTimeOffset time, TimeSpan wait) => time > _seen.Clock && time - _seen.Clock <= wait;
 
     private static DateTimeOffset Later(DateTimeOffset one, DateTimeOffset? other) => other is { } later && later > one ? later : one;

@@ -5,22 +5,20 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Placement;
 
-/// <summary>Where a resource of a failed node would go.</summary>
-/// <param name="Resource">The resource.</param>
-/// <param name="From">The node that it is bound to now; null where it waits for one already.</param>
-/// <param name="Decision">Where it would go, or why nowhere.</param>
+/// <summary>Where a resource of a failed node would go. <c>From</c> is null if it already waits for a node.</summary>
 internal sealed record PlannedMove(ResourceId Resource, NodeName? From, PlacementDecision Decision);
 
-/// <summary>What would become of the cluster if nodes failed now.</summary>
-/// <param name="KeepsQuorum">Whether the others would still have a majority of the votes; without it nothing is started.</param>
-/// <param name="Moves">What would be started elsewhere, and what would not fit.</param>
+/// <summary>
+/// What would happen if nodes failed now. The moves include guests that fit nowhere. Without quorum nothing starts.
+/// </summary>
 internal sealed record FailurePlan(bool KeepsQuorum, ImmutableList<PlannedMove> Moves);
 
-/// <summary>Plays a failure through on the state that stands, and changes nothing.</summary>
+/// <summary>Simulates a failure on a copy of the current state.</summary>
 internal static class WhatIf
 {
     /// <summary>What would move where if these nodes were proven dead now.</summary>
-    public static FailurePlan Fail(ClusterState state, Observations seen, PlacementSettings settings, ImmutableSortedSet<NodeName> nodes)
+    public static FailurePlan Fail(
+        ClusterState state, Observations seen, PlacementSettings settings, ImmutableSortedSet<NodeName> nodes)
     {
         var left = seen with { Members = seen.Members.Except(nodes), Reports = seen.Reports.RemoveRange(nodes) };
         var after = nodes.Aggregate(state with { DisarmedSince = null }, (next, name) => Fence(next, name, seen.Clock));

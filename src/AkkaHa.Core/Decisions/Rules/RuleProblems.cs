@@ -3,10 +3,10 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Rules;
 
-/// <summary>What operators must know of rules and requests though nothing fails: rules that are not kept now, and what HA was told to leave alone.</summary>
+/// <summary>Warnings about violated rules and ignored guests.</summary>
 internal static class RuleProblems
 {
-    /// <summary>Each problem as a sentence, rules first.</summary>
+    /// <summary>A message for each problem, rules first.</summary>
     public static IEnumerable<string> Of(ClusterState state)
     {
         foreach (var contradiction in Contradictions.Of(state))

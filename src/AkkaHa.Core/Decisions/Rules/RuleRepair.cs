@@ -6,12 +6,12 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Rules;
 
 /// <summary>
-/// Moves what runs against a strict rule or outside its restricted group: a rule was made after it was started, or one of those that belong
-/// together could not run with the others. What no node can mend stays where it is, and status tells of it.
+/// Moves guests that violate a strict rule or run outside their restricted group. That happens when a rule is added
+/// later, or a member of a unit could not run with the others. If no move fixes it, the guest stays and the status
+/// reports it.
 /// </summary>
 internal static class RuleRepair
 {
-    /// <summary>The moves that are due.</summary>
     public static IEnumerable<MoveResource> Decide(ClusterState state, Observations seen, PlacementSettings settings)
     {
         if (state.Affinity.Count == 0 && !state.Groups.Values.Any(g => g.Restricted))
@@ -19,8 +19,9 @@ internal static class RuleRepair
         PlacementRound? round = null;
         foreach (var unit in state.Affinity.Units)
         {
-            var running = unit.Select(id => state.Resources.GetValueOrDefault(id)).OfType<ResourceRecord>().Where(r => r.Owner is not null).ToList();
-            // What moves or starts may mend it by itself.
+            var running = unit.Select(id => state.Resources.GetValueOrDefault(id)).OfType<ResourceRecord>()
+                .Where(r => r.Owner is not null).ToList();
+            // A move or start in progress may fix it.
             if (running.Count == 0 || !running.All(r => IsSettled(r, seen)) || !IsBroken(state, running))
                 continue;
             round ??= new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
@@ -49,10 +50,12 @@ internal static class RuleRepair
         }
     }
 
-    private static MoveResource Move(ResourceRecord resource, NodeName target, string why) => new(resource.Id, target, MoveKind.Migrate, why);
+    private static MoveResource Move(ResourceRecord resource, NodeName target, string why) =>
+        new(resource.Id, target, MoveKind.Migrate, why);
 
     private static bool IsSettled(ResourceRecord resource, Observations seen) =>
-        resource is { Actual: ActualState.Started, IsWanted: true, Owner: not null, MayRun.Count: 1 } && !seen.PausedMoves.Contains(resource.Id);
+        resource is { Actual: ActualState.Started, IsWanted: true, Owner: not null, MayRun.Count: 1 }
+        && !seen.PausedMoves.Contains(resource.Id);
 
     private static bool IsBroken(ClusterState state, List<ResourceRecord> running)
     {
@@ -71,7 +74,8 @@ internal static class RuleRepair
                 continue;
             foreach (var id in rule.Resources)
             {
-                if (id != resource.Id && state.Resources.TryGetValue(id, out var other) && other.Occupies(node) && Stays(state, other, resource, node))
+                if (id != resource.Id && state.Resources.TryGetValue(id, out var other)
+                    && other.Occupies(node) && Stays(state, other, resource, node))
                     return $"{rule.Name} keeps it apart from {id}";
             }
         }
@@ -79,7 +83,7 @@ internal static class RuleRepair
         return null;
     }
 
-    /// <summary>Of two that must not share a node, the one stays that prefers it, else the first.</summary>
+    /// <summary>Of two guests that must be apart, the one that prefers the node stays, or else the lower ID.</summary>
     private static bool Stays(ClusterState state, ResourceRecord one, ResourceRecord other, NodeName node) =>
         (Prefers(state, one, node), Prefers(state, other, node)) switch
         {
@@ -89,7 +93,8 @@ internal static class RuleRepair
         };
 
     private static bool Prefers(ClusterState state, ResourceRecord resource, NodeName node) =>
-        state.GroupOf(resource.Definition) is { } group && group.Nodes.TryGetValue(node, out var priority) && priority == group.Nodes.Values.Min();
+        state.GroupOf(resource.Definition) is { } group
+        && group.Nodes.TryGetValue(node, out var priority) && priority == group.Nodes.Values.Min();
 
     private static bool IsOutside(ClusterState state, ResourceRecord resource) =>
         resource.Definition.Group is not null && state.GroupOf(resource.Definition) is { Restricted: true } group

@@ -32,7 +32,9 @@ internal static class EvidenceNotes
         where reading is { IsOn: true } && reading.IsFresh(seen.Now) && !IsShuttingDown(host, reading, seen)
         select new NoticePower(host.Name, reading.OnBy!, reading.AsOf);
 
-    /// <summary>Such an answer is not logged: there may be no device to prove the host off afterwards.</summary>
+    /// <summary>
+    /// A response during a shutdown is not logged: there may be no device to prove the host off afterwards.
+    /// </summary>
     public static bool IsShuttingDown(NodeRecord host, HostReading reading, Observations seen)
     {
         var leftAt = seen.Absences.GetValueOrDefault(host.Name)?.Since ?? seen.LeadingSince;

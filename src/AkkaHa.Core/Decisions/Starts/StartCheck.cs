@@ -172,7 +172,8 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
             yield return new(BlockerKind.HostWithoutDaemon, guest.Id, host.Name);
     }
 
-    // A hypervisor comes up without the daemon. A host that is silent, as while it boots, cannot have taken a guest.
+    // A hypervisor comes up without the daemon. A silent host, such as one that is booting, cannot have received a
+    // guest.
     private IEnumerable<StartBlocker> WhileAnswering(NodeName host, ResourceRecord guest, BlockerKind kind)
     {
         if (!seen.Hosts.Addressable.Contains(host))

@@ -4,25 +4,37 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Storages;
 
 /// <summary>
-/// Why a guest cannot have the disks it names: a disk has one guest, or two of them would write it at once (S1, docs/safety.md). What counts is which disk it
-/// is, not how it is written; and what a living copy was started with belongs to it, whatever its resource has been given since.
+/// Refuses a disk that belongs to another guest, since both would write it (S1, docs/safety.md). Disks are compared by
+/// identity, not by name. A running copy keeps the disks that it started with, whatever its definition says now.
 /// </summary>
 internal static class DiskRefusals
 {
-    /// <summary>The disks at which a node has to look before it can be said whether the definition can be taken; none where names tell all.</summary>
+    /// <summary>
+    /// The disks that a node must inspect before the definition can be validated; none if the names suffice.
+    /// </summary>
     public static IReadOnlyCollection<DiskUse> ToLookAt(ClusterState state, ResourceDefinition definition)
     {
         if (IsKnown(state, definition))
             return [];
-        var held = state.Resources.Values.SelectMany(r => r.StartedAs is { } started ? DiskUse.Of(r.Definition).Concat(DiskUse.Of(started)) : DiskUse.Of(r.Definition));
+        var held = state.Resources.Values.SelectMany(r => r.StartedAs is { } started
+            ? DiskUse.Of(r.Definition).Concat(DiskUse.Of(started))
+            : DiskUse.Of(r.Definition));
         List<DiskUse> all = [.. DiskUse.Of(definition), .. held];
-        // Names of servers are looked up only where they alone tell a disk of this guest from another one.
+        // Server names are resolved only if nothing else distinguishes one of this guest's disks from another disk.
         var remote = all.Where(use => use.Identity is { Path: null, Servers.IsEmpty: false }).ToLookup(use => use.Identity.Key);
-        var alike = DiskUse.Of(definition).Select(use => remote[use.Identity.Key]).Where(uses => uses.DistinctBy(use => use.Identity.Place).Count() > 1);
-        return [.. all.Where(use => use.Identity is { Path: not null } or { Socket: not null }), .. alike.SelectMany(uses => uses)];
+        var alike = DiskUse.Of(definition).Select(use => remote[use.Identity.Key])
+            .Where(uses => uses.DistinctBy(use => use.Identity.Place).Count() > 1);
+        return
+        [
+            .. all.Where(use => use.Identity is { Path: not null } or { Socket: not null }),
+            .. alike.SelectMany(uses => uses),
+        ];
     }
 
-    /// <summary>The node that reaches most of the definition's storages, and so can see behind the names of its disks. The CRM's own node wins a tie.</summary>
+    /// <summary>
+    /// The node that reaches most of the definition's storages, and so can resolve its disk names. The CRM's node wins
+    /// a tie.
+    /// </summary>
     public static NodeName WhoLooks(ClusterState state, ResourceDefinition definition, Observations seen, NodeName self)
     {
         var storages = DiskUse.Of(definition).Select(use => use.Disk.Storage).Distinct().ToList();
@@ -35,10 +47,10 @@ internal static class DiskRefusals
                 select node.Name).DefaultIfEmpty(self).First();
     }
 
-    /// <summary>The reason and the way out; null where every disk is the resource's alone.</summary>
+    /// <summary>The refusal with its remedy; null if no disk is shared with another resource.</summary>
     public static string? Of(ClusterState state, ResourceDefinition definition, DiskSights seen)
     {
-        // Whatever else is set, what it has already it keeps.
+        // A guest keeps the disks that it has, whatever else changes.
         if (IsKnown(state, definition))
             return null;
         var wanted = new Dictionary<string, List<DiskUse>>(StringComparer.Ordinal);
@@ -63,8 +75,10 @@ internal static class DiskRefusals
                 continue;
             if (!other.Removed && Clash(wanted, other.Definition, seen) is var (mine, theirs))
                 return $"{Belongs(definition, mine, theirs, other)}. Give it a disk of its own, or remove that resource first.";
-            // What was removed, or has been given other disks, still has the old ones while a copy of it may be alive. It may have the new ones, too: disks are moved live.
-            if (other.MayRun.IsEmpty || (Clash(wanted, other.Running, seen) ?? Clash(wanted, other.Definition, seen)) is not var (held, by))
+            // A removed or reconfigured guest keeps its old disks while a copy may be alive. It may also use the new
+            // ones, since disks can be moved live.
+            if (other.MayRun.IsEmpty
+                || (Clash(wanted, other.Running, seen) ?? Clash(wanted, other.Definition, seen)) is not var (held, by))
                 continue;
             return Belongs(definition, held, by, other) + (other.Removed
                 ? ", which was removed and may still run; stop that guest, or wait until its nodes have answered."
@@ -76,15 +90,20 @@ internal static class DiskRefusals
 
     /// <summary>Whether a copy of a guest may be alive on that boot with that disk.</summary>
     public static bool MayHold(ClusterState state, ResourceId guest, Boot boot, string disk) =>
-        state.Resources.TryGetValue(guest, out var resource) && resource.MayRun.Contains(boot) && DiskUse.Of(resource.Running).Any(use => use.Disk.Path == disk);
+        state.Resources.TryGetValue(guest, out var resource) && resource.MayRun.Contains(boot)
+        && DiskUse.Of(resource.Running).Any(use => use.Disk.Path == disk);
 
-    /// <summary>The same, also for a guest whose start a restored log may lack: while it may live, it has the disks whose records name it.</summary>
+    /// <summary>
+    /// The same, but a guest whose start a restored log may lack holds every disk whose ownership record names it, as
+    /// long as it may be alive.
+    /// </summary>
     public static bool MayHold(ClusterState state, Observations seen, ResourceId guest, Boot boot, string disk)
     {
         var resource = state.Resources.GetValueOrDefault(guest);
         return resource is { IsStartInDoubt: false }
             ? MayHold(state, guest, boot, disk)
-            : resource is { MayRun.IsEmpty: false } || seen.Reports.Values.Any(report => report.Of(guest) is { IsReleased: false });
+            : resource is { MayRun.IsEmpty: false }
+                || seen.Reports.Values.Any(report => report.Of(guest) is { IsReleased: false });
     }
 
     /// <summary>Whether the resource has these disks and this hardware already.</summary>
@@ -95,9 +114,11 @@ internal static class DiskRefusals
     private static string Belongs(ResourceDefinition definition, DiskUse mine, DiskUse theirs, ResourceRecord other) =>
         $"{definition.Id}: the disk {mine.Disk.Path} on the storage {mine.Disk.Storage}{Alias(mine, theirs)} belongs to {other.Id}";
 
-    private static string Alias(DiskUse one, DiskUse other) => one.Disk.Path == other.Disk.Path ? "" : $", which is {other.Disk.Path},";
+    private static string Alias(DiskUse one, DiskUse other) =>
+        one.Disk.Path == other.Disk.Path ? "" : $", which is {other.Disk.Path},";
 
-    private static (DiskUse Mine, DiskUse Theirs)? Clash(Dictionary<string, List<DiskUse>> wanted, ResourceDefinition other, DiskSights seen)
+    private static (DiskUse Mine, DiskUse Theirs)? Clash(
+        Dictionary<string, List<DiskUse>> wanted, ResourceDefinition other, DiskSights seen)
     {
         foreach (var theirs in DiskUse.Of(other, seen))
         {

@@ -6,15 +6,15 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Storages;
 
 /// <summary>
-/// What becomes of guests whose node has lost one of their storages. Where no other node could run one, it is left as it is: a
-/// storage that is away from all comes back to guests that still wait for it.
+/// Handles guests whose node has lost one of their storages. A guest that no other node can run is left in place, so
+/// that it can continue when a storage that failed everywhere returns.
 /// </summary>
 internal static class StorageFailures
 {
     // Such a start usually fails by itself before this.
     private static readonly TimeSpan StuckStart = TimeSpan.FromSeconds(15);
 
-    /// <summary>The guests that are to leave their nodes.</summary>
+    /// <summary>The guests to stop or to move off their nodes.</summary>
     public static IEnumerable<LeaveStorage> Decide(ClusterState state, Observations seen, PlacementSettings settings)
     {
         PlacementRound? round = null;
@@ -28,8 +28,9 @@ internal static class StorageFailures
                 continue;
             }
 
-            // Nodes notice its return one after the other, and the first one would get the guests of all.
-            if (seen.Reports.Values.Select(report => report.Storages.GetValueOrDefault(storage)).All(sight => !sight.IsUp || sight.IsJustBack))
+            // Nodes notice a storage's return one by one, and the first would otherwise get everyone's guests.
+            if (seen.Reports.Values.Select(report => report.Storages.GetValueOrDefault(storage))
+                .All(sight => !sight.IsUp || sight.IsJustBack))
                 continue;
             round ??= new PlacementRound(state, seen, settings);
             if (round.Best(MoveChecks.Placeable(resource), out _) is not { } slot || slot.Name == resource.Owner!.Value.Node)
@@ -39,7 +40,7 @@ internal static class StorageFailures
         }
     }
 
-    /// <summary>Calls back the starts that wait for a storage which their node has lost, if another node can start them.</summary>
+    /// <summary>Cancels the starts that wait for a lost storage, if another node can run the guest.</summary>
     public static IEnumerable<OrderStop> StuckStarts(ClusterState state, Observations seen, PlacementSettings settings)
     {
         if (!seen.Reports.Values.Any(report => report.Storages.Values.Any(sight => sight.HasFailed)))
@@ -54,16 +55,22 @@ internal static class StorageFailures
             select new OrderStop(resource.Id);
     }
 
-    /// <summary>What people should know: guests that run on, or hang, though their node has lost a storage of theirs, and other nodes that could not take them for that reason.</summary>
-    public static IEnumerable<string> Problems(ClusterState state, Observations seen) => LeftGuests(state, seen).Concat(UnfitNodes(state, seen));
+    /// <summary>
+    /// Messages about guests that remain on a node without their storage, and about nodes that accept no guests because
+    /// of a lost storage.
+    /// </summary>
+    public static IEnumerable<string> Problems(ClusterState state, Observations seen) =>
+        LeftGuests(state, seen).Concat(UnfitNodes(state, seen));
 
     private static IEnumerable<string> UnfitNodes(ClusterState state, Observations seen) =>
         from node in state.Nodes.Values
         where node.IsOnline && seen.ReportOf(node) is not null
         from storage in seen.ReportOf(node)!.Storages
         where storage.Value is { HasFailed: true, IsShared: true } or { RecordsFail: true }
-        where state.Resources.Values.Any(resource => resource.IsWanted && resource.Running.Disks.Any(disk => disk.Storage == storage.Key))
-        where !Stranded(state, seen, all: true).Any(stranded => stranded.Storage == storage.Key && stranded.Resource.Owner?.Node == node.Name)
+        where state.Resources.Values.Any(
+            resource => resource.IsWanted && resource.Running.Disks.Any(disk => disk.Storage == storage.Key))
+        where !Stranded(state, seen, all: true).Any(
+            stranded => stranded.Storage == storage.Key && stranded.Resource.Owner?.Node == node.Name)
         let failure = storage.Value.RecordsFail ? "cannot keep owner records for" : "cannot access"
         select $"{node.Name} {failure} storage {storage.Key}, so it accepts no guest with a disk there. "
             + "Run 'akkaha storage status' for details";
@@ -73,11 +80,14 @@ internal static class StorageFailures
         let resource = stranded.Resource
         select $"{resource.Id} remains on {resource.Owner!.Value.Node}, which cannot access storage "
             + $"{stranded.Storage}: "
-            + (resource.Definition.OnStorageFailure == StorageFailurePolicy.Nothing ? "its on-storage-failure is nothing" : "no other node can run it now");
+            + (resource.Definition.OnStorageFailure == StorageFailurePolicy.Nothing
+                ? "its on-storage-failure is nothing"
+                : "no other node can run it now");
 
-    private static IEnumerable<(ResourceRecord Resource, string Storage)> Stranded(ClusterState state, Observations seen, bool all = false)
+    private static IEnumerable<(ResourceRecord Resource, string Storage)> Stranded(
+        ClusterState state, Observations seen, bool all = false)
     {
-        // Nearly always there is nothing to do, and that must cost nothing.
+        // Usually no storage has failed, and that case must be cheap.
         Dictionary<NodeName, List<string>>? lost = null;
         foreach (var node in state.Nodes.Values)
         {
@@ -98,10 +108,11 @@ internal static class StorageFailures
             yield break;
         foreach (var (_, resource) in state.Resources)
         {
-            if (resource is not { Actual: ActualState.Started, IsWanted: true, Owner: { } owner } || !lost.TryGetValue(owner.Node, out var names)
+            if (resource is not { Actual: ActualState.Started, IsWanted: true, Owner: { } owner }
+                || !lost.TryGetValue(owner.Node, out var names)
                 || (!all && resource.Definition.OnStorageFailure == StorageFailurePolicy.Nothing))
                 continue;
-            // The operator names the new place of a disk that was moved in the definition.
+            // After a live disk move, only the definition has the new location, which the operator enters.
             var isMoved = seen.ReportOf(state.Nodes[owner.Node])?.Of(resource.Id) is { HasMovedDisk: true };
             var disk = (isMoved ? resource.Definition : resource.Running).Disks.FirstOrDefault(d => names.Contains(d.Storage));
             if (disk is not null)

@@ -4,30 +4,28 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Decisions.Storages;
 
-/// <summary>What people are told of a storage.</summary>
-/// <param name="IsGood">Whether it is reached again; else it is not, or what runs on it is given up.</param>
-/// <param name="Text">The sentence.</param>
+/// <summary>An event about a storage. <c>IsGood</c> marks a recovery.</summary>
 internal sealed record StorageNews(bool IsGood, string Text);
 
 /// <summary>
-/// Whether a node takes a storage for available, with hysteresis: one slow answer does not move guests, one good one does not bring a flapping
-/// storage back.
+/// Tracks a storage's availability on one node, with hysteresis: one slow probe moves no guests, and one good probe
+/// does not restore a flapping storage.
 /// </summary>
-/// <param name="Node">The node.</param>
-/// <param name="Storage">The storage's name.</param>
-/// <param name="IsShared">Whether every node sees the same content there.</param>
 internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShared)
 {
-    /// <summary>What it is taken for; null before the first probe.</summary>
+    /// <summary>Null before the first probe.</summary>
     public bool? IsAvailable { get; private init; }
 
     /// <summary>The newest good probe.</summary>
     public ProbeResult? LastGood { get; private init; }
 
-    /// <summary>The last error, kept when it works again.</summary>
+    /// <summary>The last error, which is kept after recovery.</summary>
     public string? LastError { get; private init; }
 
-    /// <summary>What the node reports of it. Before the first probe it is down: no guest is to come for the sake of a storage that may not be there.</summary>
+    /// <summary>
+    /// The status that the node reports. It is down before the first probe, so that no guest is placed on a storage
+    /// that may be missing.
+    /// </summary>
     public StorageSight Sight => new(IsAvailable == true && RecordProblem is null, IsShared, HasFailed)
     {
         IsJustBack = BackSince is not null,
@@ -36,7 +34,7 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
 
     private string? RecordProblem { get; init; }
 
-    // Whether it has been unavailable for so long that what runs on it is given up.
+    // Whether it has been down long enough for on-storage-failure to apply.
     private bool HasFailed { get; init; }
 
     private int Successes { get; init; }
@@ -45,26 +43,23 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
 
     private TimeSpan? DownSince { get; init; }
 
-    // Since when it is available again, for as long as it may be away before it has failed.
+    // When it became available again. Cleared after FailAfter.
     private TimeSpan? BackSince { get; init; }
 
-    /// <summary>It was probed.</summary>
-    /// <param name="probe">What came of it.</param>
-    /// <param name="settings">How storages are probed.</param>
-    /// <param name="now">The monotonic time.</param>
+    /// <summary>Applies a probe's result.</summary>
     public (StorageHealth Next, ImmutableList<StorageNews> News) After(ProbeResult probe, ProbeSettings settings, TimeSpan now)
     {
         var successes = probe.Succeeded ? Successes + 1 : 0;
         var failures = probe.Succeeded ? 0 : Failures + 1;
         var isAvailable = IsAvailable switch
         {
-            // The first answer counts at once: a node must know before it takes guests.
+            // The first result counts at once: a node must know it before it accepts guests.
             null => probe.Succeeded,
             true => failures < settings.Fall,
             false => successes >= settings.Rise,
         };
         TimeSpan? downSince = isAvailable ? null : DownSince ?? now;
-        // A daemon that has just started cannot tell whether it was away before.
+        // A daemon that has just started cannot know whether the storage was down before.
         var backSince = !isAvailable ? null : IsAvailable == true ? BackSince : now;
         var next = this with
         {
@@ -82,12 +77,16 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
     }
 
     /// <summary>
-    /// It could not be probed. A node that is out of processes or files knows as little of a storage as before its first probe: no new guest comes, and none is given up.
+    /// The probe could not run. A node that is out of processes or file descriptors knows as little as before its first
+    /// probe: it accepts no new guest, and abandons none.
     /// </summary>
-    /// <param name="why">What the node lacks.</param>
     public (StorageHealth Next, ImmutableList<StorageNews> News) NotProbed(string why) => (
         HasFailed ? this : new StorageHealth(Node, Storage, IsShared),
-        IsAvailable == true ? [new StorageNews(IsGood: false, $"{Node} cannot probe the storage {Storage}; no guest that uses it is placed there until it can: {why}")] : []);
+        IsAvailable == true
+            ? [new StorageNews(
+                IsGood: false,
+                $"{Node} cannot probe the storage {Storage}; no guest that uses it is placed there until it can: {why}")]
+            : []);
 
     private IEnumerable<StorageNews> NewsSince(StorageHealth before, ProbeSettings settings)
     {

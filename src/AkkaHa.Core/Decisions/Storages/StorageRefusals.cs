@@ -2,10 +2,10 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Decisions.Storages;
 
-/// <summary>Why a guest cannot be made highly available for the sake of the storages that its disks lie on.</summary>
+/// <summary>Refuses HA for a guest whose disks are on unknown or unshared storages.</summary>
 internal static class StorageRefusals
 {
-    /// <summary>The reason and the way out; null where nothing speaks against it. A storage that is only down now does not.</summary>
+    /// <summary>The refusal with its remedy, if any. A storage that is merely down is no reason.</summary>
     public static string? Of(ResourceDefinition definition, Observations seen)
     {
         var known = new SortedDictionary<string, bool>(StringComparer.Ordinal);
@@ -15,7 +15,7 @@ internal static class StorageRefusals
                 known[name] = known.GetValueOrDefault(name, true) && sight.IsShared;
         }
 
-        // Nodes that look at no storage say nothing about any.
+        // If no node monitors a storage, there is nothing to check against.
         if (known.Count == 0)
             return null;
         var shared = known.Where(s => s.Value).Select(s => s.Key).ToList();
@@ -37,10 +37,13 @@ internal static class StorageRefusals
         return null;
     }
 
-    /// <summary>Why a guest cannot be taken over as it runs: other nodes must reach all its disks. Null where they do.</summary>
-    /// <param name="disks">Its disks, each with the storage that it lies on, null for none, and whether that one is shared.</param>
-    /// <param name="storages">The storages that its node names. One that names none takes every disk for shared.</param>
-    public static string? OfRunning(IEnumerable<(string Path, string? Storage, bool IsShared)> disks, IReadOnlyCollection<string> storages) => storages.Count == 0 ? null : (
+    /// <summary>
+    /// Why a running guest cannot be adopted; null if other nodes can reach all its disks. A node with no configured
+    /// storages treats every disk as shared.
+    /// </summary>
+    public static string? OfRunning(
+        IEnumerable<(string Path, string? Storage, bool IsShared)> disks, IReadOnlyCollection<string> storages) =>
+        storages.Count == 0 ? null : (
         from disk in disks
         where !disk.IsShared
         select disk.Storage is null
