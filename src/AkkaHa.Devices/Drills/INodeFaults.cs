@@ -1,13 +1,13 @@
 namespace AkkaHa.Devices.Drills;
 
-/// <summary>Breaks something of this node for a drill. Each fault ends by itself, also if this process does not see its end.</summary>
+/// <summary>Injects faults into this node for a drill. Each fault ends by itself, even if this process dies.</summary>
 public interface INodeFaults
 {
     /// <summary>Cuts this node off from all others.</summary>
-    /// <returns>Why not; null if it is done.</returns>
+    /// <returns>Null on success, or else the reason.</returns>
     Task<string?> PartitionAsync(TimeSpan lasts);
 
-    /// <summary>Has this process stand still a moment later.</summary>
-    /// <returns>Why not; null if it is done.</returns>
+    /// <summary>Suspends this process, beginning a moment after the call.</summary>
+    /// <returns>Null on success, or else the reason.</returns>
     Task<string?> StandStillAsync(TimeSpan lasts);
 }

@@ -6,16 +6,14 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drills;
 
-/// <summary>The faults of a Linux host, by <c>nft</c> and signals.</summary>
-/// <param name="peers">The names or addresses of the other nodes.</param>
-/// <param name="tools">Runs the tools.</param>
+/// <summary>Injects faults on a Linux host, with <c>nft</c> and signals.</summary>
 internal sealed class NodeFaults(IReadOnlyCollection<string> peers, IToolRunner tools) : INodeFaults
 {
     private const string Table = "akkaha_drill";
 
     private static readonly TimeSpan ToolTimeout = TimeSpan.FromSeconds(10);
 
-    // A program of its own lets the process go on. In a session of its own it outlives what started it, and it keeps no pipe open.
+    // A separate process sends SIGCONT. It has its own session, so it outlives its parent, and it keeps no pipe open.
     private const string Pause = """
         exec < /dev/null > /dev/null 2>&1
         sleep 0.5
@@ -24,13 +22,13 @@ internal sealed class NodeFaults(IReadOnlyCollection<string> peers, IToolRunner 
         kill -CONT "$1"
         """;
 
-    /// <inheritdoc />
     public async Task<string?> PartitionAsync(TimeSpan lasts)
     {
         IPAddress[] addresses;
         try
         {
-            addresses = [.. (await Task.WhenAll(peers.Select(peer => Dns.GetHostAddressesAsync(peer))).ConfigureAwait(false)).SelectMany(a => a).Distinct()];
+            var resolved = await Task.WhenAll(peers.Select(peer => Dns.GetHostAddressesAsync(peer))).ConfigureAwait(false);
+            addresses = [.. resolved.SelectMany(a => a).Distinct()];
         }
         catch (SocketException e)
         {
@@ -40,19 +38,20 @@ internal sealed class NodeFaults(IReadOnlyCollection<string> peers, IToolRunner 
         // In a lab all nodes can share one host: its kernel would cut all of them off from each other.
         if (Array.Find(addresses, a => IPAddress.IsLoopback(a) || Interfaces.With(a) is not null) is { } own)
             return $"{own} is the address of both this host and another node, so they cannot be partitioned";
-        return await Run(new ToolCommand("nft", ["-f", "-"], ToolTimeout) { Input = Rules(addresses, lasts) }).ConfigureAwait(false);
+        var command = new ToolCommand("nft", ["-f", "-"], ToolTimeout) { Input = Rules(addresses, lasts) };
+        return await Run(command).ConfigureAwait(false);
     }
 
-    /// <inheritdoc />
     public Task<string?> StandStillAsync(TimeSpan lasts) => Run(StandStill(Environment.ProcessId, lasts));
 
-    /// <summary>Has a process stand still for a while.</summary>
-    internal static ToolCommand StandStill(int process, TimeSpan lasts) =>
-        new("setsid", ["--fork", "sh", "-c", Pause, "drill-pause", Text(process), Text((long)Math.Ceiling(lasts.TotalSeconds))], ToolTimeout);
+    internal static ToolCommand StandStill(int process, TimeSpan lasts) => new(
+        "setsid",
+        ["--fork", "sh", "-c", Pause, "drill-pause", Text(process), Text((long)Math.Ceiling(lasts.TotalSeconds))],
+        ToolTimeout);
 
     /// <summary>
-    /// One transaction. The kernel forgets each address when its time is over, whatever has become of the daemon, and the rules with it when it starts anew.
-    /// What an earlier drill has left of the table is removed first.
+    /// The rules, as one transaction that first removes an earlier drill's table. The kernel expires each address
+    /// whatever happens to the daemon, and a reboot clears the rules.
     /// </summary>
     internal static string Rules(IEnumerable<IPAddress> addresses, TimeSpan lasts)
     {

@@ -19,10 +19,8 @@ internal sealed class DriverSet
             _ = driver.Watch(_watchers.Tell);
     }
 
-    /// <inheritdoc />
     public string Kind => _drivers[0].Kind;
 
-    /// <inheritdoc />
     public bool HidesStrangers => _drivers.Any(driver => driver is IGuestSearch { HidesStrangers: true });
 
     /// <summary>Combines drivers. The first is the default; a single one is returned as it is.</summary>
@@ -34,41 +32,33 @@ internal sealed class DriverSet
         return drivers is [var only] ? only : new DriverSet(drivers);
     }
 
-    /// <summary>The drivers that <see cref="Of"/> has combined.</summary>
     public static IReadOnlyList<IHypervisor> Members(IHypervisor drivers) =>
         drivers is DriverSet set ? set._drivers : [drivers];
 
-    /// <summary>The first of those drivers that has a type or role; null if none has.</summary>
     public static T? Find<T>(IHypervisor drivers)
         where T : class => Members(drivers).OfType<T>().FirstOrDefault();
 
-    /// <inheritdoc />
     public async Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default)
     {
         var all = await AllAsync(driver => driver.CapabilitiesAsync(cancellationToken)).ConfigureAwait(false);
         return all[0] with { Description = string.Join("; ", all.Select(each => each.Description)) };
     }
 
-    /// <inheritdoc />
     public Task<StartOutcome> SpawnPausedAsync(
         VmDefinition definition, Token token, CancellationToken cancellationToken = default) =>
         Assign(definition)?.SpawnPausedAsync(definition, token, cancellationToken)
         ?? Task.FromResult(Missing(definition));
 
-    /// <inheritdoc />
     public Task<StartOutcome> ContinueAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         Running(id).ContinueAsync(id, cancellationToken);
 
-    /// <inheritdoc />
     public Task<StopOutcome> StopAsync(
         ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         StopEverywhereAsync(driver => driver.StopAsync(id, timeout, cancellationToken));
 
-    /// <inheritdoc />
     public Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         StopEverywhereAsync(driver => driver.KillAsync(id, cancellationToken));
 
-    /// <inheritdoc />
     public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default)
     {
         var lists = await AllAsync(driver => driver.ListAsync(cancellationToken)).ConfigureAwait(false);
@@ -83,73 +73,59 @@ internal sealed class DriverSet
         return found.ConvertAll(each => each.Guest);
     }
 
-    /// <inheritdoc />
     public IDisposable Watch(Action<GuestExit> onExit) => _watchers.Add(onExit);
 
-    /// <inheritdoc />
     public Task<IncomingOutcome> PrepareIncomingAsync(
         VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default) =>
         (Assign(definition) as ILiveMigration)?.PrepareIncomingAsync(definition, token, listen, cancellationToken)
         ?? Task.FromResult(new IncomingOutcome(new StartOutcome(StartVerdict.Failed, NoMigration(definition.Id))));
 
-    /// <inheritdoc />
     public Task<MigrationOutcome> CopyToSwitchOverAsync(
         ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress,
         CancellationToken cancellationToken = default) =>
         MigrateAsync(id, driver => driver.CopyToSwitchOverAsync(id, address, limits, onProgress, cancellationToken));
 
-    /// <inheritdoc />
     public Task<MigrationOutcome> CompleteAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         MigrateAsync(id, driver => driver.CompleteAsync(id, cancellationToken));
 
-    /// <inheritdoc />
     public Task<MigrationOutcome> CancelMigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         MigrateAsync(id, driver => driver.CancelMigrationAsync(id, cancellationToken));
 
-    /// <inheritdoc />
     public Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         MigrateAsync(id, driver => driver.MigrationAsync(id, cancellationToken), MigrationStage.None);
 
-    /// <inheritdoc />
     public Task<string?> ResetAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         (Running(id) as IGuestControl)?.ResetAsync(id, cancellationToken)
         ?? Task.FromResult<string?>($"the driver {Running(id).Kind} cannot reset {id}");
 
-    /// <inheritdoc />
     public Task<AgentAnswer> PingAgentAsync(
         ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         (Running(id) as IGuestControl)?.PingAgentAsync(id, timeout, cancellationToken)
         ?? Task.FromResult(AgentAnswer.NoChannel);
 
-    /// <inheritdoc />
     public Task<RunningGuest?> SearchAsync(
         VmDefinition definition, bool isPlaced, CancellationToken cancellationToken = default) =>
         (Named(definition.Driver?.Name) as IGuestSearch)?.SearchAsync(definition, isPlaced, cancellationToken)
         ?? Task.FromResult<RunningGuest?>(null);
 
-    /// <inheritdoc />
     public bool HasDiskOf(ResourceId living, VmDefinition other) =>
         _drivers.OfType<IGuestSearch>().Any(driver => driver.HasDiskOf(living, other));
 
-    /// <inheritdoc />
     public Task<IReadOnlyList<FoundGuest>> FindAsync(
         IReadOnlySet<Guid> known, CancellationToken cancellationToken = default) =>
         Find<IGuestFinder>(this)?.FindAsync(known, cancellationToken) ?? Task.FromResult<IReadOnlyList<FoundGuest>>([]);
 
-    /// <inheritdoc />
     public Task<HandOverOutcome> HandOverAsync(
         Guid guest, HandOverStep step, CancellationToken cancellationToken = default) =>
         Find<IGuestFinder>(this)?.HandOverAsync(guest, step, cancellationToken)
         ?? Task.FromResult(new HandOverOutcome(null));
 
-    /// <inheritdoc />
     public void LeaveAlone(Func<ResourceId, bool> isLeftAlone)
     {
         foreach (var driver in _drivers.OfType<IGuestRepair>())
             driver.LeaveAlone(isLeftAlone);
     }
 
-    /// <inheritdoc />
     public void Know(IEnumerable<GuestTraits> guests)
     {
         var byDriver = guests.ToLookup(guest => guest.Driver ?? Kind);
@@ -157,7 +133,6 @@ internal sealed class DriverSet
             (driver as ICopyFinder)?.Know(byDriver[driver.Kind]);
     }
 
-    /// <inheritdoc />
     public async ValueTask DisposeAsync()
     {
         _watchers.Clear();
@@ -165,7 +140,6 @@ internal sealed class DriverSet
             await driver.DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>The result of a start on a node that lacks the guest's driver.</summary>
     internal static StartOutcome Missing(VmDefinition guest) => new(
         StartVerdict.HostLacks, $"{guest.Id} was not started: this node lacks the driver {guest.Driver?.Name}.");
 

@@ -3,12 +3,12 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors;
 
-/// <summary>Those who are told when a guest has ended.</summary>
+/// <summary>The callbacks that are notified when a guest exits.</summary>
 internal sealed class ExitWatchers
 {
     private readonly ConcurrentDictionary<object, Action<GuestExit>> _watchers = new();
 
-    /// <summary>Adds one; it is told until what is returned is disposed.</summary>
+    /// <summary>Adds a callback. Dispose the result to remove it.</summary>
     public IDisposable Add(Action<GuestExit> onExit)
     {
         var key = new object();

@@ -5,8 +5,8 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors;
 
 /// <summary>
-/// The token a guest was started with travels in the environment of its process: it is there from the first instruction, dies with the
-/// process, and a daemon that crashed in between has not lost it.
+/// Passes a guest's start token in the environment of its process. There it exists from the first instruction, dies
+/// with the process, and survives a crash of the daemon.
 /// </summary>
 internal static class GuestToken
 {
@@ -14,8 +14,9 @@ internal static class GuestToken
 
     public static Token? OfProcess(int pid) => ProcessStat.VariableOf(pid, Variable) is { } text ? Parse(text) : null;
 
-    public static string Format(Token token) =>
-        string.Create(CultureInfo.InvariantCulture, $"{token.Epoch.Number} {token.Epoch.Node} {token.Epoch.ProcessUid} {token.Index}");
+    public static string Format(Token token) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{token.Epoch.Number} {token.Epoch.Node} {token.Epoch.ProcessUid} {token.Index}");
 
     public static Token? Parse(string text)
     {

@@ -9,7 +9,7 @@ namespace AkkaHa.Devices.Hypervisors;
 /// <remarks>A failure of the platform is an <see cref="IOException"/>. The call is repeated later.</remarks>
 public interface IDefinitionStore
 {
-    /// <summary>Passes on the committed definitions of all guests of this driver.</summary>
+    /// <summary>Registers the committed definitions of all guests of this driver.</summary>
     void Know(IReadOnlyList<ResourceDefinition> committed);
 
     /// <summary>Defines the guest here, unless the local definition is the committed one or a change of it.</summary>
@@ -17,7 +17,7 @@ public interface IDefinitionStore
 
     /// <summary>The guest as the platform has it now; null if it has none, or an outdated one.</summary>
     /// <param name="committed">The committed definition. Its id and policies are kept.</param>
-    /// <param name="isStopped">Whether an operator has stopped it, so that changes to the running guest lapse.</param>
+    /// <param name="isStopped">Whether an operator has stopped it, which discards runtime-only changes.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     Task<ResourceDefinition?> ReadAsync(
         ResourceDefinition committed, bool isStopped, CancellationToken cancellationToken);

@@ -2,7 +2,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors;
 
-/// <summary>What a guest's own agent answered.</summary>
+/// <summary>The result of pinging a guest agent.</summary>
 public enum AgentAnswer
 {
     /// <summary>It answered.</summary>
@@ -11,25 +11,25 @@ public enum AgentAnswer
     /// <summary>It did not answer in time.</summary>
     Silent,
 
-    /// <summary>The guest has no channel to an agent: it was started without one, or does not live here.</summary>
+    /// <summary>There is no agent channel: the guest was started without one, or does not run here.</summary>
     NoChannel,
 
-    /// <summary>The hypervisor does not answer, so the question did not reach the guest.</summary>
+    /// <summary>The hypervisor does not respond, so the ping did not reach the guest.</summary>
     NotAsked,
 }
 
-/// <summary>What can be done with a running guest beyond starting and stopping it. No call throws for what the outside world does.</summary>
+/// <summary>Operations on a running guest besides start and stop. External failures are never thrown.</summary>
 public interface IGuestControl
 {
     /// <summary>Resets a guest as its reset button would: it boots again in the same process.</summary>
-    /// <returns>Null if it was reset; else a sentence saying why it could not be.</returns>
+    /// <returns>Null on success, or else the reason as a sentence.</returns>
     Task<string?> ResetAsync(ResourceId id, CancellationToken cancellationToken = default);
 
     /// <summary>Pings the agent inside a guest.</summary>
     Task<AgentAnswer> PingAgentAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default);
 }
 
-/// <summary>The part of a VM host that tells what its hypervisor can do with running guests.</summary>
+/// <summary>The part of a VM host that exposes its hypervisor's operations on running guests.</summary>
 public interface IGuestHost
 {
     /// <summary>Null if the hypervisor can neither reset guests nor reach agents in them.</summary>

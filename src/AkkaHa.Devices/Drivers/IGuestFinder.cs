@@ -2,14 +2,14 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors;
 
-/// <summary>The part of a hypervisor or a VM host that finds guests which HA does not care for, and lets HA have them as they run.</summary>
+/// <summary>Finds running guests that HA does not manage, and lets HA adopt them without a restart.</summary>
 public interface IGuestFinder
 {
-    /// <summary>The guests that run here and are none of those that are known.</summary>
+    /// <summary>Lists the guests that run here and are not resources.</summary>
     /// <param name="known">The UUIDs of all resources.</param>
-    /// <param name="cancellationToken">Ends the search.</param>
+    /// <param name="cancellationToken">Cancels the search.</param>
     Task<IReadOnlyList<FoundGuest>> FindAsync(IReadOnlySet<Guid> known, CancellationToken cancellationToken = default);
 
-    /// <summary>Carries out a step of a guest's handing over.</summary>
+    /// <summary>Carries out one step of a guest's adoption.</summary>
     Task<HandOverOutcome> HandOverAsync(Guid guest, HandOverStep step, CancellationToken cancellationToken = default);
 }

@@ -2,9 +2,12 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors;
 
-/// <summary>The part of a hypervisor or a VM host that stops a guest by itself when its command calls it failed.</summary>
+/// <summary>A hypervisor or VM host that stops a guest on its own when the status command reports a failure.</summary>
 public interface IGuestRepair
 {
-    /// <summary>Tells for which guests it must not, since HA is to leave them alone; replaces what was told before. They count as running meanwhile.</summary>
+    /// <summary>
+    /// Selects the guests that must not be stopped, because HA has to leave them alone. They count as running
+    /// meanwhile. Replaces the previous predicate.
+    /// </summary>
     void LeaveAlone(Func<ResourceId, bool> isLeftAlone);
 }

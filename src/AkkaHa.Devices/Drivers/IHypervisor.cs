@@ -5,22 +5,23 @@ namespace AkkaHa.Devices.Hypervisors;
 /// <summary>What a hypervisor can do beyond starting and stopping.</summary>
 /// <param name="LiveMigration">Whether a running guest can move to another node.</param>
 /// <param name="AcpiShutdown">Whether a guest can be asked to shut down by itself.</param>
-/// <param name="Description">What it is, for reports: name, version, acceleration.</param>
+/// <param name="Description">Its name, version and acceleration, for reports.</param>
 public sealed record HypervisorCapabilities(bool LiveMigration, bool AcpiShutdown, string Description)
 {
-    /// <summary>The versioned machine type that a guest gets by itself; null where there is none or it is not known.</summary>
+    /// <summary>The default versioned machine type; null if there is none or it is unknown.</summary>
     public string? Machine { get; init; }
 
-    /// <summary>The processor model that a new guest gets by itself (<see cref="CpuModel"/>); null where there is none or it is not known.</summary>
+    /// <summary>A new guest's default <see cref="CpuModel"/>; null if there is none or it is unknown.</summary>
     public string? Cpu { get; init; }
 }
 
 /// <summary>
-/// Runs guests on this node. A driver never decides whether a guest may run: <see cref="IVmHost"/> stands in front of it and owns the gate.
+/// Runs guests on this node. A driver never decides whether a guest may run: <see cref="IVmHost"/> wraps it and owns
+/// the gate.
 /// </summary>
 /// <remarks>
-/// A guest is a process in a session of its own. It survives the daemon and is found again by <see cref="ListAsync"/>, which also
-/// takes up watching it. No call throws for what the outside world does.
+/// A guest is a process in its own session, so it survives the daemon. <see cref="ListAsync"/> finds it again and
+/// resumes watching it. External failures are never thrown.
 /// </remarks>
 public interface IHypervisor : IAsyncDisposable
 {
@@ -30,7 +31,7 @@ public interface IHypervisor : IAsyncDisposable
     /// <summary>The definitions that its platform keeps on this host; null if it keeps none.</summary>
     IDefinitionStore? Definitions => null;
 
-    /// <summary>What it can do; asks the installed program.</summary>
+    /// <summary>Queries the installed program for its capabilities.</summary>
     Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default);
 
     /// <summary>Checks whether this node could start these guests, without starting them.</summary>
@@ -41,15 +42,18 @@ public interface IHypervisor : IAsyncDisposable
         Task.FromResult<IReadOnlyDictionary<ResourceId, string>>(new Dictionary<ResourceId, string>());
 
     /// <summary>
-    /// Spawns the guest paused: its disks are open and locked, nothing of it has run. The process is created before the first await,
-    /// so that the caller can hold a lock over it.
+    /// Spawns the guest paused: its disks are open and locked, but it has executed nothing. The process is created
+    /// before the first await, so that the caller can hold a lock meanwhile.
     /// </summary>
     /// <param name="definition">What to start.</param>
-    /// <param name="token">The token of the command; kept beside the guest and told by <see cref="ListAsync"/>.</param>
-    /// <param name="cancellationToken">Ends the attempt; a process that was spawned is killed.</param>
-    Task<StartOutcome> SpawnPausedAsync(VmDefinition definition, Token token, CancellationToken cancellationToken = default);
+    /// <param name="token">
+    /// The order's token. It is stored with the guest, and <see cref="ListAsync"/> reports it.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the attempt and kills any spawned process.</param>
+    Task<StartOutcome> SpawnPausedAsync(
+        VmDefinition definition, Token token, CancellationToken cancellationToken = default);
 
-    /// <summary>Lets a paused guest run.</summary>
+    /// <summary>Resumes a paused guest.</summary>
     Task<StartOutcome> ContinueAsync(ResourceId id, CancellationToken cancellationToken = default);
 
     /// <summary>Asks the guest to shut down; kills it when the timeout has passed.</summary>
@@ -58,12 +62,14 @@ public interface IHypervisor : IAsyncDisposable
     /// <summary>Kills the guest's process and waits until it is gone.</summary>
     Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default);
 
-    /// <summary>Every guest of this driver that lives on this node, those of an earlier daemon included; adopts them.</summary>
+    /// <summary>
+    /// Lists and watches this driver's live guests on this node, including those of an earlier daemon.
+    /// </summary>
     Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Calls back once for each guest that ends, within 50 ms, on a thread of the driver: the callback must only pass it on.
-    /// Dispose to end it.
+    /// Calls back once for each guest that exits, within 50 ms. The callback runs on a thread of the driver and must
+    /// only forward the event. Dispose the result to unsubscribe.
     /// </summary>
     IDisposable Watch(Action<GuestExit> onExit);
 }

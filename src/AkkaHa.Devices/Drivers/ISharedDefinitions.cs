@@ -16,16 +16,12 @@ internal sealed record FenceEvidence(IReadOnlyDictionary<NodeName, HostState> Ho
 /// <summary>The definitions of a platform that shares them between its nodes, and assigns each to one.</summary>
 internal interface ISharedDefinitions : IDefinitionStore
 {
-    /// <summary>Passes on what the CRM has just said.</summary>
     void Know(FenceEvidence evidence);
 
     /// <summary>The platform's problems on this node. Never fails.</summary>
     Task<IReadOnlyList<PlatformProblem>> InspectAsync(CancellationToken cancellationToken);
 
     /// <summary>Polled on every node. Null while this node's information may be outdated.</summary>
-    /// <param name="id">The guest.</param>
-    /// <param name="requested">Its requested state.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     Task<PlatformStatus?> ObserveAsync(ResourceId id, RequestedState requested, CancellationToken cancellationToken);
 
     /// <summary>Whether a polled status still holds. It may be older than the committed state.</summary>

@@ -4,7 +4,7 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors;
 
-/// <summary>A live guest of this node that is a process, and what is known about why it may end.</summary>
+/// <summary>A live guest process on this node, with the facts that will explain its exit.</summary>
 internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess process)
 {
     public string Name => name;
@@ -19,10 +19,9 @@ internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess proc
     /// <summary>This node asked it to shut down.</summary>
     public bool StopAsked { get; private set; }
 
-    /// <summary>This node killed it.</summary>
     public bool KillSent { get; set; }
 
-    /// <summary>Why it stood still when it was asked last; none if it did not.</summary>
+    /// <summary>Why it was paused at the last poll; none if it was not paused.</summary>
     public Standstill Standstill { get; set; }
 
     /// <inheritdoc cref="RunningGuest.SinceReboot" />
@@ -37,9 +36,7 @@ internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess proc
         Uptime = ProcessStat.Read(process.Id)?.Uptime() ?? TimeSpan.Zero,
     };
 
-    /// <summary>How a start ends that finds the guest here already.</summary>
-    /// <param name="definition">What was to be started.</param>
-    /// <param name="ask">Asks what the guest does now.</param>
+    /// <summary>The outcome of a start that finds the guest already here.</summary>
     public async Task<StartOutcome> StartedAgainAsync(VmDefinition definition, Func<Task<RunState>> ask) =>
         uuid != definition.Uuid
             ? new StartOutcome(
@@ -58,14 +55,10 @@ internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess proc
             $"{definition.Id} is already active here (process {process.Id}).",
             Report(await ask().ConfigureAwait(false)));
 
-    /// <summary>Presses the power button until the guest has ended or its time is over.</summary>
-    /// <param name="timeout">The guest's time.</param>
-    /// <param name="timeouts">The driver's times.</param>
-    /// <param name="press">Presses the button, and may take so long.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="cancellationToken">Ends it early.</param>
-    /// <returns>Whether it has ended.</returns>
-    public async Task<bool> ShutDownAsync(TimeSpan timeout, QmpTimeouts timeouts, Func<TimeSpan, Task> press, TimeProvider time, CancellationToken cancellationToken)
+    /// <summary>Presses the power button repeatedly until the guest exits (true) or the timeout expires.</summary>
+    public async Task<bool> ShutDownAsync(
+        TimeSpan timeout, QmpTimeouts timeouts, Func<TimeSpan, Task> press, TimeProvider time,
+        CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
         StopAsked = true;
@@ -73,7 +66,9 @@ internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess proc
         {
             await press(Shorter(timeouts.Command, left)).ConfigureAwait(false);
             if (Left() is { Ticks: > 0 } rest)
-                await process.Exited.IsCompletedWithinAsync(Shorter(timeouts.PowerButtonAgain, rest), time, cancellationToken).ConfigureAwait(false);
+                await process.Exited
+                    .IsCompletedWithinAsync(Shorter(timeouts.PowerButtonAgain, rest), time, cancellationToken)
+                    .ConfigureAwait(false);
         }
 
         return process.HasExited;

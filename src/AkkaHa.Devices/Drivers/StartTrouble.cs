@@ -3,10 +3,9 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors;
 
-/// <summary>Tells from the words of QEMU or libvirt whether a guest did not start for one of its disks, or for what the host lacks.</summary>
+/// <summary>Classifies a failed start by the error output of QEMU or libvirt: a disk, or a host resource.</summary>
 internal static partial class StartTrouble
 {
-    /// <summary>The verdict on a start that ended with these words.</summary>
     public static StartVerdict Judge(string words) =>
         IsHeld(words) ? StartVerdict.DiskLocked
         : Unopened().IsMatch(words) ? StartVerdict.DiskMissing
@@ -14,11 +13,12 @@ internal static partial class StartTrouble
         : StartVerdict.Failed;
 
     /// <summary>
-    /// Whether another process holds a disk. QEMU takes locks on single bytes of an image, and then looks at those of others. A storage that knows no locks at all is another matter.
+    /// Whether another process holds a disk. QEMU locks single bytes of an image, and then tests the locks of other
+    /// processes. A storage without lock support does not count.
     /// </summary>
     public static bool IsHeld(string words) => Refused().IsMatch(words);
 
-    /// <summary>What is said of a start that has reached its limit, after its subject and without a full stop.</summary>
+    /// <summary>The message for a start that timed out, without its subject and final full stop.</summary>
     public static string Overdue(ResourceId id, TimeSpan limit) =>
         FormattableString.Invariant($"was not ready within {limit.TotalSeconds:0.#} s and was killed. ")
         + $"If it needs longer, run 'akkaha set {id} --start-timeout DURATION'";
@@ -26,11 +26,11 @@ internal static partial class StartTrouble
     [GeneratedRegex(@"Failed to (get (shared )?""[^""]+"" lock|lock byte [0-9]+\b)(?!: No locks available)", RegexOptions.CultureInvariant)]
     private static partial Regex Refused();
 
-    // Of files, devices and NBD; of Ceph; what libvirt finds out before QEMU does; and of the embedded hypervisor.
+    // Errors of files, devices and NBD; of Ceph; of libvirt's checks before QEMU runs; of the embedded hypervisor.
     [GeneratedRegex(@"Could not open '[^']*': (No such (file or directory|device)|Input/output error|Connection |Transport endpoint|Stale file handle)|Failed to connect to |error connecting: |error opening image|Cannot access storage file|Could not find file", RegexOptions.CultureInvariant)]
     private static partial Regex Unopened();
 
-    // The processor's virtualization, memory, a bridge, and room where the guest's files are.
+    // CPU virtualization, memory, a bridge, and free space for the guest's files.
     [GeneratedRegex(
         "Could not access KVM kernel module|failed to initialize kvm|cannot set up guest memory|unable to map backing store"
         + "|bridge helper failed|Cannot get interface MTU on|No space left on device",

@@ -4,26 +4,24 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Events;
 
-/// <summary>Tells people outside of the cluster that something needs them.</summary>
+/// <summary>Notifies people outside the cluster of events that need attention.</summary>
 public interface IAlert
 {
-    /// <summary>Whether events of this kind are told.</summary>
+    /// <summary>Whether events of this kind are sent.</summary>
     bool Tells(string kind);
 
-    /// <summary>Tells one.</summary>
-    /// <returns>Why it could not be told; null if it was.</returns>
+    /// <summary>Sends one event.</summary>
+    /// <returns>Null on success, or else the reason.</returns>
     Task<string?> RaiseAsync(NodeName node, StoredEvent happened);
 }
 
 /// <summary>
-/// Runs a command of the administrator's for each event: the event's kind and subject are its last two arguments, the text is on its standard input, and
-/// <c>AKKAHA_NODE</c> and <c>AKKAHA_TIME</c> (ISO 8601, UTC) say which node tells it, and when it happened.
+/// Runs an administrator's command for each event. The event's kind and subject are the last two arguments, and its
+/// text is on standard input. <c>AKKAHA_NODE</c> is the reporting node, and <c>AKKAHA_TIME</c> the event's time (ISO
+/// 8601, UTC).
 /// </summary>
-/// <param name="command">The program and its arguments.</param>
-/// <param name="kinds">The kinds of events that are told.</param>
-/// <param name="timeout">After this the command is killed, and counts as failed.</param>
-/// <param name="tools">Runs it.</param>
-internal sealed class AlertCommand(IReadOnlyList<string> command, IReadOnlySet<string> kinds, TimeSpan timeout, IToolRunner tools) : IAlert
+internal sealed class AlertCommand(
+    IReadOnlyList<string> command, IReadOnlySet<string> kinds, TimeSpan timeout, IToolRunner tools) : IAlert
 {
     /// <inheritdoc />
     public bool Tells(string kind) => kinds.Contains(kind);
@@ -33,7 +31,8 @@ internal sealed class AlertCommand(IReadOnlyList<string> command, IReadOnlySet<s
     {
         try
         {
-            var result = await tools.RunAsync(new ToolCommand(command[0], [.. command.Skip(1), happened.Kind, happened.Subject], timeout)
+            string[] arguments = [.. command.Skip(1), happened.Kind, happened.Subject];
+            var result = await tools.RunAsync(new ToolCommand(command[0], arguments, timeout)
             {
                 Input = happened.Text + "\n",
                 Environment = new Dictionary<string, string?>

@@ -4,27 +4,22 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Events;
 
-/// <summary>Mails each event through the host's own <c>sendmail</c>, as cron does: how mail leaves the host is set there.</summary>
-/// <param name="recipients">The addresses, as they stand in <c>To:</c>.</param>
-/// <param name="kinds">The kinds of events that are told.</param>
-/// <param name="timeout">After this sendmail is killed, and counts as failed.</param>
-/// <param name="tools">Runs it.</param>
-/// <param name="program">The program: every mail server brings one.</param>
-internal sealed class AlertMail(string recipients, IReadOnlySet<string> kinds, TimeSpan timeout, IToolRunner tools, string program = AlertMail.Sendmail) : IAlert
+/// <summary>Mails each event through the host's <c>sendmail</c>, as cron does. The host configures delivery.</summary>
+internal sealed class AlertMail(
+    string recipients, IReadOnlySet<string> kinds, TimeSpan timeout, IToolRunner tools,
+    string program = AlertMail.Sendmail) : IAlert
 {
-    /// <summary>What mail servers call it.</summary>
     public const string Sendmail = "sendmail";
 
-    /// <inheritdoc />
     public bool Tells(string kind) => kinds.Contains(kind);
 
-    /// <inheritdoc />
     public async Task<string?> RaiseAsync(NodeName node, StoredEvent happened)
     {
         try
         {
-            // -t: who gets it stands in the mail. -i: a line with a dot alone is no end.
-            var result = await tools.RunAsync(new ToolCommand(program, ["-i", "-t"], timeout) { Input = Text(node, happened) }).ConfigureAwait(false);
+            // -t: read the recipients from the message. -i: a line with a single dot does not end the input.
+            var command = new ToolCommand(program, ["-i", "-t"], timeout) { Input = Text(node, happened) };
+            var result = await tools.RunAsync(command).ConfigureAwait(false);
             return result.Succeeded ? null
                 : result.TimedOut ? FormattableString.Invariant($"{program} took longer than {timeout.TotalSeconds:0.#} s")
                 : $"{program} failed ({result.Exit}): {result.LastWords}";

@@ -2,13 +2,11 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Events;
 
-/// <summary>Tells each event on several ways at once: one that fails keeps no other from telling it.</summary>
+/// <summary>Sends each event through several channels at once. A failing channel does not affect the others.</summary>
 internal sealed class AlertWays(IReadOnlyCollection<IAlert> ways) : IAlert
 {
-    /// <inheritdoc />
     public bool Tells(string kind) => ways.Any(way => way.Tells(kind));
 
-    /// <inheritdoc />
     public async Task<string?> RaiseAsync(NodeName node, StoredEvent happened)
     {
         var problems = await Task.WhenAll(ways.Select(way => way.RaiseAsync(node, happened))).ConfigureAwait(false);

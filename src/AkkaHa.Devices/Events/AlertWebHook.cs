@@ -5,18 +5,16 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Events;
 
-/// <summary>Posts each event as JSON to an address of the administrator's. What chats call <c>text</c> is the whole sentence.</summary>
-/// <param name="address">The address. It may hold a secret, so nothing but its host is ever told.</param>
-/// <param name="kinds">The kinds of events that are told.</param>
-/// <param name="timeout">For one event.</param>
+/// <summary>
+/// Posts each event as JSON to a URL. The <c>text</c> field, which chats show, is the whole sentence. The URL may
+/// contain a secret, so messages name only its host.
+/// </summary>
 internal sealed class AlertWebHook(Uri address, IReadOnlySet<string> kinds, TimeSpan timeout) : IAlert, IDisposable
 {
     private readonly HttpClient _http = new() { Timeout = timeout };
 
-    /// <inheritdoc />
     public bool Tells(string kind) => kinds.Contains(kind);
 
-    /// <inheritdoc />
     public async Task<string?> RaiseAsync(NodeName node, StoredEvent happened)
     {
         var body = new JsonObject
@@ -31,7 +29,10 @@ internal sealed class AlertWebHook(Uri address, IReadOnlySet<string> kinds, Time
         {
             using var content = new StringContent(body.ToJsonString(), Encoding.UTF8, "application/json");
             using var response = await _http.PostAsync(address, content).ConfigureAwait(false);
-            return response.IsSuccessStatusCode ? null : string.Create(CultureInfo.InvariantCulture, $"{address.Host} answered with HTTP {(int)response.StatusCode}");
+            return response.IsSuccessStatusCode
+                ? null
+                : string.Create(
+                    CultureInfo.InvariantCulture, $"{address.Host} answered with HTTP {(int)response.StatusCode}");
         }
         catch (OperationCanceledException)
         {
@@ -43,6 +44,5 @@ internal sealed class AlertWebHook(Uri address, IReadOnlySet<string> kinds, Time
         }
     }
 
-    /// <inheritdoc />
     public void Dispose() => _http.Dispose();
 }

@@ -2,17 +2,18 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Events;
 
-/// <summary>An event as it is kept.</summary>
+/// <summary>A stored event.</summary>
 /// <param name="Sequence">Grows by one with every event of the node.</param>
 /// <param name="At">Wall-clock time.</param>
 /// <param name="Kind">What kind of event.</param>
 /// <param name="Subject">The node or resource it is about.</param>
 /// <param name="Text">What happened.</param>
-/// <param name="Epoch">The CRM's epoch, where a CRM told it.</param>
-/// <param name="By">Who caused it; empty where nobody in particular did.</param>
-public sealed record StoredEvent(long Sequence, DateTimeOffset At, string Kind, string Subject, string Text, Epoch Epoch, string By);
+/// <param name="Epoch">The CRM's epoch, if a CRM reported it.</param>
+/// <param name="By">Who caused it; empty if nobody in particular did.</param>
+public sealed record StoredEvent(
+    long Sequence, DateTimeOffset At, string Kind, string Subject, string Text, Epoch Epoch, string By);
 
-/// <summary>Keeps the events of a node over restarts of its daemon.</summary>
+/// <summary>Keeps a node's events across daemon restarts.</summary>
 public interface IEventStore
 {
     /// <summary>The newest events, oldest first.</summary>
@@ -21,6 +22,6 @@ public interface IEventStore
     /// <summary>The first events after a sequence number, oldest first.</summary>
     Task<IReadOnlyList<StoredEvent>> AfterAsync(long sequence, int limit);
 
-    /// <summary>Keeps further events, and lets the oldest beyond the retention go.</summary>
+    /// <summary>Appends events, and deletes the oldest ones beyond the retention.</summary>
     Task AppendAsync(IReadOnlyList<StoredEvent> events);
 }

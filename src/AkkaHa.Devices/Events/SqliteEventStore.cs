@@ -5,10 +5,9 @@ using Microsoft.Data.Sqlite;
 
 namespace AkkaHa.Devices.Events;
 
-/// <summary>Keeps events in a SQLite file: one table, readable with any SQL tool.</summary>
-/// <param name="file">The file; made if it is missing.</param>
-/// <param name="retention">How many events are kept.</param>
-/// <param name="time">The clock of the timeouts.</param>
+/// <summary>
+/// Keeps the last <paramref name="retention"/> events in one SQLite table, readable with any SQL tool.
+/// </summary>
 internal sealed class SqliteEventStore(string file, int retention, TimeProvider time) : IEventStore
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -17,20 +16,19 @@ internal sealed class SqliteEventStore(string file, int retention, TimeProvider 
     private readonly Lock _access = new();
     private bool _isReady;
 
-    /// <inheritdoc />
     public Task<IReadOnlyList<StoredEvent>> NewestAsync(int limit) => RunAsync<IReadOnlyList<StoredEvent>>(connection =>
         [.. Read(connection, "SELECT * FROM event ORDER BY sequence DESC LIMIT $limit", 0, limit).Reverse<StoredEvent>()]);
 
-    /// <inheritdoc />
-    public Task<IReadOnlyList<StoredEvent>> AfterAsync(long sequence, int limit) => RunAsync<IReadOnlyList<StoredEvent>>(connection =>
-        Read(connection, "SELECT * FROM event WHERE sequence > $after ORDER BY sequence LIMIT $limit", sequence, limit));
+    public Task<IReadOnlyList<StoredEvent>> AfterAsync(long sequence, int limit) =>
+        RunAsync<IReadOnlyList<StoredEvent>>(connection => Read(
+            connection, "SELECT * FROM event WHERE sequence > $after ORDER BY sequence LIMIT $limit", sequence, limit));
 
-    /// <inheritdoc />
     public Task AppendAsync(IReadOnlyList<StoredEvent> events) => RunAsync(connection =>
     {
         using var transaction = connection.BeginTransaction();
         using var insert = connection.CreateCommand();
-        insert.CommandText = "INSERT OR REPLACE INTO event VALUES ($sequence, $at, $kind, $subject, $text, $number, $node, $uid, $by)";
+        insert.CommandText =
+            "INSERT OR REPLACE INTO event VALUES ($sequence, $at, $kind, $subject, $text, $number, $node, $uid, $by)";
         foreach (var e in events)
         {
             insert.Parameters.Clear();
@@ -69,7 +67,9 @@ internal sealed class SqliteEventStore(string file, int retention, TimeProvider 
                 reader.GetInt64("sequence"),
                 DateTimeOffset.UnixEpoch.AddTicks(reader.GetInt64("at_unix_micros") * TimeSpan.TicksPerMicrosecond),
                 reader.GetString("kind"), reader.GetString("subject"), reader.GetString("text"),
-                node.Length == 0 ? Epoch.None : new Epoch(reader.GetInt64("epoch_number"), new NodeName(node), reader.GetInt64("epoch_process_uid")),
+                node.Length == 0
+                    ? Epoch.None
+                    : new Epoch(reader.GetInt64("epoch_number"), new NodeName(node), reader.GetInt64("epoch_process_uid")),
                 reader.GetString("by")));
         }
 
@@ -81,7 +81,8 @@ internal sealed class SqliteEventStore(string file, int retention, TimeProvider 
         {
             lock (_access)
             {
-                using var connection = new SqliteConnection(new SqliteConnectionStringBuilder { DataSource = file }.ConnectionString);
+                using var connection = new SqliteConnection(
+                    new SqliteConnectionStringBuilder { DataSource = file }.ConnectionString);
                 connection.Open();
                 if (!_isReady)
                     Prepare(connection);
@@ -95,7 +96,7 @@ internal sealed class SqliteEventStore(string file, int retention, TimeProvider 
     private static void Prepare(SqliteConnection connection)
     {
         using var create = connection.CreateCommand();
-        // The events of the last moment before a power cut may be missing; the state log has what they tell of.
+        // A power cut may lose the last events. The state log has the changes that they describe.
         create.CommandText = """
             PRAGMA journal_mode = WAL;
             PRAGMA synchronous = NORMAL;

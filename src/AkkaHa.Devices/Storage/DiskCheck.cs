@@ -3,17 +3,17 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Storage;
 
-/// <summary>Looks whether a guest's disks have come to harm, after two copies of it may have written them.</summary>
+/// <summary>Checks a guest's disks for damage after two instances may have written them.</summary>
 public interface IDiskCheck
 {
     /// <summary>Checks every disk; changes nothing.</summary>
-    /// <returns>What was found, as a sentence for people.</returns>
+    /// <returns>The findings, as a sentence.</returns>
     Task<string> CheckAsync(ResourceDefinition guest);
 }
 
 /// <summary>
-/// Checks images with <c>qemu-img check</c>. They are read without a lock, so that a guest can start meanwhile; beside one that writes, a sound image
-/// can look damaged, and nothing is said of it then.
+/// Checks images with <c>qemu-img check</c>. It takes no lock, so that a guest can start meanwhile. A sound image can
+/// look damaged while it is being written, so an image in use gets no verdict.
 /// </summary>
 /// <param name="tools">Runs it.</param>
 /// <param name="timeout">How long it may take for one disk.</param>
@@ -41,17 +41,22 @@ public sealed class DiskCheck(IToolRunner tools, TimeSpan timeout) : IDiskCheck
             var format = disk.Format == DiskFormat.Vmdk ? "vmdk" : "qcow2";
             var result = await IsWrittenAsync(disk.Path, format).ConfigureAwait(false)
                 ? null
-                : await tools.RunAsync(new ToolCommand("qemu-img", ["check", "--force-share", "-f", format, disk.Path], timeout)).ConfigureAwait(false);
+                : await tools
+                    .RunAsync(new ToolCommand("qemu-img", ["check", "--force-share", "-f", format, disk.Path], timeout))
+                    .ConfigureAwait(false);
             return result switch
             {
                 null => InUse(disk.Path, format),
-                { TimedOut: false } when await IsWrittenAsync(disk.Path, format).ConfigureAwait(false) => InUse(disk.Path, format),
-                { TimedOut: true } => FormattableString.Invariant($"could not be checked within {timeout.TotalSeconds:0.#} s"),
+                { TimedOut: false } when await IsWrittenAsync(disk.Path, format).ConfigureAwait(false) =>
+                    InUse(disk.Path, format),
+                { TimedOut: true } =>
+                    FormattableString.Invariant($"could not be checked within {timeout.TotalSeconds:0.#} s"),
                 { Succeeded: true } => "has no errors",
                 // On NFS a running guest may hold no lock.
                 { Exit.Code: Corrupt } when NfsMount.Of(disk.Path) is not null =>
                     $"is DAMAGED or in use; run 'qemu-img check -f {format} {disk.Path}' once the guest is stopped",
-                { Exit.Code: Corrupt } => "is DAMAGED; restore it from a backup, or try 'qemu-img check -r all' on a copy while the guest is stopped",
+                { Exit.Code: Corrupt } =>
+                    "is DAMAGED; restore it from a backup, or try 'qemu-img check -r all' on a copy while the guest is stopped",
                 { Exit.Code: Leaks } => "has leaked clusters but no corruption",
                 _ => $"could not be checked: {result.LastWords}",
             };
@@ -66,10 +71,11 @@ public sealed class DiskCheck(IToolRunner tools, TimeSpan timeout) : IDiskCheck
         "is in use by a running guest and cannot be checked reliably; "
         + $"run 'qemu-img check -f {format} {path}' once the guest is stopped";
 
-    // Without --force-share, qemu-img does not open what is locked for writing, and asks "Is another process using the image?".
+    // Without --force-share, qemu-img refuses a write-locked image with "Is another process using the image?".
     private async Task<bool> IsWrittenAsync(string path, string format)
     {
-        var opened = await tools.RunAsync(new ToolCommand("qemu-img", ["info", "-f", format, path], timeout)).ConfigureAwait(false);
+        var opened = await tools.RunAsync(new ToolCommand("qemu-img", ["info", "-f", format, path], timeout))
+            .ConfigureAwait(false);
         return !opened.Succeeded && opened.LastWords.Contains("another process", StringComparison.Ordinal);
     }
 }

@@ -7,22 +7,23 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Storage;
 
-/// <summary>Sees what disks really are behind their names.</summary>
+/// <summary>Resolves the names of disks to their real identities.</summary>
 public interface IDiskSight
 {
-    /// <summary>Looks at files and devices. What is not there, or does not answer in time, is left out.</summary>
+    /// <summary>Identifies files and devices. Those that are missing or do not respond in time are omitted.</summary>
     Task<DiskSights> LookAsync(IReadOnlyCollection<DiskUse> disks);
 }
 
 /// <summary>
-/// Looks at disks as the kernel knows them: a file by its file system and number, a device by its own numbers, its other names, and what lies below it.
-/// So links, mounts, hard links and relative paths make no second disk of one, nor does an image whose data lie in other files.
+/// Identifies disks as the kernel does: a file by its file system and inode, and a device by its device number, its
+/// other names and the devices below it. Symlinks, mounts, hard links, relative paths and external data files therefore
+/// cannot make one disk look like two.
 /// </summary>
-/// <param name="timeout">How long all of them together may take.</param>
+/// <param name="timeout">The limit for all disks together.</param>
 /// <param name="time">The clock.</param>
 public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
 {
-    // Backing files of backing files, devices on devices.
+    // Limits chains of backing files and stacks of devices.
     private const int Deepest = 32;
 
     private readonly DeviceThread _thread = new("disks");
@@ -31,7 +32,8 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
     public async Task<DiskSights> LookAsync(IReadOnlyCollection<DiskUse> disks)
     {
         var seen = new ConcurrentDictionary<string, ImmutableArray<DiskIdentity>>(StringComparer.Ordinal);
-        var servers = Task.WhenAll(disks.Select(use => use.Identity).Where(disk => disk is { Path: null, Servers.IsEmpty: false }).DistinctBy(disk => disk.Place)
+        var servers = Task.WhenAll(disks.Select(use => use.Identity)
+            .Where(disk => disk is { Path: null, Servers.IsEmpty: false }).DistinctBy(disk => disk.Place)
             .Select(async disk => seen[disk.Place!] = await AtAddressesAsync(disk).ConfigureAwait(false)));
         try
         {
@@ -53,14 +55,14 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
         }
         catch (TimeoutException)
         {
-            // A storage that hangs hides its own disks, and those that were to be looked at after them.
+            // A hung storage hides its own disks, and those that come after them in the list.
         }
 
         await servers.ConfigureAwait(false);
         return new DiskSights(seen.ToImmutableDictionary(StringComparer.Ordinal));
     }
 
-    /// <summary>A disk on the network at each address of its servers: a server may have several names.</summary>
+    /// <summary>One identity of a network disk per server address, since a server may have several names.</summary>
     private async Task<ImmutableArray<DiskIdentity>> AtAddressesAsync(DiskIdentity disk)
     {
         var addresses = await Task.WhenAll(disk.Servers.Select(async server =>
@@ -74,14 +76,17 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
                 return [];
             }
         })).ConfigureAwait(false);
-        return [.. addresses.SelectMany(server => server).Distinct().Select(address => new DiskIdentity($"{disk.Key} at {address}", []))];
+        var distinct = addresses.SelectMany(server => server).Distinct();
+        return [.. distinct.Select(address => new DiskIdentity($"{disk.Key} at {address}", []))];
     }
 
-    // A socket is there only while its server runs, and so may be its folder.
-    private static string WithoutLinks(string path) =>
-        LibC.RealPath(path) ?? (Path.GetDirectoryName(path) is { Length: > 0 } folder ? Path.Combine(WithoutLinks(folder), Path.GetFileName(path)) : path);
+    // A socket exists only while its server runs, and the same may be true of its directory.
+    private static string WithoutLinks(string path) => LibC.RealPath(path)
+        ?? (Path.GetDirectoryName(path) is { Length: > 0 } folder
+            ? Path.Combine(WithoutLinks(folder), Path.GetFileName(path))
+            : path);
 
-    /// <summary>What is behind a path; nothing if it is not there. May hang with its storage.</summary>
+    /// <summary>The identities behind a path; none if it does not exist. May hang with its storage.</summary>
     internal static ImmutableArray<DiskIdentity> Look(string path, bool isImage)
     {
         var found = new Dictionary<string, DiskIdentity>(StringComparer.Ordinal);
@@ -89,30 +94,41 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
         return [.. found.Values];
     }
 
-    /// <summary>The links that udev has made to a device.</summary>
+    /// <summary>The links that udev has created for a device.</summary>
     internal static IEnumerable<string> LinksOf(DeviceNumber device) =>
-        Lines($"/run/udev/data/b{device}").Where(line => line.StartsWith("S:", StringComparison.Ordinal)).Select(line => "/dev/" + line[2..]);
+        Lines($"/run/udev/data/b{device}").Where(line => line.StartsWith("S:", StringComparison.Ordinal))
+            .Select(line => "/dev/" + line[2..]);
 
     /// <summary>
-    /// The names among a device's links that no other device has. Many claim one link in <c>/dev/disk</c>: clones the UUID of their file system, the namespaces of an NVMe
-    /// controller its serial number. Such a link is followed instead, where a guest names it.
+    /// The links that are unique to a device. Several devices can claim one link in <c>/dev/disk</c>: clones share a
+    /// file system UUID, and the namespaces of an NVMe controller share its serial number. Such a link is followed
+    /// instead, if a guest names it.
     /// </summary>
     internal static IEnumerable<DiskIdentity> OwnNames(IEnumerable<string> links) =>
-        links.Select(link => DiskNames.File("", link)).Where(name => !name.Key.StartsWith("/dev/disk/", StringComparison.Ordinal));
+        links.Select(link => DiskNames.File("", link))
+            .Where(name => !name.Key.StartsWith("/dev/disk/", StringComparison.Ordinal));
 
     /// <summary>The file of a loop device; null for any other device.</summary>
-    internal static string? FileBehind(DeviceNumber device) => Lines($"/sys/dev/block/{device}/loop/backing_file").FirstOrDefault();
+    internal static string? FileBehind(DeviceNumber device) =>
+        Lines($"/sys/dev/block/{device}/loop/backing_file").FirstOrDefault();
 
     /// <summary>
-    /// Each mount of a share on the network may be a device of its own, while the server keeps the number of a file. A clone of the share keeps number and name too. So this
-    /// only refuses a definition, and no process is ended for it.
+    /// Identifies a file across mounts of a share. Each mount may have its own device number, but the server keeps the
+    /// inode number. A clone of the share keeps the inode number and name too, so a match only rejects a definition and
+    /// never kills a process.
     /// </summary>
     private static IEnumerable<DiskIdentity> OnAnyMount(string path, ILookup<string, string> types) =>
-        FileNumbers.Of(path) is { Device: null } file && types[file.FileSystem.ToString()].Any(type => type.Split('.')[0] is "fuse" or "ceph" or "cifs" or "smb3")
-            ? [new DiskIdentity(FormattableString.Invariant($"shared file {file.Number} {Path.GetFileName(LibC.RealPath(path) ?? path)}"), [])]
+        FileNumbers.Of(path) is { Device: null } file
+        && types[file.FileSystem.ToString()].Any(type => type.Split('.')[0] is "fuse" or "ceph" or "cifs" or "smb3")
+            ? [
+                new DiskIdentity(
+                    FormattableString.Invariant($"shared file {file.Number} {Path.GetFileName(LibC.RealPath(path) ?? path)}"),
+                    []),
+            ]
             : [];
 
-    private static void LookAt(string path, bool isImage, bool isBelow, Dictionary<string, DiskIdentity> found, int depth)
+    private static void LookAt(
+        string path, bool isImage, bool isBelow, Dictionary<string, DiskIdentity> found, int depth)
     {
         if (depth > Deepest || FileNumbers.Of(path) is not { } file)
             return;
@@ -131,7 +147,7 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
         var files = ImageFiles.Of(path);
         foreach (var data in files.Data)
             LookAtNamed(data, isImage: false, isBelow);
-        // What kind of image it is stands in its own first bytes.
+        // The backing file's format is detected from its own header.
         if (files.Backing is { } backing)
             LookAtNamed(backing, isImage: true, isBelow: true);
 
@@ -139,11 +155,13 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
         {
             foreach (var identity in DiskNames.Read("", name))
             {
-                // A relative name says nothing by itself: the images of many guests have a "disk-flat.vmdk" beside them.
+                // A relative name is not an identity: many guests have a "disk-flat.vmdk" next to their image.
                 if (identity.Path is null or ['/', ..])
                     Add(identity, isBelow, found);
                 if (identity.Path is { } named)
-                    LookAt(Path.Combine(Path.GetDirectoryName(Path.GetFullPath(path))!, named), isImage, isBelow, found, depth + 1);
+                    LookAt(
+                        Path.Combine(Path.GetDirectoryName(Path.GetFullPath(path))!, named),
+                        isImage, isBelow, found, depth + 1);
             }
         }
     }
@@ -151,7 +169,7 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
     private static void LookAt(DeviceNumber device, bool isBelow, Dictionary<string, DiskIdentity> found, int depth)
     {
         var folder = $"/sys/dev/block/{device}";
-        // File systems of memory and of the network lie on no device.
+        // Memory and network file systems have no block device.
         if (depth > Deepest || !Directory.Exists(folder))
             return;
         Add(new DiskIdentity($"device {device}", []), isBelow, found);
@@ -160,15 +178,20 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
         if (FileBehind(device) is { } file)
             LookAt(file, isImage: false, isBelow, found, depth + 1);
         var real = new DirectoryInfo(folder).ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? folder;
-        var below = Directory.Exists(real + "/slaves") ? Directory.GetDirectories(real + "/slaves").Select(slave => slave + "/dev") : [];
-        foreach (var numbers in (File.Exists(real + "/partition") ? below.Append(Path.GetDirectoryName(real) + "/dev") : below).SelectMany(Lines))
+        var below = Directory.Exists(real + "/slaves")
+            ? Directory.GetDirectories(real + "/slaves").Select(slave => slave + "/dev")
+            : [];
+        if (File.Exists(real + "/partition"))
+            below = below.Append(Path.GetDirectoryName(real) + "/dev");
+        foreach (var numbers in below.SelectMany(Lines))
         {
-            if (numbers.Split(':') is [var major, var minor] && uint.TryParse(major, out var first) && uint.TryParse(minor, out var second))
+            if (numbers.Split(':') is [var major, var minor]
+                && uint.TryParse(major, out var first) && uint.TryParse(minor, out var second))
                 LookAt(new DeviceNumber(first, second), isBelow: true, found, depth + 1);
         }
     }
 
-    // What is a disk itself stays one, if it also lies below.
+    // An identity of the disk itself takes precedence over the same identity below it.
     private static void Add(DiskIdentity identity, bool isBelow, Dictionary<string, DiskIdentity> found)
     {
         if (!found.TryGetValue(identity.Key, out var known) || known.IsBelow)

@@ -2,18 +2,19 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Storage;
 
-/// <summary>The numbers by which the kernel knows a device.</summary>
+/// <summary>The major and minor number of a device.</summary>
 internal readonly record struct DeviceNumber(uint Major, uint Minor)
 {
     public override string ToString() => FormattableString.Invariant($"{Major}:{Minor}");
 }
 
-/// <summary>What the kernel knows a file by, whatever it is called.</summary>
-/// <param name="FileSystem">The device that the file lies on.</param>
-/// <param name="Number">Its number there.</param>
-/// <param name="Device">The block device that it stands for; null for other files.</param>
+/// <summary>The kernel's identity of a file, independent of its name.</summary>
+/// <param name="FileSystem">The device of its file system.</param>
+/// <param name="Number">Its inode number.</param>
+/// <param name="Device">The block device that it represents; null for other files.</param>
 /// <param name="IsSocket">Whether it is a Unix socket.</param>
-internal readonly record struct FileNumbers(DeviceNumber FileSystem, ulong Number, DeviceNumber? Device, bool IsSocket = false)
+internal readonly record struct FileNumbers(
+    DeviceNumber FileSystem, ulong Number, DeviceNumber? Device, bool IsSocket = false)
 {
     private const int CurrentFolder = -100;
 
@@ -25,7 +26,7 @@ internal readonly record struct FileNumbers(DeviceNumber FileSystem, ulong Numbe
     private const int BlockDevice = 0x6000;
     private const int Socket = 0xc000;
 
-    /// <summary>Those of the file behind a path, links followed; null if there is none.</summary>
+    /// <summary>The numbers of the file at a path, following links; null if there is none.</summary>
     public static unsafe FileNumbers? Of(string path)
     {
         Span<byte> answer = stackalloc byte[AnswerLength];
@@ -37,7 +38,10 @@ internal readonly record struct FileNumbers(DeviceNumber FileSystem, ulong Numbe
 
         var type = BitConverter.ToUInt16(answer[28..]) & TypeMask;
         return new FileNumbers(
-            Numbers(answer[136..]), BitConverter.ToUInt64(answer[32..]), type == BlockDevice ? Numbers(answer[128..]) : null, type == Socket);
+            Numbers(answer[136..]),
+            BitConverter.ToUInt64(answer[32..]),
+            type == BlockDevice ? Numbers(answer[128..]) : null,
+            type == Socket);
     }
 
     /// <summary>Who owns the file behind a path; null if that cannot be read.</summary>
@@ -49,5 +53,6 @@ internal readonly record struct FileNumbers(DeviceNumber FileSystem, ulong Numbe
             : null;
     }
 
-    private static DeviceNumber Numbers(ReadOnlySpan<byte> at) => new(BitConverter.ToUInt32(at), BitConverter.ToUInt32(at[4..]));
+    private static DeviceNumber Numbers(ReadOnlySpan<byte> at) =>
+        new(BitConverter.ToUInt32(at), BitConverter.ToUInt32(at[4..]));
 }

@@ -9,7 +9,7 @@ internal interface IRecordStore
     static IRecordStore Of(StorageDefinition storage) =>
         storage.Ceph is { } pool ? new CephRecordStore(pool) : new FileRecordStore(storage);
 
-    /// <summary>Whether its server holds a call back until the locks or leases of a dead client have expired.</summary>
+    /// <summary>Whether its server blocks a call until the locks or leases of a dead client have expired.</summary>
     bool WaitsForDeadClients => false;
 
     /// <summary>Gives the calling thread access to the storage, until the result is disposed.</summary>

@@ -4,10 +4,10 @@ namespace AkkaHa.Devices.Storage;
 
 /// <summary>A session through which a guest's process reaches a disk.</summary>
 /// <param name="Disk">The disk.</param>
-/// <param name="Address">What the storage calls the session. No later session has the same address.</param>
+/// <param name="Address">The storage's name for the session. No later session has the same address.</param>
 public sealed record StorageClient(DiskDefinition Disk, string Address);
 
-/// <summary>Has the storages refuse the I/O of one guest instance. A failure is an exception with the reason.</summary>
+/// <summary>Makes the storages reject the I/O of one guest instance. A failure is thrown with its reason.</summary>
 public interface IStorageFence
 {
     /// <summary>On the guest's host: records its clients on the storages, where the other nodes find them.</summary>
@@ -16,6 +16,6 @@ public interface IStorageFence
     /// <summary>All clients of an instance. It changes nothing, and fails unless every disk is registered.</summary>
     Task<IReadOnlyList<StorageClient>> FindAsync(GuestInstance instance);
 
-    /// <summary>Permanently blocks clients. No write of theirs follows the I/O of a client that connects later.</summary>
+    /// <summary>Blocks clients permanently. None of their writes lands after the I/O of a later client.</summary>
     Task BlockAsync(IReadOnlyList<StorageClient> clients);
 }

@@ -8,8 +8,8 @@ public interface IStorageProbe
     /// <summary>The storage.</summary>
     StorageDefinition Storage { get; }
 
-    /// <summary>Probes once. What is thrown is trouble of the node, which says nothing of the storage.</summary>
-    /// <param name="deadline">For the whole probe; what hangs longer is left behind and counts as failed.</param>
-    /// <param name="cancellationToken">Ends the attempt.</param>
+    /// <summary>Probes once. An exception is a problem of the node, and says nothing about the storage.</summary>
+    /// <param name="deadline">The limit for the whole probe. A probe that hangs longer is abandoned and fails.</param>
+    /// <param name="cancellationToken">Cancels the probe.</param>
     Task<ProbeResult> ProbeAsync(TimeSpan deadline, CancellationToken cancellationToken = default);
 }

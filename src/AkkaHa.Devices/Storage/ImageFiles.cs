@@ -5,12 +5,12 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Storage;
 
-/// <summary>The other files that a qcow2 or VMDK image names, as it names them.</summary>
-/// <param name="Backing">The image that it is based on, and only reads; null where it has none.</param>
+/// <summary>The other files that a qcow2 or VMDK image refers to, spelled as in the image.</summary>
+/// <param name="Backing">Its read-only backing file; null if it has none.</param>
 /// <param name="Data">The files that hold its data: the extents of a VMDK, the <c>data_file</c> of a qcow2.</param>
 internal sealed partial record ImageFiles(string? Backing, IReadOnlyList<string> Data)
 {
-    // The first cluster of a qcow2 of the usual kind, and a descriptor with more than a thousand extents.
+    // Enough for the first cluster of a typical qcow2, or a VMDK descriptor with more than a thousand extents.
     private const int HeadLength = 65536;
     private const uint Qcow2Magic = 0x514649fb;
     private const uint DataFileExtension = 0x44415441;
@@ -18,7 +18,7 @@ internal sealed partial record ImageFiles(string? Backing, IReadOnlyList<string>
 
     private static readonly ImageFiles _none = new(null, []);
 
-    /// <summary>Reads the beginning of an image. One that cannot be read, or is of neither kind, names none.</summary>
+    /// <summary>Reads an image's header. An unreadable image, or one of another format, refers to no files.</summary>
     public static ImageFiles Of(string path)
     {
         try
@@ -34,20 +34,26 @@ internal sealed partial record ImageFiles(string? Backing, IReadOnlyList<string>
         }
     }
 
-    /// <summary>The paths of the files of this host that hold the data of an image. May hang with the storage.</summary>
+    /// <summary>The paths of an image's data files on this host. May hang with the storage.</summary>
     public static IEnumerable<string> DataPathsOf(string image) =>
         from name in Of(image).Data
         from identity in DiskNames.Read("", name)
         where identity.Path is not null
         select Path.Combine(Path.GetDirectoryName(Path.GetFullPath(image))!, identity.Path!);
 
-    internal static ImageFiles Parse(ReadOnlySpan<byte> head) => head.Length >= Version3Length && BinaryPrimitives.ReadUInt32BigEndian(head) == Qcow2Magic ? OfQcow2(head) : OfVmdk(head);
+    internal static ImageFiles Parse(ReadOnlySpan<byte> head) =>
+        head.Length >= Version3Length && BinaryPrimitives.ReadUInt32BigEndian(head) == Qcow2Magic
+            ? OfQcow2(head)
+            : OfVmdk(head);
 
-    // At 4 stands the version, at 8 and 16 where the name of the backing file is and how long, at 100 where the extensions begin: each has a type, a length, and whole words of 8 bytes.
+    // Offsets: 4 version; 8 and 16 offset and length of the backing file's name; 100 offset of the extensions. Each
+    // extension has a type, a length, and data padded to 8 bytes.
     private static ImageFiles OfQcow2(ReadOnlySpan<byte> head)
     {
-        var backing = Name(head, BinaryPrimitives.ReadInt64BigEndian(head[8..]), BinaryPrimitives.ReadUInt32BigEndian(head[16..]));
-        var at = BinaryPrimitives.ReadUInt32BigEndian(head[4..]) >= 3 ? BinaryPrimitives.ReadUInt32BigEndian(head[100..]) : (long)head.Length;
+        var backing = Name(
+            head, BinaryPrimitives.ReadInt64BigEndian(head[8..]), BinaryPrimitives.ReadUInt32BigEndian(head[16..]));
+        var hasExtensions = BinaryPrimitives.ReadUInt32BigEndian(head[4..]) >= 3;
+        var at = hasExtensions ? BinaryPrimitives.ReadUInt32BigEndian(head[100..]) : (long)head.Length;
         while (at + 8 <= head.Length && BinaryPrimitives.ReadUInt32BigEndian(head[(int)at..]) is var type and not 0)
         {
             var length = BinaryPrimitives.ReadUInt32BigEndian(head[((int)at + 4)..]);
@@ -59,7 +65,8 @@ internal sealed partial record ImageFiles(string? Backing, IReadOnlyList<string>
         return new ImageFiles(backing, []);
     }
 
-    // A sparse file bears its descriptor within, from its second sector on. That names the file itself as its extent, by the name that it was made with.
+    // A sparse file embeds its descriptor from the second sector on. That names the file itself as its extent, under
+    // its original name.
     private static ImageFiles OfVmdk(ReadOnlySpan<byte> head)
     {
         var isSparse = head.StartsWith("KDMV"u8);
@@ -71,11 +78,17 @@ internal sealed partial record ImageFiles(string? Backing, IReadOnlyList<string>
     }
 
     private static string? Name(ReadOnlySpan<byte> head, long at, uint length) =>
-        at > 0 && length > 0 && at <= head.Length - length && head.Slice((int)at, (int)length) is var name && !name.Contains((byte)0) ? Encoding.UTF8.GetString(name) : null;
+        at > 0 && length > 0 && at <= head.Length - length
+        && head.Slice((int)at, (int)length) is var name && !name.Contains((byte)0)
+            ? Encoding.UTF8.GetString(name)
+            : null;
 
-    [GeneratedRegex("""^[ \t]*RW[ \t]+[0-9]+[ \t]+[A-Z]+[ \t]+"(?<name>[^"\r\n]+)""", RegexOptions.Multiline | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        """^[ \t]*RW[ \t]+[0-9]+[ \t]+[A-Z]+[ \t]+"(?<name>[^"\r\n]+)""",
+        RegexOptions.Multiline | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Extent();
 
-    [GeneratedRegex("""parentFileNameHint="(?<name>[^"\r\n]+)""", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        """parentFileNameHint="(?<name>[^"\r\n]+)""", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Parent();
 }

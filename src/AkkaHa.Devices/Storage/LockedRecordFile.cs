@@ -28,7 +28,7 @@ internal sealed partial class LockedRecordFile(string path, bool isOnGluster)
     public bool TryUpdate(Func<string?, string?> update)
     {
         using var file = OpenOrCreate();
-        // Behind the record, because a lock on CIFS also keeps readers out.
+        // The lock starts after the record, because a lock on CIFS also keeps readers out.
         if (!FileLock.TryTake(file, start: BlockSize))
             return false;
         try

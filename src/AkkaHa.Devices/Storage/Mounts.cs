@@ -5,13 +5,17 @@ namespace AkkaHa.Devices.Storage;
 /// <summary>The mounts of this host, read without touching any of them.</summary>
 internal static partial class Mounts
 {
-    /// <summary>Null if the storage is mounted, or need not be; else a sentence. An empty mount point would pass for the storage.</summary>
+    /// <summary>
+    /// Null if the storage is mounted or need not be, or else the problem. An empty mount point would otherwise pass
+    /// for the storage.
+    /// </summary>
     public static string? Problem(StorageDefinition storage) =>
-        storage.MountPoint is { } point && !Parse(File.ReadLines("/proc/self/mountinfo")).Contains(Path.TrimEndingDirectorySeparator(point))
+        storage.MountPoint is { } point
+        && !Parse(File.ReadLines("/proc/self/mountinfo")).Contains(Path.TrimEndingDirectorySeparator(point))
             ? $"{point} is not mounted"
             : null;
 
-    /// <summary>Whether a path is a directory or lies below it, by their names alone.</summary>
+    /// <summary>Whether a path equals a directory or is below it, judging by the names alone.</summary>
     public static bool Contains(string directory, string path) =>
         (path + "/").StartsWith(directory.TrimEnd('/') + "/", StringComparison.Ordinal);
 
@@ -28,9 +32,10 @@ internal static partial class Mounts
             .Select(fields => Unescape(fields[4]))
             .ToHashSet(StringComparer.Ordinal);
 
-    /// <summary>The type of each mounted file system, by the numbers of its device: the third field, and the one after the dash.</summary>
+    /// <summary>Each mount's file system type (the field after the dash) by device number (the third field).</summary>
     internal static ILookup<string, string> Types() =>
-        File.ReadLines("/proc/self/mountinfo").Select(line => line.Split(' ')).ToLookup(fields => fields[2], fields => fields[Array.IndexOf(fields, "-", 6) + 1]);
+        File.ReadLines("/proc/self/mountinfo").Select(line => line.Split(' '))
+            .ToLookup(fields => fields[2], fields => fields[Array.IndexOf(fields, "-", 6) + 1]);
 
     /// <summary>The type of the file system that holds a file, or would hold it. Follows links, and may hang.</summary>
     internal static string? TypeAt(string path) =>
@@ -38,8 +43,9 @@ internal static partial class Mounts
             ? Types()[file.FileSystem.ToString()].FirstOrDefault()
             : null;
 
-    /// <summary>A path of a mount table, where blanks are written as <c>\040</c>.</summary>
-    internal static string Unescape(string field) => Octal().Replace(field, match => ((char)Convert.ToInt32(match.Groups[1].Value, 8)).ToString());
+    /// <summary>Decodes a path in a mount table, where a space is written as <c>\040</c>.</summary>
+    internal static string Unescape(string field) =>
+        Octal().Replace(field, match => ((char)Convert.ToInt32(match.Groups[1].Value, 8)).ToString());
 
     [GeneratedRegex(@"\\([0-7]{3})")]
     private static partial Regex Octal();

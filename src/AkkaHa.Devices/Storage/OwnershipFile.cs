@@ -8,8 +8,9 @@ using AkkaHa.Devices.Storage.Ceph;
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>
-/// The owner records on a storage, updated by compare-and-swap: <c>vm-101.owner</c> for a guest, and <c>disk-….owner</c>
-/// for a disk under any of its names. They are the last defence behind the log and fencing, never a proof.
+/// The owner records on a storage, updated by compare-and-swap: <c>vm-101.owner</c> for a guest, and
+/// <c>disk-….owner</c> for a disk under any of its names. They are the last defence behind the log and fencing, never a
+/// proof.
 /// </summary>
 internal sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout, TimeProvider time)
 {
@@ -30,10 +31,11 @@ internal sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout,
     public Task<OwnershipRecord?> ReadAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         RunAsync(() => Read(VmDefinition.NameOf(id)), _readTimeout, cancellationToken);
 
-    /// <summary>The records of the block device that a disk is on this node; none where they cannot be read.</summary>
-    internal Task<List<OwnershipRecord>> ReadDeviceAsync(VmDisk disk, CancellationToken cancellationToken) => ReadAllAsync(() => DiskRecordName.OfDevice(storage, disk), cancellationToken);
+    /// <summary>The records of the block device behind a disk on this node; empty if they cannot be read.</summary>
+    internal Task<List<OwnershipRecord>> ReadDeviceAsync(VmDisk disk, CancellationToken cancellationToken) =>
+        ReadAllAsync(() => DiskRecordName.OfDevice(storage, disk), cancellationToken);
 
-    /// <summary>The records of what the name of a disk leads to on this node; none where they cannot be read.</summary>
+    /// <summary>The records of whatever a disk's path leads to on this node; empty if they cannot be read.</summary>
     internal Task<List<OwnershipRecord>> ReadDiskAsync(VmDisk disk, CancellationToken cancellationToken) =>
         ReadAllAsync(() => [DiskRecordName.Of(storage, disk), .. DiskRecordName.OfData(storage, disk)], cancellationToken);
 
@@ -52,23 +54,22 @@ internal sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout,
     }
 
     /// <summary>
-    /// Makes a boot the owner, unless a record with a newer token stands there. That of another cluster stays: its guest has the same number by chance, and
-    /// the records of the disks tell whether it has the same disks.
+    /// Makes a boot the owner, unless the record has a newer token. Another cluster's record is kept: its guest has the
+    /// same id by chance, and the disk records show whether it has the same disks.
     /// </summary>
-    public Task<OwnershipOutcome> TakeAsync(ResourceId id, OwnershipRecord wanted, CancellationToken cancellationToken = default) =>
+    public Task<OwnershipOutcome> TakeAsync(
+        ResourceId id, OwnershipRecord wanted, CancellationToken cancellationToken = default) =>
         TakeAsync(
             id, wanted, () => VmDefinition.NameOf(id),
-            (path, found) => IsForeign(wanted, found) ? new OwnershipOutcome(OwnershipVerdict.Taken, $"{path} is the record of another cluster's {id}.", found)
+            (path, found) => IsForeign(wanted, found)
+                ? new OwnershipOutcome(OwnershipVerdict.Taken, $"{path} is the record of another cluster's {id}.", found)
                 : found.Token > wanted.Token ? Newer(id, wanted, path, found) : null,
             cancellationToken);
 
-    /// <summary>Makes a guest the owner of a disk, unless it is another's.</summary>
-    /// <param name="id">The guest.</param>
-    /// <param name="disk">The disk.</param>
-    /// <param name="wanted">The guest's record.</param>
-    /// <param name="isVoid">Whether another guest's record says nothing any more.</param>
-    /// <param name="cancellationToken">Ends the attempt.</param>
-    public async Task<OwnershipOutcome> TakeDiskAsync(ResourceId id, VmDisk disk, OwnershipRecord wanted, Func<OwnershipRecord, bool> isVoid, CancellationToken cancellationToken = default)
+    /// <summary>Makes a guest the owner of a disk, unless another guest's record is there and not void.</summary>
+    public async Task<OwnershipOutcome> TakeDiskAsync(
+        ResourceId id, VmDisk disk, OwnershipRecord wanted, Func<OwnershipRecord, bool> isVoid,
+        CancellationToken cancellationToken = default)
     {
         List<string> further = [];
         var outcome = await TakeRecordAsync(LookUp).ConfigureAwait(false);
@@ -87,7 +88,8 @@ internal sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout,
             return DiskRecordName.Of(storage, disk);
         }
 
-        Task<OwnershipOutcome> TakeRecordAsync(Func<string> name) => TakeAsync(id, wanted with { Guest = id, Disk = disk.Path }, name, Judge, cancellationToken);
+        Task<OwnershipOutcome> TakeRecordAsync(Func<string> name) =>
+            TakeAsync(id, wanted with { Guest = id, Disk = disk.Path }, name, Judge, cancellationToken);
 
         OwnershipOutcome? Judge(string path, OwnershipRecord found) =>
             IsForeign(wanted, found) ? Foreign(id, path, found)
@@ -102,7 +104,8 @@ internal sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout,
     }
 
     private async Task<OwnershipOutcome> TakeAsync(
-        ResourceId id, OwnershipRecord wanted, Func<string> name, Func<string, OwnershipRecord, OwnershipOutcome?> refuse, CancellationToken cancellationToken)
+        ResourceId id, OwnershipRecord wanted, Func<string> name,
+        Func<string, OwnershipRecord, OwnershipOutcome?> refuse, CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
         try
@@ -112,7 +115,9 @@ internal sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout,
                 var left = _updateTimeout - time.GetElapsedTime(started);
                 if (left <= TimeSpan.Zero)
                     throw new TimeoutException("another node keeps updating the record");
-                if (await RunAsync(() => TrySwap(id, wanted, name(), refuse), left, cancellationToken).ConfigureAwait(false) is { } outcome)
+                var outcome = await RunAsync(() => TrySwap(id, wanted, name(), refuse), left, cancellationToken)
+                    .ConfigureAwait(false);
+                if (outcome is not null)
                     return outcome;
                 // Random and growing, or two updates could undo each other forever.
                 var longestMs = ShortestPauseMs + (int)(time.GetElapsedTime(started).TotalMilliseconds / 2);

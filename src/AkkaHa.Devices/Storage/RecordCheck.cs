@@ -4,10 +4,7 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Storage;
 
-/// <summary>Does with an owner record of its own what a start does: creates, replaces and reads it.</summary>
-/// <param name="keeper">The storage that keeps the records.</param>
-/// <param name="node">This node.</param>
-/// <param name="time">The clock.</param>
+/// <summary>Creates, replaces and reads a test owner record, as a start would.</summary>
 internal sealed class RecordCheck(StorageDefinition keeper, NodeName node, TimeProvider time)
 {
     private readonly DeviceThread _thread = new($"storage {keeper.Name}", abandonedLimit: 1);

@@ -12,7 +12,6 @@ internal sealed class RecordCheckingProbe(IStorageProbe probe, RecordCheck check
 
     public StorageDefinition Storage => probe.Storage;
 
-    /// <summary>The storage that keeps the records.</summary>
     public StorageDefinition Keeper => check.Keeper;
 
     public async Task<ProbeResult> ProbeAsync(TimeSpan deadline, CancellationToken cancellationToken = default)

@@ -25,7 +25,7 @@ public enum StorageType
     /// <summary>A directory; shared only if a cluster file system is mounted there.</summary>
     Dir,
 
-    /// <summary>Logical volumes; shared only if the group lies on a shared disk.</summary>
+    /// <summary>Logical volumes; shared only if the volume group is on a shared disk.</summary>
     Lvm,
 
     /// <summary>ZFS volumes of one host.</summary>
@@ -42,21 +42,23 @@ public enum StorageType
 /// <param name="Name">Its name, the same on every node.</param>
 /// <param name="Type">What kind it is.</param>
 /// <param name="Path">Where it is mounted or which directory it is, the same on every node.</param>
-/// <param name="IsShared">Whether every node that has it sees the same content. Only then can a VM on it be highly available.</param>
+/// <param name="IsShared">
+/// Whether all its nodes see the same content. Only then can a VM on it be highly available.
+/// </param>
 public sealed record StorageDefinition(string Name, StorageType Type, string Path, bool IsShared)
 {
     /// <summary>
-    /// What must be a mount point for the storage to be there: without it an empty directory would pass for it. Null where nothing must.
+    /// The path that must be a mount point, so that an empty directory does not pass for the storage; null if none.
     /// </summary>
     public string? MountPoint { get; init; } = IsShare(Type) ? Path : null;
 
-    /// <summary>The share or Ceph pool that keeps the owner records of this one; null without.</summary>
+    /// <summary>The share or Ceph pool that keeps this storage's owner records; null if none is configured.</summary>
     public string? RecordsIn { get; init; }
 
-    /// <summary>How its Ceph pool is reached; null if it is configured by a path alone, or is no pool.</summary>
+    /// <summary>How its Ceph pool is reached; null if it is configured by a path alone, or is not a pool.</summary>
     public CephAccess? Ceph { get; init; }
 
-    /// <summary>How QEMU reaches its iSCSI target; null if the host logs in itself, or it is no target.</summary>
+    /// <summary>How QEMU reaches its iSCSI target; null if the host logs in itself, or it is not a target.</summary>
     public IscsiAccess? Iscsi { get; init; }
 
     /// <summary>Whether it fences the guests of a lost node. Only a Ceph pool can.</summary>
@@ -93,20 +95,25 @@ public sealed record StorageDefinition(string Name, StorageType Type, string Pat
             && DiskNames.Read("", path).First().Key == DiskNames.Iscsi(Iscsi.Target, path.Split('/')[^1]).Key;
     }
 
-    /// <summary>Makes a definition; whether it is shared follows from its type and may be overridden where the type leaves it open.</summary>
+    /// <summary>
+    /// Creates a definition. The type decides whether it is shared; <paramref name="shared"/> applies where the type
+    /// leaves that open.
+    /// </summary>
     /// <exception cref="ArgumentException">The override contradicts the type.</exception>
     public static StorageDefinition Create(string name, StorageType type, string path, bool? shared = null)
     {
         var byType = SharedByType(type);
         if (byType is { } fixedValue && shared is { } wanted && wanted != fixedValue)
         {
-            throw new ArgumentException($"The storage '{name}' is of type {type.ToString().ToLowerInvariant()}, which is "
-                + $"{(fixedValue ? "always" : "never")} shared; remove 'shared = {(wanted ? "true" : "false")}' or correct the type.", nameof(shared));
+            throw new ArgumentException(
+                $"The storage '{name}' is of type {type.ToString().ToLowerInvariant()}, which is "
+                + $"{(fixedValue ? "always" : "never")} shared; remove 'shared = {(wanted ? "true" : "false")}' or correct the type.",
+                nameof(shared));
         }
         return new StorageDefinition(name, type, path, shared ?? byType ?? false);
     }
 
-    /// <summary>Whether disks on it lie in files, so that an ownership record can lie beside them.</summary>
+    /// <summary>Whether its disks are files, so that owner records can be stored next to them.</summary>
     public bool HasFiles => IsShare(Type) || Type is StorageType.Dir or StorageType.Local;
 
     /// <summary>The storage that keeps the owner records of its guests; null if they have none.</summary>
@@ -117,7 +124,7 @@ public sealed record StorageDefinition(string Name, StorageType Type, string Pat
     private static bool IsShare(StorageType type) =>
         type is StorageType.Nfs or StorageType.Glusterfs or StorageType.Cifs or StorageType.Cephfs;
 
-    // Null: the type alone does not tell.
+    // Null if the type alone does not decide.
     private static bool? SharedByType(StorageType type) => type switch
     {
         StorageType.Rbd or StorageType.Iscsi => true,

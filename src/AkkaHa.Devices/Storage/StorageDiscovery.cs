@@ -24,9 +24,9 @@ internal static class StorageDiscovery
         .Select(fields => Mounts.Unescape(fields[1]))
         .Distinct();
 
-    /// <summary>The RBD pools that a keyring in a directory can read. Any other user is preferred to admin.</summary>
-    /// <param name="directory">The directory with <c>ceph.conf</c> and the keyrings.</param>
-    /// <param name="tools">Runs <c>ceph</c>.</param>
+    /// <summary>
+    /// The RBD pools that a keyring in Ceph's configuration directory can read. Admin is the last choice.
+    /// </summary>
     public static async Task<IReadOnlyList<CephAccess>> CephPoolsAsync(string directory, IToolRunner tools)
     {
         var config = Path.Combine(directory, "ceph.conf");

@@ -24,7 +24,7 @@ internal static class StorageLook
             : null;
     }
 
-    /// <summary>Null if it is there, else a sentence that says what is wrong. It writes nothing.</summary>
+    /// <summary>Null if it is available, or else a sentence that says what is wrong. It writes nothing.</summary>
     public static async Task<string?> ProblemAsync(StorageDefinition storage, IToolRunner tools)
     {
         if (storage.Iscsi is { } target)
@@ -37,13 +37,14 @@ internal static class StorageLook
             return await ProblemAsync(probe).ConfigureAwait(false);
         }
 
-        // The images of rbd lie in no folder of this host.
+        // RBD images are not in any directory of this host.
         if (storage.Type == StorageType.Rbd)
             return null;
         if (Mounts.Problem(storage) is { } problem)
             return $"The storage {storage.Name} is unavailable: {problem}.";
-        // In a process of its own: a mount that hangs holds whoever looks at it.
-        var look = await tools.RunAsync(new ToolCommand("sh", ["-c", "[ -e \"$1\" ]", "storage-look", storage.Path], Deadline)).ConfigureAwait(false);
+        // In a separate process, because a hung mount blocks whoever touches it.
+        var command = new ToolCommand("sh", ["-c", "[ -e \"$1\" ]", "storage-look", storage.Path], Deadline);
+        var look = await tools.RunAsync(command).ConfigureAwait(false);
         return look.Succeeded ? null
             : look.TimedOut
                 ? string.Create(

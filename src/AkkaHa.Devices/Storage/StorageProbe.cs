@@ -7,15 +7,17 @@ using AkkaHa.Devices.Storage.Iscsi;
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>
-/// Writes and reads a small record on a storage, past the caches where the file system allows it, in a process of its own: a mount that
-/// hangs holds that process and nothing else. While one still hangs, no further is started.
+/// Writes and reads a small record on a storage, bypassing the caches if the file system allows it. It uses a separate
+/// process, so that a hung mount blocks nothing else. No new probe starts while one still hangs.
 /// </summary>
-internal sealed class StorageProbe(StorageDefinition storage, NodeName node, IToolRunner tools, TimeProvider time) : IStorageProbe
+internal sealed class StorageProbe(StorageDefinition storage, NodeName node, IToolRunner tools, TimeProvider time)
+    : IStorageProbe
 {
     private const int RecordLength = 4096;
 
-    // dd is on every host, starts in a millisecond, and knows O_DIRECT. Its errors name file and cause. What it read comes out first, then the space.
-    // If the share denies root, the probe runs as the directory's owner, by the same rule as ShareOwner.
+    // dd is on every host, starts in a millisecond, supports O_DIRECT, and names the file and the cause in its errors.
+    // The output is the record, then the space. If the share denies root, the probe runs as the directory's owner, by
+    // the same rule as ShareOwner.
     private const string Script = """
         dir=$1/.akkaha as=
         [ -d "$dir" ] || dir=$1
@@ -28,9 +30,10 @@ internal sealed class StorageProbe(StorageDefinition storage, NodeName node, ITo
         exec stat -f -c '%S %b %f' "$1"
         """;
 
-    // Block storages have no place for a record that is nobody's disk. Ceph is asked for what is in the pool, which its disks must answer; rbd ends with
-    // the number of the error, and only some of them say that the cluster does not answer: EIO, ESHUTDOWN, ETIMEDOUT. Else devices are read past the
-    // caches, those of a folder until one answers: a LUN that is gone says nothing of the others. A volume group without an active volume has no folder, and LVM reads its disks.
+    // Block storages have no place for a record outside a guest's disk. For Ceph the probe lists the pool, which needs
+    // the OSDs. rbd exits with the errno, and only EIO, ESHUTDOWN and ETIMEDOUT mean that the cluster does not respond.
+    // Otherwise the probe reads devices with direct I/O, those in a directory until one responds: a missing LUN says
+    // nothing about the others. A volume group without an active volume has no directory, so LVM reads its disks.
     private const string BlockScript = """
         if [ "$2" = Rbd ] && command -v rbd > /dev/null; then
           said=$(rbd ls --pool "${1##*/}" 2>&1 > /dev/null)
@@ -53,15 +56,14 @@ internal sealed class StorageProbe(StorageDefinition storage, NodeName node, ITo
         exit $failed
         """;
 
-    // What dash, busybox and bash say. The last one tries it again for longer than a probe may take.
+    // The messages of dash, busybox and bash. Bash retries for longer than a probe may take.
     private static readonly string[] _cannotFork = ["Cannot fork", "can't fork", ": fork: "];
 
-    // Some file systems know no O_DIRECT.
+    // Some file systems do not support O_DIRECT.
     private string _caching = "direct";
     private WatchedProcess? _hanging;
     private long _count;
 
-    /// <inheritdoc />
     public StorageDefinition Storage => storage;
 
     /// <summary>The probe that suits one of a node's storages.</summary>
@@ -78,17 +80,21 @@ internal sealed class StorageProbe(StorageDefinition storage, NodeName node, ITo
         return RecordCheck.For(storage, all, node, time) is { } check ? new RecordCheckingProbe(probe, check) : probe;
     }
 
-    /// <inheritdoc />
     public async Task<ProbeResult> ProbeAsync(TimeSpan deadline, CancellationToken cancellationToken = default)
     {
         if (_hanging is { HasExited: false } hanging)
-            return new ProbeResult(false, TimeSpan.Zero, $"{storage.Name} ({storage.Path}): an earlier probe still hangs (process {hanging.Id}).");
+            return new ProbeResult(
+                false,
+                TimeSpan.Zero,
+                $"{storage.Name} ({storage.Path}): an earlier probe still hangs (process {hanging.Id}).");
         if (Mounts.Problem(storage) is { } problem)
             return new ProbeResult(false, TimeSpan.Zero, $"{storage.Name}: {problem}.");
         var started = time.GetTimestamp();
         var record = string.Create(CultureInfo.InvariantCulture, $"{node} {++_count} {started}").PadRight(RecordLength, '.');
         var result = await RunAsync(record, deadline, cancellationToken).ConfigureAwait(false);
-        if (_caching == "direct" && storage.HasFiles && !result.Succeeded && result.Error.Contains("Invalid argument", StringComparison.Ordinal))
+        var rejectsDirectIo = _caching == "direct" && storage.HasFiles && !result.Succeeded
+            && result.Error.Contains("Invalid argument", StringComparison.Ordinal);
+        if (rejectsDirectIo)
         {
             _caching = "nocache";
             result = await RunAsync(record, deadline, cancellationToken).ConfigureAwait(false);
@@ -100,9 +106,14 @@ internal sealed class StorageProbe(StorageDefinition storage, NodeName node, ITo
         if (!result.Succeeded && _cannotFork.Any(words => result.Error.Contains(words, StringComparison.Ordinal)))
             throw new IOException(result.LastWords);
         if (result.TimedOut)
-            return new ProbeResult(false, result.Elapsed, FormattableString.Invariant($"{storage.Name} ({storage.Path}) did not answer within {deadline.TotalSeconds:0.#} s."));
+            return new ProbeResult(
+                false,
+                result.Elapsed,
+                FormattableString.Invariant(
+                    $"{storage.Name} ({storage.Path}) did not answer within {deadline.TotalSeconds:0.#} s."));
         if (!result.Succeeded)
-            return new ProbeResult(false, result.Elapsed, $"{storage.Name} ({storage.Path}) failed: {result.LastWords}{Advice(result)}");
+            return new ProbeResult(
+                false, result.Elapsed, $"{storage.Name} ({storage.Path}) failed: {result.LastWords}{Advice(result)}");
         var probe = new ProbeResult(true, result.Elapsed);
         if (!storage.HasFiles)
             return probe;
@@ -131,7 +142,9 @@ internal sealed class StorageProbe(StorageDefinition storage, NodeName node, ITo
     private static ProbeResult WithSpace(ProbeResult probe, string output)
     {
         var numbers = output.Split((char[])[' ', '\n'], StringSplitOptions.RemoveEmptyEntries)
-            .Select(text => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : -1).ToList();
+            .Select(text =>
+                long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : -1)
+            .ToList();
         return numbers is [> 0 and var size, >= 0 and var blocks, >= 0 and var free]
             ? probe with { TotalBytes = size * blocks, UsedBytes = size * (blocks - free) }
             : probe;

@@ -3,18 +3,17 @@ using AkkaHa.Devices.Storage.Ceph;
 
 namespace AkkaHa.Devices.Canary;
 
-/// <summary>A stretch of states that one writer wrote without another in between.</summary>
+/// <summary>A run of consecutive states from one writer.</summary>
 /// <param name="Writer">The node.</param>
-/// <param name="FirstCounter">The first state of the stretch that the ring still holds.</param>
+/// <param name="FirstCounter">The first of its states that the ring still holds.</param>
 /// <param name="LastCounter">The last one.</param>
 internal sealed record CanaryStretch(string Writer, uint FirstCounter, uint LastCounter);
 
-/// <summary>What a canary's disk tells: who wrote, how often, and whether two ever wrote at once.</summary>
-/// <param name="State">The present state; null if no canary ever ran from it.</param>
-/// <param name="Writers">The writers in their order, as far back as the ring goes.</param>
+/// <summary>The content of a canary's disk: who wrote, how often, and whether two ever wrote at once.</summary>
+/// <param name="State">The current state; null if no canary ever ran from the disk.</param>
+/// <param name="Writers">The writers in order, as far back as the ring goes.</param>
 internal sealed record CanaryReport(CanaryState? State, IReadOnlyList<CanaryStretch> Writers);
 
-/// <summary>Makes and reads the disks of canary guests.</summary>
 internal static class CanaryDisk
 {
     private const long SizeBytes = 1024 * 1024;
@@ -30,7 +29,7 @@ internal static class CanaryDisk
         return sector;
     }
 
-    /// <summary>Makes a disk of 1 MiB that boots the canary; a file that is there is replaced.</summary>
+    /// <summary>Creates a 1 MiB disk that boots the canary, replacing any existing file.</summary>
     public static void Create(string path)
     {
         using var disk = new FileStream(path, FileMode.Create, FileAccess.Write);
@@ -39,8 +38,8 @@ internal static class CanaryDisk
         disk.Flush(flushToDisk: true);
     }
 
-    /// <summary>Makes a disk where there is none; one that is a canary's already stays as it is.</summary>
-    /// <exception cref="IOException">Something else is there.</exception>
+    /// <summary>Creates a disk if none exists. An existing canary disk is kept.</summary>
+    /// <exception cref="IOException">Another file has that path.</exception>
     public static void CreateNew(string path)
     {
         if (!Path.Exists(path))
@@ -59,7 +58,8 @@ internal static class CanaryDisk
         {
             var count = RandomAccess.Read(disk, bytes.AsSpan(done), done);
             if (count == 0)
-                throw new EndOfStreamException($"{path} is too small for a canary's disk: {done} bytes, expected {bytes.Length}.");
+                throw new EndOfStreamException(
+                    $"{path} is too small for a canary's disk: {done} bytes, expected {bytes.Length}.");
             done += count;
         }
         return Parse(bytes);
@@ -103,8 +103,10 @@ internal static class CanaryDisk
         var first = present.Counter >= CanaryState.RingLength ? present.Counter - CanaryState.RingLength + 1 : 1;
         for (var counter = first; counter <= present.Counter; counter++)
         {
-            // A guest writes its state, then the ring: between the two the newest state is in its own sector alone.
-            var state = counter == present.Counter ? present : CanaryState.Read(Sector(disk, CanaryState.RingSectorOf(counter)));
+            // A guest writes its state sector before the ring, so the ring may not have the newest state yet.
+            var state = counter == present.Counter
+                ? present
+                : CanaryState.Read(Sector(disk, CanaryState.RingSectorOf(counter)));
             if (state is null || state.Counter != counter)
                 continue;
             if (stretches.Count > 0 && stretches[^1].Writer == state.Writer)

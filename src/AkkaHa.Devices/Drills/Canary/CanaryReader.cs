@@ -8,8 +8,8 @@ namespace AkkaHa.Devices.Canary;
 /// <summary>Reads what canaries have found on their disks.</summary>
 public interface ICanaryReader
 {
-    /// <summary>Counts how often these canaries found that somebody else had written.</summary>
-    /// <returns>The count, or null and why there is none.</returns>
+    /// <summary>Counts how often these canaries detected a second writer.</summary>
+    /// <returns>The count, or null and the reason.</returns>
     Task<(long? Conflicts, string Problem)> CountAsync(IReadOnlyCollection<ResourceDefinition> canaries);
 
     /// <summary>Watches a canary's disk for a while, and returns as soon as its counter advances.</summary>
@@ -18,8 +18,7 @@ public interface ICanaryReader
 }
 
 /// <summary>Reads the disks as this host sees them: the files, devices and RBD images of shared storages.</summary>
-/// <param name="timeout">How long all of them together may take.</param>
-/// <param name="time">The clock.</param>
+/// <remarks>The timeout applies to all disks together.</remarks>
 internal sealed class CanaryReader(TimeSpan timeout, TimeProvider time) : ICanaryReader
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
@@ -34,7 +33,8 @@ internal sealed class CanaryReader(TimeSpan timeout, TimeProvider time) : ICanar
     {
         try
         {
-            return (await _thread.RunAsync(() => canaries.SelectMany(c => c.Disks).Sum(Conflicts), timeout, time).ConfigureAwait(false), "");
+            var counting = _thread.RunAsync(() => canaries.SelectMany(c => c.Disks).Sum(Conflicts), timeout, time);
+            return (await counting.ConfigureAwait(false), "");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or TimeoutException)
         {

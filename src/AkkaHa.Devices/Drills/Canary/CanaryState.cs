@@ -4,37 +4,30 @@ using System.Text;
 namespace AkkaHa.Devices.Canary;
 
 /// <summary>
-/// One state sector as the canary guest writes it: at 512 (LBA 1) its present state, at LBA 8 to 1031 a ring of the last 1024 states.
+/// A state sector of the canary guest. LBA 1 holds the current state, and LBA 8 to 1031 a ring of the last 1024.
 /// Little-endian: 0 <c>HAVM</c>, 4 counter, 8 writer (16 bytes), 24 clean flag, 28 conflicts, 32 boots.
 /// </summary>
 /// <param name="Counter">Increased with every write.</param>
-/// <param name="Writer">Who wrote it: the node.</param>
-/// <param name="IsClean">Whether the guest shut down in order.</param>
-/// <param name="Conflicts">How often a guest found that somebody else had written in between: proof of two running copies.</param>
+/// <param name="Writer">The node that wrote it.</param>
+/// <param name="IsClean">Whether the guest shut down cleanly.</param>
+/// <param name="Conflicts">How often a guest detected a second writer, which proves two running instances.</param>
 /// <param name="Boots">How often the guest has started from this disk.</param>
 internal sealed record CanaryState(uint Counter, string Writer, bool IsClean, uint Conflicts, uint Boots)
 {
-    /// <summary>Bytes in a sector.</summary>
     public const int SectorSize = 512;
 
-    /// <summary>Where the present state is, in sectors.</summary>
     public const int StateSector = 1;
 
-    /// <summary>Where the ring begins, in sectors.</summary>
     public const int RingSector = 8;
 
-    /// <summary>Sectors in the ring.</summary>
     public const int RingLength = 1024;
 
-    /// <summary>The smallest disk that holds it all.</summary>
     public const long DiskSize = (RingSector + RingLength) * (long)SectorSize;
 
-    /// <summary>The longest writer.</summary>
     public const int WriterLength = 15;
 
     private static ReadOnlySpan<byte> Magic => "HAVM"u8;
 
-    /// <summary>Where in the ring the state with this counter is written, in sectors.</summary>
     public static long RingSectorOf(uint counter) => RingSector + (counter & (RingLength - 1));
 
     /// <summary>Reads a sector; null if no canary has written it.</summary>
@@ -52,7 +45,6 @@ internal sealed record CanaryState(uint Counter, string Writer, bool IsClean, ui
             BinaryPrimitives.ReadUInt32LittleEndian(sector[32..]));
     }
 
-    /// <summary>Writes a sector.</summary>
     public void Write(Span<byte> sector)
     {
         sector[..SectorSize].Clear();

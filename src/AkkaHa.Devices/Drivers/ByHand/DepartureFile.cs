@@ -4,13 +4,13 @@ using AkkaHa.Devices.Host;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;
 
-/// <summary>Keeps a node's <see cref="Departures"/> for the next daemon of its boot: one line for each guest, such as <c>vm:101 ByHand</c>.</summary>
+/// <summary>
+/// Persists a node's <see cref="Departures"/> for the next daemon of the same boot: one line per guest, such as
+/// <c>vm:101 ByHand</c>.
+/// </summary>
 internal static class DepartureFile
 {
-    /// <summary>The departures that the daemon before has left, kept from now on.</summary>
-    /// <param name="runDirectory">The run directory of the node's guests.</param>
-    /// <param name="copy">A folder of this boot that service managers do not empty, and the clock.</param>
-    /// <exception cref="IOException">They cannot be read.</exception>
+    /// <summary>Loads the previous daemon's entries, and saves every later change.</summary>
     public static Departures Open(string runDirectory, (string Folder, TimeProvider Time)? copy = null)
     {
         var file = new BootFile("departures", runDirectory, copy);
@@ -28,12 +28,12 @@ internal static class DepartureFile
     {
         try
         {
-            // Never empty: that is a file which could not be written.
+            // Never empty, because an empty file marks a failed write.
             file.Write(string.Join('\n', guests.Select(guest => $"{guest.Key} {guest.Value}")) + "\n");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // This daemon knows it all the same, and the next one reads the copy.
+            // This daemon still has the entries in memory, and the next one reads the copy.
         }
     }
 }

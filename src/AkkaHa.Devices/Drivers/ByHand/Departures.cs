@@ -3,22 +3,23 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;
 
-/// <summary>How a guest leaves a node, or has left it.</summary>
+/// <summary>The state of a guest's outgoing migration.</summary>
 public enum Leaving
 {
-    /// <summary>HA is sending it.</summary>
+    /// <summary>HA is migrating it.</summary>
     Sending,
 
-    /// <summary>Its copy has ended while HA was sending it.</summary>
+    /// <summary>Its source exited while HA was migrating it.</summary>
     Sent,
 
-    /// <summary>Its copy has ended as the source of a migration by hand.</summary>
+    /// <summary>Its source exited after a manual migration.</summary>
     ByHand,
 }
 
 /// <summary>
-/// Remembers for the whole boot which guests somebody has migrated away. They may live on a host that is no node, where nobody finds them. The session that saw one leave may
-/// end before a CRM has heard of it, and a source may be killed while there is no session at all.
+/// Remembers for the whole boot which guests have migrated away. They may run on a host outside the cluster, where no
+/// node finds them. The session that saw the migration may end before a CRM has the report, and a source may be killed
+/// while there is no session at all.
 /// </summary>
 /// <remarks>
 /// A migration out of the cluster looks like a crash if the guest is not QEMU, its source exits while no daemon runs,
@@ -26,23 +27,27 @@ public enum Leaving
 /// guest too. The same holds if the source exits before the next scan and sent no event: it was started manually, or
 /// was paused with QEMU's migration events off. Scans cannot see a manually started source release a network disk.
 /// </remarks>
-/// <param name="recalled">What the daemon before has left.</param>
-/// <param name="keep">Leaves the list for the next daemon.</param>
-public sealed class Departures(ImmutableSortedDictionary<ResourceId, Leaving> recalled, Action<ImmutableSortedDictionary<ResourceId, Leaving>> keep)
+/// <param name="recalled">The previous daemon's entries.</param>
+/// <param name="keep">Saves the entries for the next daemon.</param>
+public sealed class Departures(
+    ImmutableSortedDictionary<ResourceId, Leaving> recalled,
+    Action<ImmutableSortedDictionary<ResourceId, Leaving>> keep)
 {
     private readonly Lock _changing = new();
     private volatile ImmutableSortedDictionary<ResourceId, Leaving> _guests = recalled;
 
-    /// <summary>The guests that have left by a migration which HA did not order.</summary>
-    public IEnumerable<ResourceId> ByHand => _guests.Where(guest => guest.Value == Leaving.ByHand).Select(guest => guest.Key);
+    /// <summary>The guests that were migrated away manually.</summary>
+    public IEnumerable<ResourceId> ByHand =>
+        _guests.Where(guest => guest.Value == Leaving.ByHand).Select(guest => guest.Key);
 
-    /// <summary>The guests that HA is sending, as far as it is known.</summary>
-    public IEnumerable<ResourceId> BeingSent => _guests.Where(guest => guest.Value == Leaving.Sending).Select(guest => guest.Key);
+    /// <summary>The guests that HA is known to be migrating away.</summary>
+    public IEnumerable<ResourceId> BeingSent =>
+        _guests.Where(guest => guest.Value == Leaving.Sending).Select(guest => guest.Key);
 
-    /// <summary>HA begins to send a guest.</summary>
+    /// <summary>Records that HA begins to migrate a guest away.</summary>
     public void Sending(ResourceId id) => Change(id, _ => Leaving.Sending);
 
-    /// <summary>The hypervisor has told where a migration stands. After one that has failed, the next one may be anybody's.</summary>
+    /// <summary>Records a migration's status. After a failed migration, the next one may be a manual one.</summary>
     public MigrationOutcome Note(ResourceId id, MigrationOutcome outcome)
     {
         if (outcome.Stage is MigrationStage.Failed or MigrationStage.None)
@@ -50,8 +55,11 @@ public sealed class Departures(ImmutableSortedDictionary<ResourceId, Leaving> re
         return outcome;
     }
 
-    /// <summary>This node has ended a guest, or has found it ended. The word of its exit may come later, after a report, or may have come just before.</summary>
-    /// <returns>The outcome, with whether the guest has left by hand.</returns>
+    /// <summary>
+    /// Records that this node has stopped a guest or found it gone. The exit event may have come just before, or may
+    /// come after the next report.
+    /// </summary>
+    /// <returns>The outcome, marked if the guest was migrated away manually.</returns>
     public StopOutcome Note(ResourceId id, StopOutcome outcome)
     {
         if (!outcome.IsGone)
@@ -60,15 +68,18 @@ public sealed class Departures(ImmutableSortedDictionary<ResourceId, Leaving> re
         return ByHand.Contains(id) ? outcome with { WasLeaving = true } : outcome;
     }
 
-    /// <summary>A guest's process has ended.</summary>
+    /// <summary>Records that a guest's process has exited.</summary>
     public void Note(GuestExit exit)
     {
         if (exit.Id is { } id)
             Ended(id, exit.Reason == GuestExitReason.MigratedAway);
     }
 
-    /// <summary>A look begins. One that finds a guest running may have seen it before it left, so it only tells of those that had left by now.</summary>
-    /// <returns>What takes note of the guests that it has found.</returns>
+    /// <summary>
+    /// Begins a scan. A scan may see a guest running just before it migrates away, so its result applies only to the
+    /// entries that exist now.
+    /// </summary>
+    /// <returns>A callback for the guests that the scan finds.</returns>
     public Action<IReadOnlyList<RunningGuest>> Look()
     {
         var before = _guests;
@@ -85,7 +96,7 @@ public sealed class Departures(ImmutableSortedDictionary<ResourceId, Leaving> re
         };
     }
 
-    /// <summary>The log places the guest here no more, or anew.</summary>
+    /// <summary>Drops a guest's entry, because the log no longer places it here, or places it here again.</summary>
     public void Forget(ResourceId id) => Change(id, _ => null);
 
     private void Ended(ResourceId id, bool hasLeft) => Change(id, known => known switch
@@ -99,7 +110,9 @@ public sealed class Departures(ImmutableSortedDictionary<ResourceId, Leaving> re
     {
         lock (_changing)
         {
-            var guests = change(_guests.TryGetValue(id, out var known) ? known : null) is { } next ? _guests.SetItem(id, next) : _guests.Remove(id);
+            var guests = change(_guests.TryGetValue(id, out var known) ? known : null) is { } next
+                ? _guests.SetItem(id, next)
+                : _guests.Remove(id);
             if (guests != _guests)
                 keep(_guests = guests);
         }

@@ -8,42 +8,46 @@ using AkkaHa.Devices.Storage;
 namespace AkkaHa.Devices.Hypervisors.ByHand;
 
 /// <summary>
-/// The other paths of guests' disks on this node. The kernel tells which path a process has open with all links resolved, and that may be a hard link, a bind mount or a
-/// loop device. To find that out touches the storage, which may hang. So it is done here, apart, and <see cref="TraitBook"/> compares paths alone.
+/// The other paths of guests' disks on this node. The kernel reports an open file with all symlinks resolved, and that
+/// path may be a hard link, a bind mount or a loop device. Finding aliases touches the storage, which may hang. It is
+/// therefore done here, and <see cref="TraitBook"/> only compares paths.
 /// </summary>
 internal sealed class DiskAliases(TimeProvider time)
 {
-    // Each start of a failover makes one call, and they all start at once.
+    // Each start in a failover makes one call, and all guests start at once.
     private const int MaxCalls = 64;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
-    // One for each storage: one that hangs hides no disk of another.
+    // One thread per storage, so that a hung storage does not hide the disks of another.
     private readonly ConcurrentDictionary<string, DeviceThread> _threads = new(StringComparer.Ordinal);
     private readonly DeviceThread _processes = new("open disks", MaxCalls);
     private readonly ConcurrentDictionary<string, ImmutableArray<string>> _aliases = new(StringComparer.Ordinal);
 
-    /// <summary>The guest with the other paths of its disks, as far as they are known.</summary>
-    public GuestTraits Complete(GuestTraits guest) => guest with { Aliases = [.. guest.Disks.SelectMany(disk => _aliases.GetValueOrDefault(disk, []))] };
+    public GuestTraits Complete(GuestTraits guest) =>
+        guest with { Aliases = [.. guest.Disks.SelectMany(disk => _aliases.GetValueOrDefault(disk, []))] };
 
-    /// <summary>Takes up what the daemon before knew, until the disks are looked at.</summary>
+    /// <summary>Restores the previous daemon's aliases, which apply until the disks are scanned.</summary>
     public void Recall(IEnumerable<GuestTraits> guests)
     {
         foreach (var guest in guests.Where(guest => guest.Aliases.Count > 0 && guest.Disks.Count > 0))
             _aliases[guest.Disks[0]] = [.. guest.Aliases];
     }
 
-    /// <summary>Looks at disks now. Of those that do not answer in time, what was known before holds.</summary>
-    /// <returns>Whether anything is new.</returns>
+    /// <summary>Scans disks for aliases. A disk that does not respond in time keeps its known aliases.</summary>
+    /// <returns>Whether any alias has changed.</returns>
     public async Task<bool> LearnAsync(IEnumerable<VmDisk> disks)
     {
         var storages = disks.Where(disk => disk.Path.StartsWith('/')).ToLookup(disk => disk.Storage);
         if (storages.Count == 0)
             return false;
-        var open = await WithinAsync(_processes, OpenFiles).ConfigureAwait(false) ?? Enumerable.Empty<(int, string Path)>().ToLookup(none => none.Path);
+        var open = await WithinAsync(_processes, OpenFiles).ConfigureAwait(false)
+            ?? Enumerable.Empty<(int, string Path)>().ToLookup(none => none.Path);
         var found = await Task.WhenAll(storages.Select(storage => WithinAsync(
             _threads.GetOrAdd(storage.Key, name => new DeviceThread($"disks of {name}", MaxCalls)),
-            () => storage.DistinctBy(disk => disk.Path).ToDictionary(disk => disk.Path, disk => AliasesOf(disk.Path, disk.Format != DiskFormat.Raw, open))))).ConfigureAwait(false);
+            () => storage.DistinctBy(disk => disk.Path).ToDictionary(
+                disk => disk.Path,
+                disk => AliasesOf(disk.Path, disk.Format != DiskFormat.Raw, open))))).ConfigureAwait(false);
         var isNew = false;
         foreach (var (disk, aliases) in found.SelectMany(storage => storage ?? []))
         {
@@ -57,27 +61,37 @@ internal sealed class DiskAliases(TimeProvider time)
         return isNew;
     }
 
-    /// <summary>The paths that QEMU processes write, by the keys of what is behind them.</summary>
+    /// <summary>The paths that QEMU processes write, keyed by the identity of the file or device.</summary>
     private static ILookup<string, (int Process, string Path)> OpenFiles() =>
         (from process in ProcessStat.ReadAll()
          let arguments = process.IsDead ? null : process.Arguments()
-         where arguments is not null && TraitBook.IsQemu(process.Id, arguments) && !MachineMark.IsOfAnother(process.Id)
+         where arguments is not null && TraitBook.IsQemu(process.Id, arguments)
+             && !MachineMark.IsOfAnother(process.Id)
          from file in OpenFile.Of(process.Id)
          where file.IsWritten
-         // A share that was mounted anew gives its files other numbers than the open ones have.
-         from path in TraitBook.FormerPaths(file.Path, arguments).Select(former => TraitBook.AsOpenedBy(process.Id, former)).Prepend(file.Link)
+         // After a remount, a share's files have different numbers than the descriptors that are still open.
+         from path in TraitBook.FormerPaths(file.Path, arguments)
+             .Select(former => TraitBook.AsOpenedBy(process.Id, former)).Prepend(file.Link)
          from identity in DiskSight.Look(path, isImage: false)
          where !identity.IsBelow
          select (identity.Key, File: (process.Id, file.Path))).ToLookup(open => open.Key, open => open.File);
 
-    // The number of a device may be another volume's in a moment. So a device is an alias only for the process that has it open now.
-    private static ImmutableArray<string> AliasesOf(string disk, bool isImage, ILookup<string, (int Process, string Path)> open)
+    // Another volume may reuse a device number at any time, so a device is an alias only for the process that has it
+    // open now.
+    private static ImmutableArray<string> AliasesOf(
+        string disk, bool isImage, ILookup<string, (int Process, string Path)> open)
     {
         var real = LibC.RealPath(disk) is { } path && !path.StartsWith("/dev/", StringComparison.Ordinal) ? path : disk;
-        var opened = DiskSight.Look(disk, isImage).Where(identity => !identity.IsBelow).SelectMany(identity => open[identity.Key]).Where(file => file.Path != real && file.Path != disk);
+        var opened = DiskSight.Look(disk, isImage).Where(identity => !identity.IsBelow)
+            .SelectMany(identity => open[identity.Key]).Where(file => file.Path != real && file.Path != disk);
         var device = disk.StartsWith("/dev/", StringComparison.Ordinal) ? null : QueuedWrites.FolderOf(disk);
-        var data = isImage ? ImageFiles.DataPathsOf(disk).Select(LibC.RealPath).OfType<string>().Where(file => !file.StartsWith("/dev/", StringComparison.Ordinal)) : [];
-        return [.. opened.Select(file => TraitBook.AsOpenedBy(file.Process, file.Path)).Concat(data).Append(real).Append(device ?? disk).Where(alias => alias != disk).Distinct().Order(StringComparer.Ordinal)];
+        var data = isImage
+            ? ImageFiles.DataPathsOf(disk).Select(LibC.RealPath).OfType<string>()
+                .Where(file => !file.StartsWith("/dev/", StringComparison.Ordinal))
+            : [];
+        var paths = opened.Select(file => TraitBook.AsOpenedBy(file.Process, file.Path))
+            .Concat(data).Append(real).Append(device ?? disk);
+        return [.. paths.Where(alias => alias != disk).Distinct().Order(StringComparer.Ordinal)];
     }
 
     private async Task<T?> WithinAsync<T>(DeviceThread thread, Func<T> look)

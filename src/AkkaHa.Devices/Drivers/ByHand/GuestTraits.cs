@@ -4,13 +4,13 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;
 
-/// <summary>By what a copy of a guest is recognized, whoever started it and under whatever name.</summary>
+/// <summary>A guest's fingerprint: what identifies an instance of it, whoever started it under any name.</summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Uuid">Its identity.</param>
 /// <param name="Disks">The files and devices that it writes, as its definition names them.</param>
 public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string> Disks)
 {
-    /// <summary>All its disks, also those that it only reads.</summary>
+    /// <summary>All its disks, including read-only ones.</summary>
     public IReadOnlyList<string> AllDisks { get => field ?? Disks; init; }
 
     /// <summary>The name of its driver; null for the node's default driver.</summary>
@@ -19,62 +19,81 @@ public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string>
     /// <summary>Other paths of the disks that it writes on this node.</summary>
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
-    /// <summary>The processes on this node that were once recognized as it. They stay so, whatever they write by now: after a live snapshot that is another file.</summary>
+    /// <summary>
+    /// The processes on this node that were once matched to it. They stay matched whatever they write later, because a
+    /// live snapshot switches to another file.
+    /// </summary>
     public IReadOnlyList<KnownProcess> Processes { get; init; } = [];
 
-    /// <summary>Those of them that neither HA, nor libvirt, nor the guest's command runs. Whatever has started one may start it again when it is killed.</summary>
+    /// <summary>
+    /// Those of its processes that are not run by HA, libvirt or the guest's command. Whatever started one may restart
+    /// it after a kill.
+    /// </summary>
     public IReadOnlyList<KnownProcess> MayRespawn { get; init; } = [];
 
-    /// <summary>Its files on mounted shares that were written on this node, until the share has answered after the writer's end.</summary>
+    /// <summary>
+    /// Its files on mounted shares that this node has written. A file stays listed until the share responds after the
+    /// writer has exited.
+    /// </summary>
     public IReadOnlyList<string> WrittenOnShares { get; init; } = [];
 
-    /// <summary>For each of those files the address of the server that it was written to, where that is known.</summary>
+    /// <summary>The address of the server to which each of those files was written, if known.</summary>
     internal IReadOnlyDictionary<string, string?> ShareServers { get; init; } = ReadOnlyDictionary<string, string?>.Empty;
 
-    /// <summary>The TCP ports that its last copy on this node has called after it had closed one of <see cref="Disks"/>: that disk may have been moved there.</summary>
+    /// <summary>
+    /// The TCP ports that its last instance on this node connected to after closing one of <see cref="Disks"/>. That
+    /// disk may have been moved there.
+    /// </summary>
     internal IReadOnlyList<int> MovedToPorts { get; init; } = [];
 
-    /// <summary>Whether it is HA's no more. Only the processes that it had then are copies of it: its UUID and its disks are free for others.</summary>
+    /// <summary>
+    /// Whether it was removed from HA. Only the processes that it had at that time still match: its UUID and disks are
+    /// free for other guests.
+    /// </summary>
     internal bool IsRemoved { get; init; }
 
-    /// <summary>Every path by which a process of this node may have a disk open that the guest writes.</summary>
+    /// <summary>Every path by which a process on this node may have opened one of its writable disks.</summary>
     internal IEnumerable<string> Paths() => Disks.Select(TraitBook.Resolved).Concat(Aliases);
 
-    /// <summary>What its definition tells.</summary>
+    /// <summary>Derives the fingerprint from a definition.</summary>
     public static GuestTraits Of(VmDefinition definition)
     {
-        string[] others = [.. new[] { definition.Firmware?.Variables }.OfType<string>(), .. DiskUse.WrittenNames(definition.ExtraArguments)];
-        return new(definition.Id, definition.Uuid, [.. definition.Disks.Where(disk => disk.IsWritten).Select(PathOf), .. others])
+        string[] others =
+            [.. new[] { definition.Firmware?.Variables }.OfType<string>(), .. DiskUse.WrittenNames(definition.ExtraArguments)];
+        return new(
+            definition.Id, definition.Uuid, [.. definition.Disks.Where(disk => disk.IsWritten).Select(PathOf), .. others])
         {
             AllDisks = [.. definition.Disks.Select(PathOf), .. others],
             Driver = definition.Driver?.Name,
         };
     }
 
-    // QEMU takes file:/path for /path, and the kernel tells only the latter of an open file.
-    private static string PathOf(VmDisk disk) => disk.Path.Split(':', 2) is ["file" or "host_device", ['/', ..] path] ? "/" + path.TrimStart('/') : disk.Path;
+    // QEMU treats file:/path as /path, and the kernel reports only the latter for an open file.
+    private static string PathOf(VmDisk disk) =>
+        disk.Path.Split(':', 2) is ["file" or "host_device", ['/', ..] path] ? "/" + path.TrimStart('/') : disk.Path;
 }
 
-/// <summary>One process, also when its number is used again.</summary>
-/// <param name="Id">Its number.</param>
-/// <param name="StartTicks">When it began.</param>
+/// <summary>Identifies a process even after its PID is reused.</summary>
+/// <param name="Id">Its PID.</param>
+/// <param name="StartTicks">When it started.</param>
 public readonly record struct KnownProcess(int Id, long StartTicks)
 {
-    /// <summary>The process that has a number now; null if none has.</summary>
-    internal static KnownProcess? Of(int id) => ProcessStat.Read(id) is { } process ? new KnownProcess(id, process.StartTicks) : null;
+    /// <summary>The process that has this PID now; null if there is none.</summary>
+    internal static KnownProcess? Of(int id) =>
+        ProcessStat.Read(id) is { } process ? new KnownProcess(id, process.StartTicks) : null;
 }
 
-/// <summary>Finds copies of guests that it did not start, once it knows how guests are recognized.</summary>
+/// <summary>Finds instances of guests that it did not start, by their fingerprints.</summary>
 public interface ICopyFinder
 {
-    /// <summary>Tells what all resources are recognized by; replaces what was told before.</summary>
+    /// <summary>Registers the fingerprints of all resources, replacing the previous ones.</summary>
     void Know(IEnumerable<GuestTraits> guests);
 
-    /// <summary>Tells of resources from a list that may be old, so none is forgotten for it.</summary>
-    /// <returns>Whether others are known that it lacks.</returns>
+    /// <summary>Registers fingerprints from a list that may be outdated, and keeps those that it lacks.</summary>
+    /// <returns>Whether any registered guest is missing from the list.</returns>
     bool KnowAlso(IReadOnlyList<GuestTraits> guests) => false;
 
-    /// <summary>Whether it was told of any.</summary>
+    /// <summary>Whether any fingerprint is registered.</summary>
     bool KnowsGuests => false;
 
     /// <summary>Kills a process that was listed as the <see cref="RunningGuest.SecondCopy"/> of a guest.</summary>

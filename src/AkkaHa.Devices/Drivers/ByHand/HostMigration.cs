@@ -4,22 +4,24 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Devices.Hypervisors.ByHand;
 
 /// <summary>
-/// The live migration of a driver, as the VM host offers it. It notes which migrations are HA's own, and cancels no other: that destination may run already.
-/// It also answers for the guests that were started past the driver. HA has no monitor of those and cannot send them. The driver would say that it does not know
-/// where their migration stands, and that is asked again without end.
+/// Wraps a driver's live migration for the VM host. It records which migrations HA ordered and cancels no other,
+/// because that destination may already run. It also answers for unmanaged instances, which HA cannot migrate without a
+/// monitor connection: the driver would report an unknown stage, and would be polled forever.
 /// </summary>
 internal sealed class HostMigration(ILiveMigration driver, StrayGuests strays, Departures departures) : ILiveMigration
 {
     private readonly ConcurrentDictionary<ResourceId, bool> _copying = new();
 
-    public Task<IncomingOutcome> PrepareIncomingAsync(VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default)
+    public Task<IncomingOutcome> PrepareIncomingAsync(
+        VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default)
     {
         departures.Forget(definition.Id);
         return driver.PrepareIncomingAsync(definition, token, listen, cancellationToken);
     }
 
     public async Task<MigrationOutcome> CopyToSwitchOverAsync(
-        ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress, CancellationToken cancellationToken = default)
+        ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress,
+        CancellationToken cancellationToken = default)
     {
         var before = (await driver.MigrationAsync(id, cancellationToken).ConfigureAwait(false)).Stage;
         if (before is MigrationStage.Copying or MigrationStage.AtSwitchOver && !IsOwn(id))
@@ -29,7 +31,9 @@ internal sealed class HostMigration(ILiveMigration driver, StrayGuests strays, D
         {
             if (before != MigrationStage.Unknown)
                 departures.Sending(id);
-            return Told(id, await driver.CopyToSwitchOverAsync(id, address, limits, onProgress, cancellationToken).ConfigureAwait(false), MigrationStage.Failed);
+            var outcome = await driver.CopyToSwitchOverAsync(id, address, limits, onProgress, cancellationToken)
+                .ConfigureAwait(false);
+            return Told(id, outcome, MigrationStage.Failed);
         }
         finally
         {
@@ -40,8 +44,10 @@ internal sealed class HostMigration(ILiveMigration driver, StrayGuests strays, D
     public async Task<MigrationOutcome> CompleteAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         departures.Note(id, await driver.CompleteAsync(id, cancellationToken).ConfigureAwait(false));
 
-    public async Task<MigrationOutcome> CancelMigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
-        !IsOwn(id) && (await driver.MigrationAsync(id, cancellationToken).ConfigureAwait(false)).Stage == MigrationStage.Copying
+    public async Task<MigrationOutcome> CancelMigrationAsync(
+        ResourceId id, CancellationToken cancellationToken = default) =>
+        !IsOwn(id)
+        && (await driver.MigrationAsync(id, cancellationToken).ConfigureAwait(false)).Stage == MigrationStage.Copying
             ? LeftAlone(id)
             : departures.Note(id, await driver.CancelMigrationAsync(id, cancellationToken).ConfigureAwait(false));
 
@@ -49,19 +55,22 @@ internal sealed class HostMigration(ILiveMigration driver, StrayGuests strays, D
         Told(id, await driver.MigrationAsync(id, cancellationToken).ConfigureAwait(false), MigrationStage.None);
 
     /// <summary>
-    /// The guests of a look, as HA's own migrations make them. One that HA sends is not leaving by hand. And a migration may have ended while nobody asked: the next one would
-    /// pass for HA's.
+    /// Corrects the result of a scan: a guest that HA is migrating must not be reported as migrating manually. It also
+    /// polls HA's migrations, since one may have ended unnoticed and the next one would then pass for HA's.
     /// </summary>
-    public async Task<IReadOnlyList<RunningGuest>> JudgeAsync(IReadOnlyList<RunningGuest> guests, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<RunningGuest>> JudgeAsync(
+        IReadOnlyList<RunningGuest> guests, CancellationToken cancellationToken)
     {
-        foreach (var id in departures.BeingSent.Where(id => !_copying.ContainsKey(id) && guests.Any(guest => guest.Id == id && guest.State == RunState.Running)))
+        bool IsRunning(ResourceId id) => guests.Any(guest => guest.Id == id && guest.State == RunState.Running);
+        foreach (var id in departures.BeingSent.Where(id => !_copying.ContainsKey(id) && IsRunning(id)))
         {
             var outcome = await driver.MigrationAsync(id, cancellationToken).ConfigureAwait(false);
             if (!_copying.ContainsKey(id))
                 departures.Note(id, outcome);
         }
 
-        return [.. guests.Select(guest => guest is { Standstill: Standstill.Leaving, Id: { } id } && IsOwn(id) ? guest with { Standstill = Standstill.Unsaid } : guest)];
+        bool IsOwnSource(RunningGuest guest) => guest is { Standstill: Standstill.Leaving, Id: { } id } && IsOwn(id);
+        return [.. guests.Select(guest => IsOwnSource(guest) ? guest with { Standstill = Standstill.Unsaid } : guest)];
     }
 
     private bool IsOwn(ResourceId id) => departures.BeingSent.Contains(id);
@@ -69,10 +78,11 @@ internal sealed class HostMigration(ILiveMigration driver, StrayGuests strays, D
     private static MigrationOutcome LeftAlone(ResourceId id) =>
         new(MigrationStage.Failed, $"{id} is being migrated manually, and HA does not interfere.");
 
-    private MigrationOutcome Told(ResourceId id, MigrationOutcome outcome, MigrationStage ofStray) => departures.Note(id, outcome.Stage == MigrationStage.Unknown && strays.Of(id) is not null
-        ? new MigrationOutcome(
-            ofStray,
-            $"{id} was started manually, so HA has no monitor connection and cannot migrate it. "
-            + $"It keeps running here. To restart it on another node: akkaha relocate {id} NODE")
-        : outcome);
+    private MigrationOutcome Told(ResourceId id, MigrationOutcome outcome, MigrationStage ofStray) =>
+        departures.Note(id, outcome.Stage == MigrationStage.Unknown && strays.Of(id) is not null
+            ? new MigrationOutcome(
+                ofStray,
+                $"{id} was started manually, so HA has no monitor connection and cannot migrate it. "
+                + $"It keeps running here. To restart it on another node: akkaha relocate {id} NODE")
+            : outcome);
 }

@@ -5,8 +5,8 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.ByHand;
 
 /// <summary>
-/// Processes that are no QEMU and have a guest's disk open for writing: another kind of hypervisor, <c>qemu-nbd</c>, a restore under way. They hold the guest's start up,
-/// and HA never ends them.
+/// Processes other than QEMU that have a guest's disk open for writing: another hypervisor, <c>qemu-nbd</c>, a restore
+/// in progress. They block the guest's start, and HA never kills them.
 /// </summary>
 /// <remarks>
 /// Not seen: access through a hard link, bind mount or loop device, a disk that the host has mounted, network disks,
@@ -14,10 +14,11 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 /// </remarks>
 internal static class OtherWriters
 {
-    // These write for other nodes, which answer for themselves. And they keep a file open long after such a node was switched off.
+    // These write on behalf of other nodes, which report for themselves. They also keep a file open long after such a
+    // node was powered off.
     private static readonly string[] _storageServers = ["smbd", "ganesha.nfsd", "tgtd"];
 
-    /// <summary>Each such process, and whether it writes a disk of a guest.</summary>
+    /// <summary>Each such process, with a test of whether it writes a disk of a given guest.</summary>
     public static IEnumerable<(RunningGuest Guest, Func<GuestTraits, bool> Writes)> Of(IEnumerable<GuestTraits> guests)
     {
         var disks = guests.SelectMany(guest => guest.Paths()).Where(OpenFile.MayBeDisk).ToHashSet(StringComparer.Ordinal);
@@ -26,20 +27,28 @@ internal static class OtherWriters
             from process in ProcessStat.ReadAll()
             where !process.IsDead
             let written = OpenFile.Of(process.Id, told => Named(told).Any()).Where(file => file.IsWritten)
-                .SelectMany(file => Named(file.Path).Where(disk => disk == OpenFile.WithoutMark(file.Path) || Names(process, disk))).ToHashSet(StringComparer.Ordinal)
+                .SelectMany(file => Named(file.Path)
+                    .Where(disk => disk == OpenFile.WithoutMark(file.Path) || Names(process, disk)))
+                .ToHashSet(StringComparer.Ordinal)
             where written.Count > 0 && WritesForThisNode(process.Id)
             where process.Arguments() is { } arguments && !TraitBook.IsQemu(process.Id, arguments)
-            select (new RunningGuest(NameOf(process), Guid.Empty, process.Id, RunState.Running), new Func<GuestTraits, bool>(guest => written.Overlaps(guest.Paths())));
+            select (
+                new RunningGuest(NameOf(process), Guid.Empty, process.Id, RunState.Running),
+                new Func<GuestTraits, bool>(guest => written.Overlaps(guest.Paths())));
 
-        IEnumerable<string> Named(string told) => names[Path.GetFileName(OpenFile.WithoutMark(told))].Where(disk => OpenFile.MayBeOpenedAs(told, disk));
+        IEnumerable<string> Named(string told) =>
+            names[Path.GetFileName(OpenFile.WithoutMark(told))].Where(disk => OpenFile.MayBeOpenedAs(told, disk));
     }
 
-    /// <summary>Whether this node answers for what a process writes.</summary>
+    /// <summary>Whether this node is responsible for a process's writes.</summary>
     public static bool WritesForThisNode(int process) =>
-        process != Environment.ProcessId && !MachineMark.IsOfAnother(process) && !_storageServers.Contains(ProcessStat.ProgramOf(process));
+        process != Environment.ProcessId && !MachineMark.IsOfAnother(process)
+        && !_storageServers.Contains(ProcessStat.ProgramOf(process));
 
-    private static bool Names(ProcessStat process, string disk) => process.Arguments()?.Any(argument => argument.Contains(disk, StringComparison.Ordinal)) == true;
+    private static bool Names(ProcessStat process, string disk) =>
+        process.Arguments()?.Any(argument => argument.Contains(disk, StringComparison.Ordinal)) == true;
 
-    // A process chooses its name itself, and this one is shown in terminals.
-    private static string NameOf(ProcessStat process) => FormattableString.Invariant($"the process {process.Id} ({string.Concat(process.Name.Where(letter => !char.IsControl(letter)))})");
+    // A process chooses its own name, and this text is shown in terminals.
+    private static string NameOf(ProcessStat process) => FormattableString.Invariant(
+        $"the process {process.Id} ({string.Concat(process.Name.Where(letter => !char.IsControl(letter)))})");
 }

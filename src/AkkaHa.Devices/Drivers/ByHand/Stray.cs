@@ -4,13 +4,16 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;
 
-/// <summary>One of the <see cref="StrayGuests"/>. Nobody can ask it what it does: only its open files tell, and libvirt's files if libvirt has started it.</summary>
+/// <summary>
+/// One of the <see cref="StrayGuests"/>. It has no monitor connection, so its state is inferred from its open files,
+/// and from libvirt's files if libvirt started it.
+/// </summary>
 internal sealed class Stray : IDisposable
 {
     // QEMU opens its disks for reading first, and libvirt writes its files only once the process is up.
     private static readonly TimeSpan Spawning = TimeSpan.FromSeconds(3);
 
-    // Of a crash libvirt writes only afterwards.
+    // Libvirt logs a crash only after the process has exited.
     private static readonly TimeSpan LogPatience = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan LogPause = TimeSpan.FromMilliseconds(50);
 
@@ -18,7 +21,7 @@ internal sealed class Stray : IDisposable
     private readonly DomainLog? _log;
     private readonly DomainStatus? _status;
 
-    // After a pivot or a snapshot these are none of the disks that it was recognized by.
+    // After a pivot or a snapshot these differ from the disks in its fingerprint.
     private IReadOnlyList<string> _written = [];
     private bool _hasHadDisks;
     private bool _isLeaving;
@@ -37,19 +40,28 @@ internal sealed class Stray : IDisposable
 
     public WatchedProcess Process { get; }
 
-    /// <summary>Whether the driver has come to know the process, and so tells of its end.</summary>
+    /// <summary>Whether the driver now knows the process, and therefore reports its exit.</summary>
     public bool IsDrivers { get; set; }
 
-    /// <summary>Whether it is the process of a guest that a command runs. The command tells that it lives and ends, but not that it is migrated.</summary>
+    /// <summary>
+    /// Whether it belongs to a guest that a command runs. The command reports whether the guest runs, but not that it
+    /// migrates.
+    /// </summary>
     public bool IsOfCommand { get; set; }
 
     /// <inheritdoc cref="GuestTraits.MayRespawn" />
     public bool MayRespawn => !IsDrivers && !IsOfCommand && _status is null;
 
-    /// <summary>Completes when its exit was told, or as soon as that waits for libvirt. Libvirt must not delay the end of a lease.</summary>
+    /// <summary>
+    /// Completes when its exit has been reported, or as soon as the report has to wait for libvirt. Libvirt must not
+    /// delay the kill at lease expiry.
+    /// </summary>
     public Task Judged => _judged.Task;
 
-    /// <summary>Looks at it. One that has sent its guest away must not count as a second copy, or the one that has arrived would be ended.</summary>
+    /// <summary>
+    /// Determines its state. A migration source that has handed over must not count as a second copy, or the
+    /// destination would be killed.
+    /// </summary>
     public RunningGuest Look()
     {
         var stat = ProcessStat.Read(Process.Id);
@@ -57,18 +69,27 @@ internal sealed class Stray : IDisposable
         if (stat?.Arguments() is { } arguments)
         {
             var (awaits, isNew) = (TraitBook.After(arguments, "-incoming") is not null, stat.Uptime() < Spawning);
-            isStill = _status?.IsPausedByMigration() == true || TraitBook.HasLetGo(Process.Id, arguments, Copied with { Aliases = [.. Copied.Aliases, .. _written] }) || (awaits && isNew && _status is not null);
-            List<string> written = [.. OpenFile.Of(Process.Id).Where(file => TraitBook.IsWrittenDisk(file, arguments)).Select(file => file.Path)];
+            isStill = _status?.IsPausedByMigration() == true
+                || TraitBook.HasLetGo(Process.Id, arguments, Copied with { Aliases = [.. Copied.Aliases, .. _written] })
+                || (awaits && isNew && _status is not null);
+            List<string> written =
+            [
+                .. OpenFile.Of(Process.Id).Where(file => TraitBook.IsWrittenDisk(file, arguments)).Select(file => file.Path),
+            ];
             var isWriting = written.Count > 0 || TraitBook.Writes(Process.Id, arguments)(Copied);
-            // The destination of a migration may wait for a socket before it opens its disks. One whose descriptors cannot be read may have opened them.
-            isStill |= awaits && !_hasHadDisks && !isWriting && DiskUse.WrittenBy(arguments).Any(disk => disk.Path is not null) && OpenFile.Descriptors(Process.Id).Any();
-            // Only a disk that it writes shows that it runs again: a process that is ending has none open.
+            // A migration target may wait for a socket before it opens its disks. If its descriptors cannot be read, it
+            // may have opened them.
+            isStill |= awaits && !_hasHadDisks && !isWriting
+                && DiskUse.WrittenBy(arguments).Any(disk => disk.Path is not null)
+                && OpenFile.Descriptors(Process.Id).Any();
+            // Only a writable disk proves that it runs again: an exiting process has none open.
             if (!isStill && isWriting)
                 (_hasHadDisks, _isLeaving, _written) = (true, false, written);
             _isLeaving |= isStill && (_hasHadDisks || (!awaits && !isNew));
         }
 
-        return new RunningGuest(VmDefinition.NameOf(Id), Copied.Uuid, Process.Id, isStill ? RunState.Paused : RunState.Running)
+        var state = isStill ? RunState.Paused : RunState.Running;
+        return new RunningGuest(VmDefinition.NameOf(Id), Copied.Uuid, Process.Id, state)
         {
             Uptime = stat?.Uptime() ?? TimeSpan.Zero,
             Standstill = isStill && _isLeaving ? Standstill.Leaving : Standstill.None,
@@ -76,14 +97,13 @@ internal sealed class Stray : IDisposable
         };
     }
 
-    /// <summary>This node is about to end it. It may have been migrated since the last look.</summary>
+    /// <summary>Records that this node is about to stop it. It may have migrated since the last poll.</summary>
     public void NoteEnding()
     {
         Look();
         _isEnded = true;
     }
 
-    /// <summary>Waits for its end, and tells why it has ended.</summary>
     public async Task<GuestExit> ExitAsync(TimeProvider time)
     {
         var how = await Process.Exited.ConfigureAwait(false);
@@ -101,7 +121,6 @@ internal sealed class Stray : IDisposable
             $"The process {Process.Id}, an unmanaged instance of {Id}, {how}{why}.");
     }
 
-    /// <inheritdoc />
     public void Dispose()
     {
         _judged.TrySetResult();
@@ -109,7 +128,10 @@ internal sealed class Stray : IDisposable
         _status?.Dispose();
     }
 
-    /// <summary>Whether libvirt has taken note of its end and could not write why. A libvirt that is away has migrated nothing.</summary>
+    /// <summary>
+    /// Whether libvirt has noticed the exit but could not log the reason. A libvirt that is down cannot have migrated
+    /// the guest.
+    /// </summary>
     private async Task<bool> IsUntoldAsync(TimeProvider time)
     {
         var ended = time.GetTimestamp();

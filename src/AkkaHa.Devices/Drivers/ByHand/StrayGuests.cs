@@ -6,13 +6,14 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.ByHand;
 
 /// <summary>
-/// The QEMU processes on this node that are copies of HA's guests and that its hypervisor's driver does not know: somebody started them by hand,
-/// under any name and with any tool. They can be watched and ended like all others; nobody can press their power button. The processes of guests that a command runs are watched here too.
+/// The QEMU processes on this node that run a managed guest but that no driver knows, because they were started
+/// manually, under any name and with any tool. They can be watched and killed like any other guest, but not shut down
+/// by ACPI. The processes of guests that a command runs are watched here too.
 /// </summary>
 /// <param name="time">The clock.</param>
-/// <param name="libvirtUri">The libvirt whose logs tell why a domain has ended.</param>
-/// <param name="departures">Is told of those that were migrated away.</param>
-/// <param name="found">Called when another one is found.</param>
+/// <param name="libvirtUri">The libvirt whose logs say why a domain has exited.</param>
+/// <param name="departures">Records the instances that migrate away.</param>
+/// <param name="found">Called when a new instance is found.</param>
 internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departures departures, Action found)
 {
     private static readonly TimeSpan Death = TimeSpan.FromSeconds(5);
@@ -28,14 +29,15 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
     private TraitBook _book = TraitBook.Empty;
     private bool _hasMetStranger;
 
-    /// <summary>Takes up the processes that the daemon before had recognized.</summary>
+    /// <summary>Restores the processes that the previous daemon had matched.</summary>
     public void Recall(IEnumerable<GuestTraits> guests)
     {
-        foreach (var (id, process) in guests.SelectMany(guest => guest.Processes, (guest, process) => (guest.Id, process)))
+        var processes = guests.SelectMany(guest => guest.Processes, (guest, process) => (guest.Id, process));
+        foreach (var (id, process) in processes)
             _remembered[process] = id;
     }
 
-    /// <summary>The processes that were recognized and still live, by their guests.</summary>
+    /// <summary>The matched processes that are still alive, by guest.</summary>
     public ILookup<ResourceId, KnownProcess> Remembered()
     {
         foreach (var gone in _remembered.Keys.Where(process => KnownProcess.Of(process.Id) != process))
@@ -44,7 +46,8 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
     }
 
     /// <inheritdoc cref="GuestTraits.MayRespawn" />
-    public bool MayRespawn(KnownProcess process) => _strays.Values.Any(stray => stray.Process.Id == process.Id && stray.MayRespawn);
+    public bool MayRespawn(KnownProcess process) =>
+        _strays.Values.Any(stray => stray.Process.Id == process.Id && stray.MayRespawn);
 
     public void Know(IEnumerable<GuestTraits> guests)
     {
@@ -57,8 +60,9 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
     }
 
     /// <summary>
-    /// Whether a QEMU may have a guest's disk open by a path that the book lacks. That is one that is new since the last call and no guest's copy, or one that writes a
-    /// file which its guest is not known to have, while it is young or has a twin.
+    /// Whether a QEMU may have a guest's disk open by an unknown path. That is so if an unmatched QEMU was scanned
+    /// since the last call, or if a matched one writes an unknown file while it is young or not its guest's only
+    /// process.
     /// </summary>
     public bool TakeNeedOfAliases()
     {
@@ -66,15 +70,21 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
         {
             var copies = Look().ToLookup(copy => copy.Guest, copy => copy.Process);
             (var hasMet, _hasMetStranger) = (_hasMetStranger, false);
-            return hasMet || copies.Any(guest => guest.Any(pid => (guest.Count() > 1 || ProcessStat.Read(pid)?.Uptime() < OpensDisksWithin) && WritesUnknownDisk(pid, guest.Key)));
+            return hasMet || copies.Any(guest => guest.Any(pid =>
+                (guest.Count() > 1 || ProcessStat.Read(pid)?.Uptime() < OpensDisksWithin)
+                && WritesUnknownDisk(pid, guest.Key)));
         }
     }
 
     private static bool WritesUnknownDisk(int pid, GuestTraits guest) =>
-        TraitBook.WrittenDisks(pid, ProcessStat.Read(pid)?.Arguments() ?? []).Any(disk => !guest.Paths().Any(known => known == disk || known == TraitBook.AsOpenedBy(pid, disk)));
+        TraitBook.WrittenDisks(pid, ProcessStat.Read(pid)?.Arguments() ?? [])
+            .Any(disk => !guest.Paths().Any(known => known == disk || known == TraitBook.AsOpenedBy(pid, disk)));
 
-    /// <summary>All processes that may be copies, those of the driver among them: looked for before the driver is asked, so that it knows what it has just started.</summary>
-    /// <param name="isAfresh">Whether those are looked at again that were no copy before: a disk can be attached at any time.</param>
+    /// <summary>
+    /// Finds all processes that match a guest, including the driver's. Call it before querying the driver, so that the
+    /// driver lists whatever it has just started.
+    /// </summary>
+    /// <param name="isAfresh">Whether to check unmatched QEMUs again: a disk can be attached at any time.</param>
     public IReadOnlyList<(int Process, GuestTraits Guest)> Look(bool isAfresh = false)
     {
         lock (_looking)
@@ -84,16 +94,18 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
             var alive = ProcessStat.ReadAll().Where(process => !process.IsDead).ToDictionary(process => process.Id);
             foreach (var gone in _looked.Keys.Where(pid => !alive.ContainsKey(pid)).ToList())
                 _looked.Remove(gone);
+            bool MayHaveNewDisks(Looked looked) => isAfresh || time.GetElapsedTime(looked.Since) < OpensDisksWithin;
             List<(int, GuestTraits)> copies = [];
             foreach (var (pid, process) in alive)
             {
                 if (!_looked.TryGetValue(pid, out var looked) || looked.StartTicks != process.StartTicks)
                     _looked[pid] = looked = LookAt(process, time.GetTimestamp());
-                // A script may become QEMU at any age.
-                else if (looked.Guest is null && (looked.Name != process.Name || looked.Program != ProcessStat.ProgramOf(pid)))
+                // A script may exec QEMU at any time.
+                else if (looked.Guest is null
+                    && (looked.Name != process.Name || looked.Program != ProcessStat.ProgramOf(pid)))
                     _looked[pid] = looked = LookAt(process, time.GetTimestamp());
-                // Disks are opened a moment after QEMU begins, and a process that did not let itself be read may do so later.
-                else if (looked.Guest is null && (looked.IsUntold || (looked.IsQemu && (isAfresh || time.GetElapsedTime(looked.Since) < OpensDisksWithin))))
+                // QEMU opens its disks shortly after it starts, and an unreadable process may become readable.
+                else if (looked.Guest is null && (looked.IsUntold || (looked.IsQemu && MayHaveNewDisks(looked))))
                     _looked[pid] = looked = LookAt(process, looked.Since);
 
                 if (looked.Guest is { } copied)
@@ -106,7 +118,7 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
 
     private Looked LookAt(ProcessStat process, long since)
     {
-        // The program first: if the process changes it in between, the next look finds another one.
+        // Read the program first: if the process execs in between, the next scan notices the change.
         var (program, arguments) = (ProcessStat.ProgramOf(process.Id), process.Arguments());
         var looked = new Looked(process.StartTicks, process.Name, program, since, _book.Of(process.Id, arguments))
         {
@@ -117,13 +129,15 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
         return looked;
     }
 
-    /// <summary>The guests of the driver, and those copies that it does not know.</summary>
-    public IReadOnlyList<RunningGuest> Join(IReadOnlyList<RunningGuest> known, IReadOnlyList<(int Process, GuestTraits Guest)> copies)
+    /// <summary>The driver's guests, plus the matched processes that the driver does not know.</summary>
+    public IReadOnlyList<RunningGuest> Join(
+        IReadOnlyList<RunningGuest> known, IReadOnlyList<(int Process, GuestTraits Guest)> copies)
     {
-        // A command of the host starts guests without telling their processes: what it knows is its own. A process that the driver knows by a name which is no
-        // resource any more is the guest whose disk it writes.
+        // A command does not report PIDs, so all processes of a guest that the driver lists count as the driver's. A
+        // process that the driver lists under the name of a removed resource belongs to the guest whose disk it writes.
         var book = _book;
-        bool IsDrivers(int pid, ResourceId id) => known.Any(guest => guest.Id == id || (guest.ProcessId == pid && book.Has(guest.Id)));
+        bool IsDrivers(int pid, ResourceId id) =>
+            known.Any(guest => guest.Id == id || (guest.ProcessId == pid && book.Has(guest.Id)));
         foreach (var (pid, copied) in copies.Where(copy => !IsDrivers(copy.Process, copy.Guest.Id)))
             Take(pid, copied);
         foreach (var stray in _strays.Values)
@@ -132,33 +146,49 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
             stray.IsOfCommand &= stray.Process.HasExited || IsDrivers(stray.Process.Id, stray.Id);
         }
 
-        // One process speaks for each guest. One that stands still must not hide one that runs.
-        var strays = _strays.Values.Where(stray => !stray.Process.HasExited && !IsDrivers(stray.Process.Id, stray.Id)).Select(stray => stray.Look())
-            .OrderByDescending(guest => guest.State == RunState.Running).ThenByDescending(guest => guest.Uptime).ToList();
+        // One process represents each guest. A paused one must not hide a running one.
+        var strays = _strays.Values
+            .Where(stray => !stray.Process.HasExited && !IsDrivers(stray.Process.Id, stray.Id))
+            .Select(stray => stray.Look())
+            .OrderByDescending(guest => guest.State == RunState.Running).ThenByDescending(guest => guest.Uptime)
+            .ToList();
         var byGuest = copies.ToLookup(copy => copy.Guest.Id);
         return
         [
             .. known.Select(guest => ByItsProcess(guest, copies)).Concat(strays.DistinctBy(guest => guest.Id))
-                .Select(guest => guest.Id is { } id && byGuest[id].Count() > 1 ? guest with { SecondCopy = SecondCopies.Find(guest, isDrivers: !strays.Contains(guest), byGuest[id]) } : guest),
+                .Select(guest => guest.Id is { } id && byGuest[id].Count() > 1
+                    ? guest with { SecondCopy = SecondCopies.Find(guest, isDrivers: !strays.Contains(guest), byGuest[id]) }
+                    : guest),
         ];
     }
 
-    /// <summary>A guest of a command, as its process stands. Commands call both ends of a migration running, which would be a split brain.</summary>
+    /// <summary>
+    /// Refines the state of a command's guest from its processes. Commands report both ends of a migration as running,
+    /// which would look like a split brain.
+    /// </summary>
     public RunningGuest ByItsProcess(RunningGuest guest, IReadOnlyList<(int Process, GuestTraits Guest)> copies)
     {
         if (guest.ProcessId != 0)
             return guest;
         foreach (var (pid, copied) in copies.Where(copy => copy.Guest.Id == guest.Id))
             Take(pid, copied, isOfCommand: true);
-        var looks = _strays.Values.Where(stray => stray.Id == guest.Id && !stray.Process.HasExited).Select(stray => stray.Look()).ToList();
+        var looks = _strays.Values.Where(stray => stray.Id == guest.Id && !stray.Process.HasExited)
+            .Select(stray => stray.Look()).ToList();
         if (looks is not [var first, ..])
-            return guest with { SeemsGone = guest.SeemsGone || (guest.State != RunState.Running && _seenAsQemu.ContainsKey(guest.Id!.Value)) };
+        {
+            var seemsGone = guest.SeemsGone
+                || (guest.State != RunState.Running && _seenAsQemu.ContainsKey(guest.Id!.Value));
+            return guest with { SeemsGone = seemsGone };
+        }
+
         _seenAsQemu[guest.Id!.Value] = true;
-        var seen = looks.TrueForAll(look => look.State == RunState.Paused) ? guest with { State = first.State, Standstill = first.Standstill } : guest;
+        var seen = looks.TrueForAll(look => look.State == RunState.Paused)
+            ? guest with { State = first.State, Standstill = first.Standstill }
+            : guest;
         return seen with { SeemsGone = false, SeemsPaused = looks.TrueForAll(look => look.SeemsPaused) };
     }
 
-    /// <summary>The command is about to end a guest.</summary>
+    /// <summary>Records that the command is about to stop a guest.</summary>
     public void NoteEnding(ResourceId id)
     {
         foreach (var stray in _strays.Values.Where(stray => stray.Id == id && stray.IsOfCommand))
@@ -182,11 +212,15 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
         found();
     }
 
-    /// <summary>All QEMU processes, each with what it writes now. One that is no guest of HA has a name that tells no resource.</summary>
-    /// <param name="copies">What <see cref="Look"/> finds when it looks at each of them afresh.</param>
-    public IReadOnlyList<(RunningGuest Guest, Func<GuestTraits, bool> Writes)> Writers(out IReadOnlyList<(int Process, GuestTraits Guest)> copies)
+    /// <summary>
+    /// All QEMU processes, each with a test of whether it writes a disk of a given guest. An unmatched process gets a
+    /// name that is no resource's.
+    /// </summary>
+    /// <param name="copies">The result of a fresh <see cref="Look"/>.</param>
+    public IReadOnlyList<(RunningGuest Guest, Func<GuestTraits, bool> Writes)> Writers(
+        out IReadOnlyList<(int Process, GuestTraits Guest)> copies)
     {
-        // Under one lock: a new book forgets what was looked at.
+        // Under one lock, because new fingerprints clear the scan results.
         lock (_looking)
         {
             copies = Look(isAfresh: true);
@@ -196,28 +230,35 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
                    where looked.Value.IsQemu && !MachineMark.IsOfAnother(looked.Key)
                    let arguments = ProcessStat.Read(looked.Key)?.Arguments()
                    where arguments is not null
-                   let name = looked.Value.Guest is { } guest ? VmDefinition.NameOf(guest.Id) : FormattableString.Invariant($"the QEMU process {looked.Key}")
-                   select (new RunningGuest(name, Guid.Empty, looked.Key, RunState.Running), TraitBook.Holds(looked.Key, arguments)),
+                   let name = looked.Value.Guest is { } guest
+                       ? VmDefinition.NameOf(guest.Id)
+                       : FormattableString.Invariant($"the QEMU process {looked.Key}")
+                   select (
+                       new RunningGuest(name, Guid.Empty, looked.Key, RunState.Running),
+                       TraitBook.Holds(looked.Key, arguments)),
             ];
         }
     }
 
-    /// <summary>Kills a second copy, unless its number has come to mean another process since it was seen.</summary>
+    /// <summary>Kills a second copy, unless its PID was reused since the scan.</summary>
     public void EndSecondCopy(int pid)
     {
         var process = WatchedProcess.Open(pid);
         lock (_looking)
         {
-            if (_looked.TryGetValue(pid, out var looked) && looked.Guest is not null && ProcessStat.Read(pid)?.StartTicks == looked.StartTicks)
+            var isSameProcess = _looked.TryGetValue(pid, out var looked) && looked.Guest is not null
+                && ProcessStat.Read(pid)?.StartTicks == looked.StartTicks;
+            if (isSameProcess)
                 process?.Kill();
         }
     }
 
-    /// <summary>By what a living copy of a resource was recognized; null where there is none.</summary>
-    public GuestTraits? Of(ResourceId id) => _strays.Values.FirstOrDefault(stray => stray.Id == id && !stray.Process.HasExited)?.Copied;
+    /// <summary>The fingerprint that a live instance of a resource matched; null if there is no instance.</summary>
+    public GuestTraits? Of(ResourceId id) =>
+        _strays.Values.FirstOrDefault(stray => stray.Id == id && !stray.Process.HasExited)?.Copied;
 
-    /// <summary>Ends the copies of a resource: with time, so that QEMU closes its disks, or at once.</summary>
-    /// <returns>Null where there is none.</returns>
+    /// <summary>Stops a resource's instances. A timeout allows SIGTERM first, so that QEMU closes its disks.</summary>
+    /// <returns>Null if there is no instance.</returns>
     public async Task<StopOutcome?> EndAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken)
     {
         StopOutcome? outcome = null;
@@ -225,7 +266,8 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
         {
             stray.NoteEnding();
             if (timeout > TimeSpan.Zero && stray.Process.Signal(LibC.SigTerm)
-                && await stray.Process.Exited.IsCompletedWithinAsync(timeout, time, cancellationToken).ConfigureAwait(false))
+                && await stray.Process.Exited.IsCompletedWithinAsync(timeout, time, cancellationToken)
+                    .ConfigureAwait(false))
             {
                 outcome ??= new StopOutcome(
                     StopVerdict.Killed,
@@ -244,8 +286,12 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
         return outcome;
     }
 
-    /// <summary>Waits until the watchers have heard of all that have ended: who finds a guest gone must also know whether it has left.</summary>
-    public Task EndsToldAsync() => Task.WhenAll(_strays.Values.Where(stray => stray.Process.HasExited).Select(stray => stray.Judged));
+    /// <summary>
+    /// Waits until all exits so far are reported: a caller that finds a guest gone must also know whether it migrated
+    /// away.
+    /// </summary>
+    public Task EndsToldAsync() =>
+        Task.WhenAll(_strays.Values.Where(stray => stray.Process.HasExited).Select(stray => stray.Judged));
 
     public IDisposable Watch(Action<GuestExit> onExit) => _watchers.Add(onExit);
 
@@ -258,12 +304,12 @@ internal sealed class StrayGuests(TimeProvider time, string libvirtUri, Departur
                 departures.Note(exit);
             if (!stray.IsDrivers && !stray.IsOfCommand)
                 _watchers.Tell(exit);
-            // Only now: a look that misses it must find its departure noted.
+            // Removed last: a scan that no longer finds it must find its migration recorded.
             _strays.TryRemove((stray.Process.Id, stray.Id), out _);
         }
     }
 
-    /// <summary>What the last look at a process has shown, and since when it is seen to run this program.</summary>
+    /// <summary>The last scan result of a process, and since when it has been seen running this program.</summary>
     private sealed record Looked(long StartTicks, string Name, string? Program, long Since, GuestTraits? Guest)
     {
         public bool IsQemu { get; init; }

@@ -5,30 +5,32 @@ using AkkaHa.Devices.Host;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;
 
-/// <summary>What guests are recognized by, kept for whoever looks when no daemon does: the watchdog's feeder.</summary>
+/// <summary>The file of guest fingerprints. The watchdog feeder reads it to find guests without the daemon.</summary>
 /// <param name="runDirectory">The run directory of the node's guests.</param>
-/// <param name="copy">A folder of this boot that service managers do not empty, and the clock; null where no copy is kept.</param>
+/// <param name="copy">A per-boot directory that service managers do not empty, and the clock; null for no copy.</param>
 public sealed partial class TraitFile(string runDirectory, (string Folder, TimeProvider Time)? copy = null)
 {
     private readonly BootFile _file = new("known-guests.json", runDirectory, copy);
 
-    /// <summary>When it was written last; null where there is none.</summary>
+    /// <summary>When the file was last written; null if it does not exist.</summary>
     public DateTime? WrittenAt => File.Exists(_file.Path) ? File.GetLastWriteTimeUtc(_file.Path) : null;
 
-    /// <summary>Replaces it as a whole. The copy follows when its disk answers.</summary>
-    /// <exception cref="IOException">It cannot be written; it is left empty, which tells the feeder that it is behind.</exception>
+    /// <summary>Replaces the whole file. The copy is updated when its disk responds.</summary>
+    /// <exception cref="IOException">
+    /// The write failed. The file is left empty, which shows the feeder that it is outdated.
+    /// </exception>
     public void Write(IEnumerable<GuestTraits> guests) => _file.Write(
         JsonSerializer.Serialize(
             [.. guests.Select(guest => new Entry(
-                guest.Id.ToString(), guest.Uuid, guest.Disks, guest.Aliases, guest.Processes, guest.WrittenOnShares, guest.IsRemoved, guest.MayRespawn, guest.AllDisks, guest.MovedToPorts, guest.ShareServers,
-                guest.Driver))],
+                guest.Id.ToString(), guest.Uuid, guest.Disks, guest.Aliases, guest.Processes, guest.WrittenOnShares,
+                guest.IsRemoved, guest.MayRespawn, guest.AllDisks, guest.MovedToPorts, guest.ShareServers, guest.Driver))],
             Json.Default.EntryArray));
 
-    /// <summary>Reads it.</summary>
+    /// <summary>Reads the fingerprints.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
     public IReadOnlyList<GuestTraits> Read() => Read(_file.Path);
 
-    /// <summary>What the daemon before has left, also where the run directory was emptied; null where it has left nothing.</summary>
+    /// <summary>The previous daemon's fingerprints, even if the run directory was emptied; null if none.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
     public IReadOnlyList<GuestTraits>? Recall() => _file.Left is { } left ? Read(left) : null;
 
@@ -56,12 +58,15 @@ public sealed partial class TraitFile(string runDirectory, (string Folder, TimeP
         }
     }
 
-    /// <summary>The names of resources by the UUIDs of their guests; null where nobody has left word, or it cannot be read.</summary>
+    /// <summary>The guests' names by UUID; null if the file is missing or unreadable.</summary>
     internal IReadOnlyDictionary<Guid, string>? Names()
     {
         try
         {
-            return WrittenAt is null ? null : Read().Where(guest => !guest.IsRemoved).DistinctBy(guest => guest.Uuid).ToDictionary(guest => guest.Uuid, guest => VmDefinition.NameOf(guest.Id));
+            return WrittenAt is null
+                ? null
+                : Read().Where(guest => !guest.IsRemoved).DistinctBy(guest => guest.Uuid)
+                    .ToDictionary(guest => guest.Uuid, guest => VmDefinition.NameOf(guest.Id));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -70,11 +75,12 @@ public sealed partial class TraitFile(string runDirectory, (string Folder, TimeP
     }
 
     internal sealed record Entry(
-        string Id, Guid Uuid, IReadOnlyList<string> Disks, IReadOnlyList<string>? Aliases, IReadOnlyList<KnownProcess>? Processes, IReadOnlyList<string>? WrittenOnShares, bool IsRemoved,
-        IReadOnlyList<KnownProcess>? MayRespawn, IReadOnlyList<string>? AllDisks, IReadOnlyList<int>? MovedToPorts, IReadOnlyDictionary<string, string?>? ShareServers,
-        string? Driver);
+        string Id, Guid Uuid, IReadOnlyList<string> Disks, IReadOnlyList<string>? Aliases,
+        IReadOnlyList<KnownProcess>? Processes, IReadOnlyList<string>? WrittenOnShares, bool IsRemoved,
+        IReadOnlyList<KnownProcess>? MayRespawn, IReadOnlyList<string>? AllDisks, IReadOnlyList<int>? MovedToPorts,
+        IReadOnlyDictionary<string, string?>? ShareServers, string? Driver);
 
-    // Written ahead of time: the native program has no other way.
+    // Source-generated, because the native AOT build cannot use reflection.
     [JsonSerializable(typeof(Entry[]))]
     private sealed partial class Json : JsonSerializerContext;
 }

@@ -3,31 +3,26 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Commands;
 
 /// <summary>
-/// An own command, called as <c>COMMAND start|stop|kill|status NAME</c> with the guest in its environment: <c>AKKAHA_UUID</c>, <c>AKKAHA_TOKEN</c>,
-/// <c>AKKAHA_MEMORY_MIB</c>, <c>AKKAHA_CPUS</c>, <c>AKKAHA_DISKS</c> (one path a line). Exit code 0: done, or it runs; for <c>status</c> 3: it does
-/// not run (as init scripts say it); anything else is an error with its cause on standard error.
+/// An operator's command, called as <c>COMMAND start|stop|kill|status NAME</c>. The environment describes the guest:
+/// <c>AKKAHA_UUID</c>, <c>AKKAHA_TOKEN</c>, <c>AKKAHA_MEMORY_MIB</c>, <c>AKKAHA_CPUS</c>, <c>AKKAHA_DISKS</c> (one path
+/// per line). Exit code 0 means done or running. For <c>status</c>, 3 means not running, as in init scripts. Any other
+/// code is an error, with its cause on standard error.
 /// </summary>
-/// <param name="command">Program and leading arguments; everybody on the machine can read them, so never a secret.</param>
+/// <param name="command">Program and leading arguments. Never a secret: all users of the host can read them.</param>
 internal sealed class ExecCommands(IReadOnlyList<string> command) : GuestCommands
 {
     private const int StatusNotRunning = 3;
 
-    /// <inheritdoc />
     public override string Kind => "exec";
 
-    /// <inheritdoc />
     public override string Description => $"guests run by {string.Join(' ', command)}";
 
-    /// <inheritdoc />
     public override bool StopsWhatDoesNotRun => false;
 
-    /// <inheritdoc />
     public override IReadOnlyList<string> Origin => command;
 
-    /// <inheritdoc />
     public override GuestCommands With(IReadOnlyList<string> origin) => new ExecCommands(origin);
 
-    /// <inheritdoc />
     public override ToolCommand Call(GuestAction action, GuestRecord guest, TimeSpan timeout) =>
         new(command[0], [.. command.Skip(1), action.ToString().ToLowerInvariant(), guest.Name], timeout)
         {
@@ -41,7 +36,6 @@ internal sealed class ExecCommands(IReadOnlyList<string> command) : GuestCommand
             },
         };
 
-    /// <inheritdoc />
     public override GuestStatus StatusOf(ToolResult result) => result switch
     {
         { TimedOut: true } => GuestStatus.Unknown,

@@ -5,16 +5,19 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Commands;
 
 /// <summary>
-/// The records of a node's guests: in memory, and a file each in every folder. A record is there before the guest is started and goes only when the
-/// guest is known not to run: one too many costs a question, one too few would hide a guest. So a file that is gone says nothing as long as another
-/// copy stands, and is written again.
+/// The records of a node's guests, kept in memory and as one file per guest in each directory. A record is written
+/// before the guest starts, and removed only when the guest is known not to run: an extra record costs a status call,
+/// but a missing one would hide a guest. A missing file is therefore rewritten as long as another copy exists.
 /// </summary>
-/// <remarks>The second folder is on a disk, which may hang while guests must be told and killed: it is read at the start, and never written under the lock.</remarks>
+/// <remarks>
+/// The second directory is on a disk, which may hang while guests must be reported and killed. It is read at startup,
+/// and never written under the lock.
+/// </remarks>
 internal sealed class GuestRecords
 {
     private const string Suffix = ".guest.json";
 
-    // A start fails when its time is over, so it bears with a busy disk. All else goes on, and the copy follows.
+    // A timeout fails a start, so a start waits longer for a busy disk. Other operations go on without the copy.
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
@@ -25,19 +28,19 @@ internal sealed class GuestRecords
     private readonly Lock _turn = new();
     private readonly Dictionary<ResourceId, GuestRecord> _known = [];
 
-    // Guests that are known not to run, and whose files could not be deleted: a disk may take nothing in any more.
+    // Guests that are known not to run but whose files could not be deleted, as on a read-only disk.
     private readonly Dictionary<ResourceId, Token> _ended = [];
 
     // Guests whose copies are still to be written or deleted.
     private readonly HashSet<ResourceId> _changed = [];
 
-    // The second folder is among them until all that an earlier daemon has left there is known.
+    // Includes the second directory until everything that an earlier daemon left there has been read.
     private string[] _foldersToRead;
 
-    /// <summary>Reads what an earlier daemon has left.</summary>
-    /// <param name="folder">The run directory.</param>
-    /// <param name="second">A folder that service managers do not empty; null without one.</param>
-    /// <param name="time">The clock.</param>
+    /// <summary>
+    /// Loads an earlier daemon's records. <paramref name="second"/> is an optional directory that service managers do
+    /// not empty.
+    /// </summary>
     public GuestRecords(string folder, string? second, TimeProvider time)
     {
         (_folder, _second, _time) = (folder, second, time);
@@ -49,16 +52,17 @@ internal sealed class GuestRecords
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // It is tried again for who asks for the guests, and told to them.
+            // The next listing tries again, and throws to its caller.
         }
     }
 
-    /// <summary>Whether any guest may live by the records of that folder.</summary>
-    public static bool HasAny(string folder) => Directory.Exists(folder) && Directory.EnumerateFiles(folder, "*" + Suffix).Any();
+    /// <summary>Whether a directory has any record, so that a guest may be alive.</summary>
+    public static bool HasAny(string folder) =>
+        Directory.Exists(folder) && Directory.EnumerateFiles(folder, "*" + Suffix).Any();
 
-    /// <summary>Keeps the record of a guest that is known not to run and is about to be started. Where this throws, none is kept.</summary>
-    /// <exception cref="IOException">It cannot be written anywhere: a later daemon would not find the guest.</exception>
-    /// <exception cref="TimeoutException">The disk of the second folder does not answer.</exception>
+    /// <summary>Records a stopped guest that is about to start. If this throws, no record is kept.</summary>
+    /// <exception cref="IOException">No copy can be written, so a later daemon would not find the guest.</exception>
+    /// <exception cref="TimeoutException">The disk of the second directory does not respond.</exception>
     public async Task WriteAsync(GuestRecord record, CancellationToken cancellationToken)
     {
         var problem = Note(record);
@@ -66,7 +70,8 @@ internal sealed class GuestRecords
         {
             var copying = _copies.UpdateAsync();
             if (!await copying.IsCompletedWithinAsync(StartPatience, _time, cancellationToken).ConfigureAwait(false))
-                throw new TimeoutException(FormattableString.Invariant($"{_second} did not answer within {StartPatience.TotalSeconds:0} s"));
+                throw new TimeoutException(
+                    FormattableString.Invariant($"{_second} did not answer within {StartPatience.TotalSeconds:0} s"));
             if ((await copying.ConfigureAwait(false)).Contains(record.Definition.Id) && problem is not null)
                 throw new IOException(problem.Message, problem);
         }
@@ -77,42 +82,50 @@ internal sealed class GuestRecords
         }
     }
 
-    /// <summary>Keeps the record of a guest that runs already. A disk that is full or hangs must not make a secret of it; the files are written as soon as they can be.</summary>
+    /// <summary>
+    /// Records a guest that already runs. A full or hung disk must not hide it, so the files are written as soon as
+    /// possible.
+    /// </summary>
     public Task KeepAsync(GuestRecord record)
     {
         Note(record);
         return _copies.UpdateAsync().IsCompletedWithinAsync(Patience, _time);
     }
 
-    /// <summary>Forgets a guest at once, and waits a moment for its copy to go: the watchdog's feeder takes that for a guest.</summary>
+    /// <summary>
+    /// Forgets a guest at once, and waits briefly for its copy to be deleted: the watchdog feeder treats that file as a
+    /// live guest.
+    /// </summary>
     public Task RemoveAsync(ResourceId id)
     {
         lock (_turn)
         {
             _known.Remove(id, out var record);
             _changed.Add(id);
-            // A file that stays stands for a guest that may live, and the next daemon asks for it again.
-            if ((Problem(() => Delete(_folder, id)) is not null || _foldersToRead.Contains(_second)) && record is not null)
+            // A remaining file means that the guest may be alive, and the next daemon queries it again.
+            var mayHaveFile = Problem(() => Delete(_folder, id)) is not null || _foldersToRead.Contains(_second);
+            if (mayHaveFile && record is not null)
                 _ended[id] = record.Token;
         }
 
         return _copies.UpdateAsync().IsCompletedWithinAsync(Patience, _time);
     }
 
-    /// <summary>Waits a moment for the copies that are under way.</summary>
+    /// <summary>Waits briefly for the copies that are being written.</summary>
     public Task SettleAsync() => _copies.Done.IsCompletedWithinAsync(Patience, _time);
 
     public GuestRecord? Find(ResourceId id)
     {
         lock (_turn)
         {
-            if (!_known.TryGetValue(id, out var record) && Read([.. PathsOf(id).Where(File.Exists)]) is { } stored && !HasEnded(stored))
+            if (!_known.TryGetValue(id, out var record)
+                && Read([.. PathsOf(id).Where(File.Exists)]) is { } stored && !HasEnded(stored))
                 _known[id] = record = stored;
             return record;
         }
     }
 
-    /// <summary>Those that were read or written before. No file is read, so it cannot fail.</summary>
+    /// <summary>The records in memory. No file is read, so it cannot fail.</summary>
     public IReadOnlyList<GuestRecord> Known()
     {
         lock (_turn)
@@ -133,7 +146,8 @@ internal sealed class GuestRecords
 
     private void ReadAll()
     {
-        var files = _foldersToRead.Where(Directory.Exists).SelectMany(folder => Directory.GetFiles(folder, "*" + Suffix)).ToLookup(Path.GetFileName);
+        var files = _foldersToRead.Where(Directory.Exists)
+            .SelectMany(folder => Directory.GetFiles(folder, "*" + Suffix)).ToLookup(Path.GetFileName);
         foreach (var copies in files)
         {
             if (Read([.. copies]) is { } stored && !HasEnded(stored))
@@ -143,7 +157,7 @@ internal sealed class GuestRecords
         _foldersToRead = [_folder];
     }
 
-    /// <returns>What kept it from being written in the run directory; null if nothing did.</returns>
+    /// <returns>The error of writing it to the run directory; null on success.</returns>
     private Exception? Note(GuestRecord record)
     {
         lock (_turn)
@@ -155,7 +169,7 @@ internal sealed class GuestRecords
         }
     }
 
-    /// <returns>The guests whose copies are not as they should be; the next round tries them again.</returns>
+    /// <returns>The guests whose copies are out of date; the next round tries them again.</returns>
     private List<ResourceId> Copy()
     {
         Dictionary<ResourceId, GuestRecord> known;
@@ -169,14 +183,17 @@ internal sealed class GuestRecords
 
         if (_second is not { } second)
             return [.. known.Keys];
+        Action Update(ResourceId id) =>
+            known.TryGetValue(id, out var record) ? () => Write(second, record) : () => Delete(second, id);
         var failed = changed.Union(known.Keys.Where(id => !File.Exists(PathIn(second, id))))
-            .Where(id => Problem(known.TryGetValue(id, out var record) ? () => Write(second, record) : () => Delete(second, id)) is not null).ToList();
+            .Where(id => Problem(Update(id)) is not null).ToList();
         lock (_turn)
             _changed.UnionWith(failed);
         return failed;
     }
 
-    private bool HasEnded(GuestRecord stored) => _ended.TryGetValue(stored.Definition.Id, out var last) && !(stored.Token > last);
+    private bool HasEnded(GuestRecord stored) =>
+        _ended.TryGetValue(stored.Definition.Id, out var last) && !(stored.Token > last);
 
     private static string PathIn(string folder, ResourceId id) => Path.Combine(folder, VmDefinition.NameOf(id) + Suffix);
 
@@ -206,11 +223,12 @@ internal sealed class GuestRecords
         Directory.CreateDirectory(folder);
         var stored = new Stored(
             record.Definition.Id.ToString(), record.Definition.Uuid, record.Definition.MemoryMib, record.Definition.Cpus,
-            [.. record.Definition.Disks.Select(d => d.Path)], GuestToken.Format(record.Token), record.HasStarted, record.StartArguments?.ToArray(), record.Command?.ToArray());
+            [.. record.Definition.Disks.Select(d => d.Path)], GuestToken.Format(record.Token), record.HasStarted,
+            record.StartArguments?.ToArray(), record.Command?.ToArray());
         WholeFile.Write(PathIn(folder, record.Definition.Id), JsonSerializer.Serialize(stored));
     }
 
-    /// <summary>The newest of the copies that can be read; null where there is none.</summary>
+    /// <summary>The newest readable copy; null if there is none.</summary>
     private static GuestRecord? Read(IReadOnlyList<string> copies)
     {
         GuestRecord? newest = null;
@@ -238,7 +256,8 @@ internal sealed class GuestRecords
     private static GuestRecord Read(string path)
     {
         var stored = JsonSerializer.Deserialize<Stored>(File.ReadAllText(path)) ?? throw new JsonException("it is empty");
-        var definition = new VmDefinition(ResourceId.Parse(stored.Id), stored.Uuid, [.. stored.Disks.Select(d => new VmDisk(d))])
+        var definition = new VmDefinition(
+            ResourceId.Parse(stored.Id), stored.Uuid, [.. stored.Disks.Select(d => new VmDisk(d))])
         {
             MemoryMib = stored.MemoryMib,
             Cpus = stored.Cpus,
@@ -251,5 +270,7 @@ internal sealed class GuestRecords
         };
     }
 
-    private sealed record Stored(string Id, Guid Uuid, int MemoryMib, int Cpus, string[] Disks, string Token, bool HasStarted = false, string[]? StartArguments = null, string[]? Command = null);
+    private sealed record Stored(
+        string Id, Guid Uuid, int MemoryMib, int Cpus, string[] Disks, string Token,
+        bool HasStarted = false, string[]? StartArguments = null, string[]? Command = null);
 }

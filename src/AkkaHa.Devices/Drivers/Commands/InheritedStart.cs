@@ -5,76 +5,85 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Commands;
 
 /// <summary>
-/// The command of a start that an earlier daemon called: it goes on when that daemon has ended, and would let the guest run after it was found
-/// not to. So it is looked for in the process table and ended before anybody says that the guest does not run.
+/// A start command that an earlier daemon called. It outlives that daemon, and could start the guest after it was found
+/// not to run. It is therefore found in the process table and killed before the guest is reported as stopped.
 /// </summary>
 internal static class InheritedStart
 {
     private const string Variable = "AKKAHA_START";
     private const string PlaceVariable = "AKKAHA_RUN_DIRECTORY";
 
-    /// <summary>The command of a start with a mark by which it is known again, whatever the settings are by then.</summary>
-    public static ToolCommand Marked(ToolCommand start, GuestRecord record, string runDirectory, Predicate<ProcessStat> spares) => start with
+    /// <summary>Marks a start command's environment, so that it is recognized even if the settings change.</summary>
+    public static ToolCommand Marked(
+        ToolCommand start, GuestRecord record, string runDirectory, Predicate<ProcessStat> spares) => start with
     {
-        Environment = new Dictionary<string, string?>(start.Environment) { [Variable] = MarkOf(record), [PlaceVariable] = runDirectory },
+        Environment = new Dictionary<string, string?>(start.Environment)
+        {
+            [Variable] = MarkOf(record),
+            [PlaceVariable] = runDirectory,
+        },
         Spares = spares,
     };
 
-    /// <summary>Whether a process bears the mark of any start.</summary>
     public static bool IsMarked(ProcessStat process) => ProcessStat.VariableOf(process.Id, Variable) is not null;
 
     /// <summary>
-    /// Kills what the start of a guest has left running, also in sessions of their own: it may let the guest run when its command has long ended. What has
-    /// lost the mark descends from the <see cref="StartKeeper"/>, which has it.
+    /// Kills the processes that a guest's start has left, even in other sessions: they could start the guest long after
+    /// the command has exited. A process that has lost the mark descends from the <see cref="StartKeeper"/>, which has
+    /// it. <paramref name="ofAnyStart"/> includes earlier starts. That is the last resort: they may have left a server,
+    /// such as tmux, in which other guests run.
     /// </summary>
-    /// <param name="record">The guest, with the token of its start.</param>
-    /// <param name="runDirectory">Where the node keeps its records.</param>
-    /// <param name="spares">What lives on.</param>
-    /// <param name="patience">How long it may take to end.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="ofAnyStart">Whether what its earlier starts have left is killed, too. That is the last resort: it may be a server that other guests run in, such as that of tmux.</param>
-    /// <returns>False if something cannot be ended.</returns>
-    public static async Task<bool> KillAllAsync(GuestRecord record, string runDirectory, Predicate<ProcessStat> spares, TimeSpan patience, TimeProvider time, bool ofAnyStart = false)
+    /// <returns>False if a process cannot be killed.</returns>
+    public static async Task<bool> KillAllAsync(
+        GuestRecord record, string runDirectory, Predicate<ProcessStat> spares, TimeSpan patience, TimeProvider time,
+        bool ofAnyStart = false)
     {
         var started = time.GetTimestamp();
-        // One that ends while the table is read may have started another one just before.
+        // Two clean scans are needed: a process that exits during a scan may have forked just before.
         for (var isClean = false; ;)
         {
             var left = Left(record, runDirectory, ofAnyStart).FindAll(process => !spares(process));
             if (left.Count == 0 && isClean)
                 return true;
             isClean = left.Count == 0;
-            if (!await KillTreesAsync(left, spares, patience, time).ConfigureAwait(false) || time.GetElapsedTime(started) > patience)
+            if (!await KillTreesAsync(left, spares, patience, time).ConfigureAwait(false)
+                || time.GetElapsedTime(started) > patience)
                 return false;
         }
     }
 
-    /// <summary>Ends the command with everything it has started. Where it has ended by itself, the guest may run, and is left alone.</summary>
-    /// <param name="record">The guest that it starts.</param>
-    /// <param name="start">How a start of it is called now: for records that do not tell how it was called.</param>
-    /// <param name="runDirectory">Where the node keeps its records.</param>
-    /// <param name="spares">What lives on.</param>
-    /// <param name="patience">How long it may take to end.</param>
-    /// <param name="time">The clock.</param>
-    /// <returns>False if it cannot be ended.</returns>
-    public static async Task<bool> EndAsync(GuestRecord record, ToolCommand start, string runDirectory, Predicate<ProcessStat> spares, TimeSpan patience, TimeProvider time)
+    /// <summary>
+    /// Kills the command and everything that it started. If the command has already exited, the guest may be running,
+    /// and is left alone.
+    /// </summary>
+    /// <returns>False if a process cannot be killed.</returns>
+    public static async Task<bool> EndAsync(
+        GuestRecord record, ToolCommand start, string runDirectory, Predicate<ProcessStat> spares, TimeSpan patience,
+        TimeProvider time)
     {
         var commands = Commands(record, start);
         return commands.Count == 0
-            || (await KillTreesAsync(commands, spares, patience, time).ConfigureAwait(false) && await KillAllAsync(record, runDirectory, spares, patience, time).ConfigureAwait(false));
+            || (await KillTreesAsync(commands, spares, patience, time).ConfigureAwait(false)
+                && await KillAllAsync(record, runDirectory, spares, patience, time).ConfigureAwait(false));
     }
 
-    /// <summary>The processes of the command, as long as it has not ended.</summary>
+    /// <summary>
+    /// The live processes of the start command itself. <paramref name="start"/> is the current command, for records
+    /// without start arguments.
+    /// </summary>
     public static List<ProcessStat> Commands(GuestRecord record, ToolCommand start)
     {
-        // What the command has started inherits the mark; only the command itself has its arguments, too.
+        // Child processes inherit the mark, but only the command itself also has its arguments.
         var wanted = record.StartArguments is { } arguments
-            ? new ToolCommand(start.Program, arguments, start.Timeout) { Environment = new Dictionary<string, string?> { [Variable] = MarkOf(record) } }
+            ? new ToolCommand(start.Program, arguments, start.Timeout)
+            {
+                Environment = new Dictionary<string, string?> { [Variable] = MarkOf(record) },
+            }
             : start;
         return [.. ProcessStat.ReadAll().Where(p => !p.IsDead && IsCallOf(p.Id, wanted))];
     }
 
-    /// <summary>The run directories of all starts on this machine that have left something running.</summary>
+    /// <summary>The run directories of all starts on this host that have left a process.</summary>
     public static IEnumerable<string> RunDirectories() => (
         from process in ProcessStat.ReadAll()
         where !process.IsDead
@@ -82,18 +91,23 @@ internal static class InheritedStart
         where folder is not null && !MachineMark.IsOfAnother(process.Id)
         select folder).Distinct();
 
-    /// <summary>The processes that bear the mark of a guest's start.</summary>
+    /// <summary>The processes that have the mark of a guest's start.</summary>
     public static List<ProcessStat> Left(GuestRecord record, string runDirectory, bool ofAnyStart)
     {
-        bool IsMeant(string? mark) => mark == MarkOf(record) || (ofAnyStart && mark?.StartsWith(record.Name + " ", StringComparison.Ordinal) == true);
-        return [.. ProcessStat.ReadAll().Where(p => !p.IsDead && ProcessStat.VariableOf(p.Id, PlaceVariable) == runDirectory && IsMeant(ProcessStat.VariableOf(p.Id, Variable)))];
+        bool IsMeant(string? mark) => mark == MarkOf(record)
+            || (ofAnyStart && mark?.StartsWith(record.Name + " ", StringComparison.Ordinal) == true);
+        bool HasMark(int pid) =>
+            ProcessStat.VariableOf(pid, PlaceVariable) == runDirectory && IsMeant(ProcessStat.VariableOf(pid, Variable));
+        return [.. ProcessStat.ReadAll().Where(p => !p.IsDead && HasMark(p.Id))];
     }
 
-    private static async Task<bool> KillTreesAsync(List<ProcessStat> roots, Predicate<ProcessStat> spares, TimeSpan patience, TimeProvider time)
+    private static async Task<bool> KillTreesAsync(
+        List<ProcessStat> roots, Predicate<ProcessStat> spares, TimeSpan patience, TimeProvider time)
     {
         foreach (var process in roots.SelectMany(root => ProcessTree.Kill(root.Id, spares)).ToList())
         {
-            if (WatchedProcess.Open(process) is { } left && !await left.KillAndWaitAsync(patience, time).ConfigureAwait(false))
+            if (WatchedProcess.Open(process) is { } left
+                && !await left.KillAndWaitAsync(patience, time).ConfigureAwait(false))
                 return false;
         }
 
@@ -102,16 +116,19 @@ internal static class InheritedStart
 
     private static string MarkOf(GuestRecord record) => $"{record.Name} {GuestToken.Format(record.Token)}";
 
-    // An interpreter may stand before the program; and agents are told by their environment alone which guest is meant.
+    // An interpreter may precede the program, and only an agent's environment names its guest.
     internal static bool IsCallOf(int processId, ToolCommand command) =>
-        Read(processId, "cmdline") is { } arguments && arguments.TakeLast(command.Arguments.Count).SequenceEqual(command.Arguments)
-        && Read(processId, "environ") is { } environment && command.Environment.All(variable => environment.Contains($"{variable.Key}={variable.Value}"));
+        Read(processId, "cmdline") is { } arguments
+        && arguments.TakeLast(command.Arguments.Count).SequenceEqual(command.Arguments)
+        && Read(processId, "environ") is { } environment
+        && command.Environment.All(variable => environment.Contains($"{variable.Key}={variable.Value}"));
 
     private static string[]? Read(int processId, string file)
     {
         try
         {
-            return ProcessMemory.Read(string.Create(CultureInfo.InvariantCulture, $"/proc/{processId}/{file}"))?.Split('\0', StringSplitOptions.RemoveEmptyEntries);
+            return ProcessMemory.Read(string.Create(CultureInfo.InvariantCulture, $"/proc/{processId}/{file}"))
+                ?.Split('\0', StringSplitOptions.RemoveEmptyEntries);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsBehind(e))
         {

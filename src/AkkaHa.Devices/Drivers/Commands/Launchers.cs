@@ -3,25 +3,30 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Commands;
 
 /// <summary>
-/// The shell scripts that the starts of a guest have left running. A loop that starts the guest again after a crash may outlive a stop that found no guest. Other guests may
-/// run in a server that a start has brought up, such as that of tmux: so only the shells are killed, and none that descends from a server.
+/// The shell scripts that a guest's starts have left running. A loop that restarts the guest after a crash may outlive
+/// a stop that found no guest. Other guests may run in a server that a start launched, such as tmux, so only shells are
+/// killed, and none that descends from a server.
 /// </summary>
 internal static class Launchers
 {
-    // A script may tidy up after its guest.
+    // A script may clean up after its guest.
     private static readonly TimeSpan LastSteps = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Kills those that do not end by themselves; false if one cannot be ended.</summary>
+    /// <summary>Kills those that do not exit by themselves; false if one cannot be killed.</summary>
     public static async Task<bool> EndAsync(GuestRecord record, string runDirectory, TimeSpan patience, TimeProvider time)
     {
         if (Find(record, runDirectory) is not { Count: > 0 } tidying)
             return true;
-        await Task.WhenAll(tidying.Select(script => script.Exited)).IsCompletedWithinAsync(LastSteps, time).ConfigureAwait(false);
+        await Task.WhenAll(tidying.Select(script => script.Exited))
+            .IsCompletedWithinAsync(LastSteps, time).ConfigureAwait(false);
         var began = time.GetTimestamp();
-        // One may fork while the table is read.
+        // A script may fork during the scan.
         while (Find(record, runDirectory) is { Count: > 0 } scripts)
         {
-            if (time.GetElapsedTime(began) > patience || !(await Task.WhenAll(scripts.Select(script => script.KillAndWaitAsync(patience, time))).ConfigureAwait(false)).All(isGone => isGone))
+            if (time.GetElapsedTime(began) > patience)
+                return false;
+            var kills = scripts.Select(script => script.KillAndWaitAsync(patience, time));
+            if (!(await Task.WhenAll(kills).ConfigureAwait(false)).All(isGone => isGone))
                 return false;
         }
 
@@ -34,10 +39,14 @@ internal static class Launchers
         if (marked.Count == 0)
             return [];
         var all = ProcessStat.ReadAll();
-        var left = marked.SelectMany(root => ProcessTree.Of(root.Id, all)).DistinctBy(process => process.Id).ToDictionary(process => process.Id);
-        bool IsServed(ProcessStat process) => left.TryGetValue(process.ParentId, out var parent) && (ProcessSockets.Listens(parent.Id) || IsServed(parent));
-        return [.. left.Values.Where(process => IsShell(process) && !IsServed(process)).Select(process => WatchedProcess.Open(process.Id)).OfType<WatchedProcess>()];
+        var left = marked.SelectMany(root => ProcessTree.Of(root.Id, all))
+            .DistinctBy(process => process.Id).ToDictionary(process => process.Id);
+        bool IsServed(ProcessStat process) =>
+            left.TryGetValue(process.ParentId, out var parent) && (ProcessSockets.Listens(parent.Id) || IsServed(parent));
+        var shells = left.Values.Where(process => IsShell(process) && !IsServed(process));
+        return [.. shells.Select(process => WatchedProcess.Open(process.Id)).OfType<WatchedProcess>()];
     }
 
-    private static bool IsShell(ProcessStat process) => ProcessStat.ProgramOf(process.Id) is "sh" or "dash" or "bash" or "zsh" or "ksh" or "busybox";
+    private static bool IsShell(ProcessStat process) =>
+        ProcessStat.ProgramOf(process.Id) is "sh" or "dash" or "bash" or "zsh" or "ksh" or "busybox";
 }

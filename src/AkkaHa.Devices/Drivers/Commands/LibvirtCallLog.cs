@@ -4,8 +4,9 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Commands;
 
 /// <summary>
-/// What the agent VirtualDomain has asked libvirt during a start, and what libvirt has answered. Libvirt's client library writes it (libvirt.org/logging.html). A <c>virsh</c>
-/// that is killed, or gives up on a silent libvirt, ends like one that was refused: only this log shows that libvirt may still start the guest.
+/// The requests and replies between the VirtualDomain agent and libvirt during a start, as logged by libvirt's client
+/// library (libvirt.org/logging.html). A <c>virsh</c> that is killed or times out exits like one that was refused. Only
+/// this log shows that libvirt may still start the guest.
 /// </summary>
 internal sealed partial class LibvirtCallLog
 {
@@ -17,23 +18,28 @@ internal sealed partial class LibvirtCallLog
     private LibvirtCallLog(string path) => _path = path;
 
     /// <summary>
-    /// The log of a guest's start; null where it has none. Every client of libvirt fails that cannot open the file, so a command of which we know nothing gets none: it may
-    /// change its user. Nor can libvirt be given a path with a space.
+    /// The log of a guest's start; null if it has none. A libvirt client fails if it cannot open the file, so an
+    /// unknown command, which may switch users, gets no log. Libvirt also cannot take a path with a space.
     /// </summary>
     public static LibvirtCallLog? Of(ToolCommand start, GuestRecord record, string runDirectory) =>
-        Path.GetFileName(start.Program).Contains("VirtualDomain", StringComparison.Ordinal) && !runDirectory.Any(char.IsWhiteSpace)
+        Path.GetFileName(start.Program).Contains("VirtualDomain", StringComparison.Ordinal)
+        && !runDirectory.Any(char.IsWhiteSpace)
             ? new LibvirtCallLog(Path.GetFullPath(Path.Combine(runDirectory, record.Name + ".libvirt-calls")))
             : null;
 
-    /// <summary>Makes it empty before the start, and takes the room that it needs: libvirt drops the lines that do not fit, and says nothing.</summary>
-    /// <exception cref="IOException">The run directory has no room for it.</exception>
+    /// <summary>
+    /// Empties the log before a start and preallocates it: libvirt silently drops lines that do not fit.
+    /// </summary>
+    /// <exception cref="IOException">The run directory is full.</exception>
     public void Begin()
     {
         Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
         File.OpenHandle(_path, FileMode.Create, FileAccess.Write, FileShare.ReadWrite, preallocationSize: Room).Dispose();
     }
 
-    /// <summary>Gives the room back when the start is over. The file stays, since a missing one stands for a call without an answer.</summary>
+    /// <summary>
+    /// Frees the space after the start. The file stays, since a missing one means an unanswered call.
+    /// </summary>
     public void End()
     {
         try
@@ -42,23 +48,27 @@ internal sealed partial class LibvirtCallLog
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The next start makes it anew.
+            // The next start recreates it.
         }
     }
 
-    /// <summary>The command, told to write the log.</summary>
     public ToolCommand WrittenBy(ToolCommand start) => start with
     {
-        Environment = new Dictionary<string, string?>(start.Environment) { ["LIBVIRT_LOG_FILTERS"] = "2:rpc.netclient", ["LIBVIRT_LOG_OUTPUTS"] = $"2:file:{_path}" },
+        Environment = new Dictionary<string, string?>(start.Environment)
+        {
+            ["LIBVIRT_LOG_FILTERS"] = "2:rpc.netclient",
+            ["LIBVIRT_LOG_OUTPUTS"] = $"2:file:{_path}",
+        },
     };
 
-    /// <summary>Whether a start was asked for that libvirt has not answered. A log that cannot be read is no good news.</summary>
+    /// <summary>Whether the log has a start request without a reply, or is unreadable.</summary>
     public bool MayLackAnswer()
     {
         try
         {
             return File.ReadLines(_path).Select(line => StartCall().Match(line)).Where(call => call.Success)
-                .GroupBy(call => (call.Groups["thread"].Value, call.Groups["serial"].Value)).Any(call => call.Last().Groups["way"].Value != "RX");
+                .GroupBy(call => (call.Groups["thread"].Value, call.Groups["serial"].Value))
+                .Any(call => call.Last().Groups["way"].Value != "RX");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -66,7 +76,8 @@ internal sealed partial class LibvirtCallLog
         }
     }
 
-    // Of libvirt's remote protocol: 9 and 196 are 'virsh start', 10 is 'virsh create', 54 is 'virsh restore'.
+    // Procedures of libvirt's remote protocol: 9 and 196 are 'virsh start', 10 is 'virsh create', 54 is 'virsh
+    // restore'.
     [GeneratedRegex(@"^\S+ \S+ (?<thread>[0-9]+): .* RPC_CLIENT_MSG_(?<way>TX_QUEUE|RX): .* prog=536903814 vers=1 proc=(9|10|54|196) .* serial=(?<serial>[0-9]+)$")]
     private static partial Regex StartCall();
 }

@@ -4,23 +4,22 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Commands;
 
-/// <summary>Compares what is configured for an OCF agent with what the agent says of itself (<c>meta-data</c>).</summary>
+/// <summary>Checks an OCF agent's configuration against the agent's <c>meta-data</c>.</summary>
 internal static class OcfAgentCheck
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
     private static readonly string[] NeededActions = ["start", "stop", "monitor"];
 
-    /// <summary>What is wrong, one sentence each.</summary>
-    /// <param name="agent">The agent's path.</param>
-    /// <param name="parameters">The names of the parameters that are configured.</param>
-    /// <param name="tools">Runs the agent.</param>
-    /// <param name="cancellationToken">Ends the question.</param>
-    public static async Task<IReadOnlyList<string>> ProblemsAsync(string agent, IReadOnlyCollection<string> parameters, IToolRunner tools, CancellationToken cancellationToken = default)
+    /// <summary>The problems of an agent with these configured parameters, one sentence each.</summary>
+    public static async Task<IReadOnlyList<string>> ProblemsAsync(
+        string agent, IReadOnlyCollection<string> parameters, IToolRunner tools,
+        CancellationToken cancellationToken = default)
     {
         try
         {
             var environment = new Dictionary<string, string?> { ["OCF_ROOT"] = OcfCommands.DefaultRoot };
-            var result = await tools.RunAsync(new ToolCommand(agent, ["meta-data"], Timeout) { Environment = environment }, cancellationToken).ConfigureAwait(false);
+            var command = new ToolCommand(agent, ["meta-data"], Timeout) { Environment = environment };
+            var result = await tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
             if (!result.Succeeded)
                 return [
                     $"The agent {agent} returned no metadata ('meta-data' "
@@ -31,7 +30,8 @@ internal static class OcfAgentCheck
                 .. parameters.Where(name => !metadata.Parameters.ContainsKey(name)).Select(name =>
                     $"The agent {agent} has no parameter '{name}'; "
                     + $"it supports {string.Join(", ", metadata.Parameters.Keys)}."),
-                .. metadata.Parameters.Values.Where(p => p.IsRequired && !parameters.Contains(p.Name)).Select(p => $"The agent {agent} requires the parameter '{p.Name}'."),
+                .. metadata.Parameters.Values.Where(p => p.IsRequired && !parameters.Contains(p.Name)).Select(p =>
+                    $"The agent {agent} requires the parameter '{p.Name}'."),
                 .. NeededActions.Where(action => !metadata.Actions.Contains(action)).Select(action =>
                     $"The agent {agent} does not support the action '{action}'."),
             ];

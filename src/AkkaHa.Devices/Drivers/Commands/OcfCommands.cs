@@ -3,17 +3,19 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Commands;
 
 /// <summary>
-/// An OCF resource agent (Open Cluster Framework resource agent API 1.1): the action is its argument, parameters come in the environment as
-/// <c>OCF_RESKEY_*</c>; <c>monitor</c> ends with 0 while the resource runs, with 7 where it does not, and with 1 where it has failed and is to be stopped.
+/// An OCF resource agent (Open Cluster Framework resource agent API 1.1). The action is its argument, and parameters
+/// are passed in the environment as <c>OCF_RESKEY_*</c>. <c>monitor</c> exits with 0 if the resource runs, with 7 if it
+/// does not, and with 1 if it has failed and must be stopped.
 /// </summary>
 /// <param name="agent">The agent's path, for example <c>/usr/lib/ocf/resource.d/heartbeat/VirtualDomain</c>.</param>
 /// <param name="parameters">
-/// Its parameters; in a value <c>{name}</c>, <c>{uuid}</c>, <c>{disk}</c> (the boot disk) and <c>{memory}</c> (MiB) stand for those of the guest.
+/// Its parameters. In a value, <c>{name}</c>, <c>{uuid}</c>, <c>{disk}</c> (the boot disk) and <c>{memory}</c> (MiB)
+/// are replaced with those of the guest.
 /// </param>
-/// <param name="root">Where the agents' own library lives.</param>
-internal sealed class OcfCommands(string agent, IReadOnlyDictionary<string, string> parameters, string root = OcfCommands.DefaultRoot) : GuestCommands
+/// <param name="root">The directory of the agents' shared library.</param>
+internal sealed class OcfCommands(
+    string agent, IReadOnlyDictionary<string, string> parameters, string root = OcfCommands.DefaultRoot) : GuestCommands
 {
-    /// <summary>Where the agents' own library lives.</summary>
     public const string DefaultRoot = "/usr/lib/ocf";
 
     private const int GenericError = 1;
@@ -24,29 +26,27 @@ internal sealed class OcfCommands(string agent, IReadOnlyDictionary<string, stri
     private const int Degraded = 190;
     private const int DegradedPromoted = 191;
 
-    // Agents shut down in good order for most of the time they are given, and use force only then.
+    // Agents spend most of their timeout on a graceful shutdown, and use force only then.
     private static readonly TimeSpan KillPatience = TimeSpan.FromSeconds(2);
 
-    /// <inheritdoc />
     public override string Kind => "ocf";
 
-    /// <inheritdoc />
     public override string Description => $"guests run by the OCF agent {agent}";
 
-    /// <inheritdoc />
     public override bool StopsWhatDoesNotRun => true;
 
-    /// <inheritdoc />
-    public override IReadOnlyList<string> Origin => [agent, root, .. parameters.SelectMany(parameter => new[] { parameter.Key, parameter.Value })];
+    public override IReadOnlyList<string> Origin =>
+        [agent, root, .. parameters.SelectMany(parameter => new[] { parameter.Key, parameter.Value })];
 
-    /// <inheritdoc />
     public override GuestCommands With(IReadOnlyList<string> origin) =>
-        new OcfCommands(origin[0], origin.Skip(2).Chunk(2).ToDictionary(parameter => parameter[0], parameter => parameter[1]), origin[1]) { MonitorInterval = MonitorInterval };
+        new OcfCommands(origin[0], origin.Skip(2).Chunk(2).ToDictionary(pair => pair[0], pair => pair[1]), origin[1])
+        {
+            MonitorInterval = MonitorInterval,
+        };
 
-    /// <summary>How often a guest that runs is asked for.</summary>
+    /// <summary>How often a running guest is polled.</summary>
     public TimeSpan MonitorInterval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <inheritdoc />
     public override ToolCommand Call(GuestAction action, GuestRecord guest, TimeSpan timeout)
     {
         var environment = new Dictionary<string, string?>
@@ -57,16 +57,17 @@ internal sealed class OcfCommands(string agent, IReadOnlyDictionary<string, stri
             ["OCF_RESOURCE_INSTANCE"] = guest.Name,
             ["OCF_RESOURCE_TYPE"] = Path.GetFileName(agent),
             ["OCF_RESOURCE_PROVIDER"] = Path.GetFileName(Path.GetDirectoryName(agent)),
-            ["OCF_RESKEY_CRM_meta_timeout"] = Number((int)(action == GuestAction.Kill && KillPatience < timeout ? KillPatience : timeout).TotalMilliseconds),
-            // To many agents a monitor without an interval is a probe, which looks less closely.
-            ["OCF_RESKEY_CRM_meta_interval"] = Number(action == GuestAction.Status && guest.HasStarted ? (int)MonitorInterval.TotalMilliseconds : 0),
+            ["OCF_RESKEY_CRM_meta_timeout"] = Number(
+                (int)(action == GuestAction.Kill && KillPatience < timeout ? KillPatience : timeout).TotalMilliseconds),
+            // Many agents treat a monitor without an interval as a probe, which checks less thoroughly.
+            ["OCF_RESKEY_CRM_meta_interval"] = Number(
+                action == GuestAction.Status && guest.HasStarted ? (int)MonitorInterval.TotalMilliseconds : 0),
         };
         foreach (var (name, value) in parameters)
             environment["OCF_RESKEY_" + name] = Filled(value, guest);
         return new ToolCommand(agent, [Word(action)], timeout) { Environment = environment };
     }
 
-    /// <inheritdoc />
     public override GuestStatus StatusOf(ToolResult result) => result switch
     {
         { TimedOut: true } => GuestStatus.Unknown,
@@ -76,10 +77,9 @@ internal sealed class OcfCommands(string agent, IReadOnlyDictionary<string, stri
         _ => GuestStatus.Unknown,
     };
 
-    /// <inheritdoc />
     public override bool IsNotInstalled(ToolResult result) => result.Exit.Code == NotInstalled;
 
-    // The API knows no kill; an agent's stop must end in a resource that does not run, by force if it has to.
+    // The API has no kill action. An agent's stop must stop the resource, by force if necessary.
     private static string Word(GuestAction action) => action switch
     {
         GuestAction.Start => "start",

@@ -4,15 +4,17 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Commands;
 
 /// <summary>
-/// A process that stays the ancestor of all that a start leaves running, and ends with the last of it. <c>su -</c> and <c>sudo</c> drop environment and session, so nothing else
-/// tells whose orphan a launcher is. The keeper is a subreaper (prctl(2)); that is set between fork and exec, where .NET runs no code, so Perl does it.
+/// A process that remains the ancestor of everything that a start leaves running, and exits with the last of it. <c>su
+/// -</c> and <c>sudo</c> drop the environment and the session, so nothing else links an orphaned launcher to its start.
+/// The keeper is a subreaper (prctl(2)). That must be set between fork and exec, where .NET runs no code, so Perl does
+/// it.
 /// </summary>
 internal static class StartKeeper
 {
-    /// <summary>What the keeper is run by.</summary>
     public const string Interpreter = "perl";
 
-    // The first process ends as the command does. The keeper drops the command's arguments before that: by those a later daemon knows a start that is under way.
+    // The first process exits when and as the command does. The keeper drops the command's arguments before that,
+    // because a later daemon recognizes a start in progress by them.
     private const string Script = """
         my ($prctl, $set_child_subreaper) = (0 + shift, 36);
         pipe my $hear, my $tell or die "pipe: $!\n";
@@ -26,7 +28,6 @@ internal static class StartKeeper
         exec $^X, '-e', '$SIG{PIPE} = "IGNORE"; print shift; close STDOUT; 1 while wait > 0', $status, 'akkaha-keeper';
         """;
 
-    // The number of the system call.
     private static string? Prctl => RuntimeInformation.ProcessArchitecture switch
     {
         Architecture.X64 => "157",
@@ -34,13 +35,14 @@ internal static class StartKeeper
         _ => null,
     };
 
-    /// <summary>The command below a keeper; as it is where this host can run none.</summary>
+    /// <summary>Wraps a command in a keeper, if this host can run one.</summary>
     /// <exception cref="ToolMissingException">The program is not installed.</exception>
-    internal static ToolCommand Around(ToolCommand start) => Prctl is null || ToolPath.Find(Interpreter) is null ? start : start with
-    {
-        Program = Interpreter,
-        Arguments = ["-e", Script, Prctl, ToolPath.Require(start.Program), .. start.Arguments],
-        // Else Perl's complaint of a missing locale would pass for the command's last words.
-        Environment = new Dictionary<string, string?>(start.Environment) { ["PERL_BADLANG"] = "0" },
-    };
+    internal static ToolCommand Around(ToolCommand start) =>
+        Prctl is null || ToolPath.Find(Interpreter) is null ? start : start with
+        {
+            Program = Interpreter,
+            Arguments = ["-e", Script, Prctl, ToolPath.Require(start.Program), .. start.Arguments],
+            // Otherwise Perl's warning about a missing locale would pass for the command's error output.
+            Environment = new Dictionary<string, string?>(start.Environment) { ["PERL_BADLANG"] = "0" },
+        };
 }

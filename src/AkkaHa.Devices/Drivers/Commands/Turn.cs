@@ -2,10 +2,12 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors.Commands;
 
-/// <summary>How often in a row a command could not tell whether its guest runs, and why not at first.</summary>
+/// <summary>How many consecutive status calls gave no usable answer, and the problem of the first.</summary>
 internal sealed record Doubt(int Times, string Problem);
 
-/// <summary>One call for a guest at a time; a start that is under way can be broken off by a kill.</summary>
+/// <summary>
+/// The driver's state of one guest, with a lock that allows one call at a time. A kill can abort a start in progress.
+/// </summary>
 internal sealed class Turn : IDisposable
 {
     private readonly SemaphoreSlim _free = new(1, 1);
@@ -13,37 +15,36 @@ internal sealed class Turn : IDisposable
     private volatile bool _runs;
     private volatile bool _isStuck;
 
-    /// <summary>Whether the guest was seen to run, so that its end is news.</summary>
+    /// <summary>Whether the guest was seen running, so that its exit must be reported.</summary>
     public bool Runs
     {
         get => _runs;
         set => _runs = value;
     }
 
-    /// <summary>Whether it does not run any more and what is left of it could not be ended.</summary>
+    /// <summary>Whether it no longer runs, but its remains could not be killed.</summary>
     public bool IsStuck
     {
         get => _isStuck;
         set => _isStuck = value;
     }
 
-    /// <summary>Null while its command tells whether it runs.</summary>
+    /// <summary>Null while its status calls succeed.</summary>
     public Doubt? Doubt { get; set; }
 
-    /// <summary>Whether this daemon made the guest's record: then it knows itself how far its start is.</summary>
+    /// <summary>Whether this daemon created the guest's record, and so knows the progress of its start.</summary>
     public bool IsOwn { get; set; }
 
-    /// <summary>Whether its command has ever told this daemon how the guest stands.</summary>
+    /// <summary>Whether its command has ever given this daemon a usable status.</summary>
     public bool WasInstalled { get; set; }
 
-    /// <summary>Whether a start is under way.</summary>
     public bool IsStarting => _start is not null;
 
     public Task TakeAsync(CancellationToken cancellationToken) => _free.WaitAsync(cancellationToken);
 
     public bool TryTake() => _free.Wait(0);
 
-    /// <summary>Begins a start that <see cref="BreakStart"/> can end. Only within a turn.</summary>
+    /// <summary>Begins a start that <see cref="BreakStart"/> can abort. The caller must hold the lock.</summary>
     public CancellationToken BeginStart(CancellationToken cancellationToken)
     {
         var start = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -51,27 +52,29 @@ internal sealed class Turn : IDisposable
         return start.Token;
     }
 
-    /// <summary>Whether the record of a start is written and its command has not been called yet.</summary>
+    /// <summary>Whether the record of a start is written but its command has not been called yet.</summary>
     public bool IsPrepared { get; set; }
 
-    /// <summary>Whether this daemon's start of the guest has not been called yet, or has said itself that it failed.</summary>
+    /// <summary>Whether this daemon has not called the start command yet, or the command reported a failure.</summary>
     public bool IsUnstarted { get; set; }
 
-    /// <summary>Whether this daemon's start of the guest has ended before libvirt answered it.</summary>
+    /// <summary>Whether this daemon's start command ended before libvirt answered it.</summary>
     public bool IsLeftToLibvirt { get; set; }
 
-    /// <summary>Whether libvirt's answer to a start that has ended was still missing when the guests were listed last.</summary>
+    /// <summary>Whether libvirt's answer to a finished start command was still missing at the last listing.</summary>
     public bool AwaitsLibvirt { get; set; }
 
-    /// <summary>The token of the start whose guest was seen to run before that start had succeeded.</summary>
+    /// <summary>The token of the start whose guest was seen running before that start had succeeded.</summary>
     public Token? CameUp { get; set; }
 
-    /// <summary>When this daemon first saw that its start has no answer in the <see cref="LibvirtCallLog"/>, as a monotonic timestamp.</summary>
+    /// <summary>
+    /// The monotonic time at which this daemon first saw its start unanswered in the <see cref="LibvirtCallLog"/>.
+    /// </summary>
     public long? UnansweredSince { get; set; }
 
     public void BreakStart() => _start?.Cancel();
 
-    /// <summary>Ends the turn.</summary>
+    /// <summary>Releases the lock.</summary>
     public void Dispose()
     {
         _start = null;

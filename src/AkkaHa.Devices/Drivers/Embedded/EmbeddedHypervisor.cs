@@ -2,6 +2,6 @@ using AkkaHa.Devices.Hypervisors.Qmp;
 
 namespace AkkaHa.Devices.Hypervisors.Embedded;
 
-/// <summary>Runs guests as processes of AkkaHa's own that lock and write their disks as the canary guest does.</summary>
+/// <summary>Runs each guest as an AkkaHa process that locks and writes its disk like the canary guest.</summary>
 internal sealed class EmbeddedHypervisor(EmbeddedSettings settings, TimeProvider time)
     : QmpHypervisor(new EmbeddedProgram(settings), settings.RunDirectory, settings.Timeouts, time);

@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Hypervisors.Embedded;
 /// <summary>Turns a definition into the command line of an embedded guest.</summary>
 internal sealed class EmbeddedProgram(EmbeddedSettings settings) : IGuestProgram
 {
-    /// <summary>What a guest says when somebody else holds its disk.</summary>
+    /// <summary>A guest's error message when another process holds its disk.</summary>
     internal const string LockRefused = "Failed to get \"write\" lock";
 
     public string Kind => "embedded";
@@ -34,7 +34,7 @@ internal sealed class EmbeddedProgram(EmbeddedSettings settings) : IGuestProgram
     {
         Environment = new Dictionary<string, string?>
         {
-            // Many small guests on one machine: no compiler threads and no heap for each core of it.
+            // Many small guests share one host: no compiler threads, and no heap per core.
             ["DOTNET_TieredPGO"] = "0",
             ["DOTNET_TC_CallCounting"] = "0",
             ["DOTNET_EnableDiagnostics"] = "0",
@@ -47,5 +47,6 @@ internal sealed class EmbeddedProgram(EmbeddedSettings settings) : IGuestProgram
     public StartVerdict Judge(string lastWords) => StartTrouble.Judge(lastWords);
 
     public Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(new HypervisorCapabilities(false, true, "embedded (a process that writes the canary's layout; for labs)"));
+        Task.FromResult(
+            new HypervisorCapabilities(false, true, "embedded (a process that writes the canary's layout; for labs)"));
 }

@@ -19,7 +19,6 @@ internal sealed record GuardFiles(string DataDirectory, string RunDirectory)
     /// <exception cref="FormatException">The file is damaged.</exception>
     public ImmutableList<GuardEntry> ReadList() => File.Exists(List) ? [.. File.ReadAllLines(List).Select(Parse)] : [];
 
-    /// <summary>Replaces the list durably.</summary>
     public void WriteList(IEnumerable<GuardEntry> entries) => DurableFile.Replace(List, string.Concat(
         entries.Select(e => $"{e.Id} {e.Uuid}{string.Concat(e.Disks.Select(d => " " + Uri.EscapeDataString(d)))}\n")));
 

@@ -30,9 +30,7 @@ internal sealed class GuardSocket : IDisposable
     private readonly string _path;
     private readonly Task _accepting;
 
-    /// <summary>Starts listening.</summary>
-    /// <param name="path">The socket's file.</param>
-    /// <param name="answer">Returns null to agree to a request, or else the reason.</param>
+    /// <summary>Starts listening. <paramref name="answer"/> returns null to agree, or else the reason.</summary>
     public GuardSocket(string path, Func<string, Task<string?>> answer)
     {
         _path = path;
@@ -62,7 +60,6 @@ internal sealed class GuardSocket : IDisposable
         }
     }
 
-    /// <inheritdoc />
     public void Dispose() => _socket.Dispose();
 
     private async Task AcceptAsync(Func<string, Task<string?>> answer)

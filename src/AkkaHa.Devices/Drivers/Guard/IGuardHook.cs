@@ -6,7 +6,7 @@ internal interface IGuardHook
     /// <summary>Whether the hook is in place for this node.</summary>
     bool IsInstalled { get; }
 
-    /// <summary>Whether the daemon's own starts are paused, so that the gate is checked again before they run.</summary>
+    /// <summary>Whether the daemon starts guests paused, so that the gate is checked again before they run.</summary>
     bool StartsPaused => true;
 
     /// <summary>Replaces an installed hook that another version has written.</summary>

@@ -5,12 +5,8 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Guard;
 
 /// <summary>The script through which libvirt calls the start guard.</summary>
-/// <param name="files">The node's files.</param>
-/// <param name="uri">The connection to libvirt.</param>
-/// <param name="tools">Runs virsh.</param>
-/// <param name="path">The script's location.</param>
-internal sealed partial class LibvirtHook(GuardFiles files, string uri, IToolRunner tools, string path = LibvirtHook.DefaultPath)
-    : IGuardHook
+internal sealed partial class LibvirtHook(
+    GuardFiles files, string uri, IToolRunner tools, string path = LibvirtHook.DefaultPath) : IGuardHook
 {
     /// <summary>Libvirt 6.5 and later runs every script in this directory, so the administrator's hooks stay.</summary>
     public const string DefaultPath = "/etc/libvirt/hooks/qemu.d/akkaha";
@@ -25,7 +21,6 @@ internal sealed partial class LibvirtHook(GuardFiles files, string uri, IToolRun
 
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(30);
 
-    /// <inheritdoc />
     public bool IsInstalled
     {
         get
@@ -54,7 +49,6 @@ internal sealed partial class LibvirtHook(GuardFiles files, string uri, IToolRun
     /// <param name="program">The command that runs <c>akkaha</c>.</param>
     public void Install(IEnumerable<string> program) => Write(Script(string.Join(' ', program.Select(Quoted))));
 
-    /// <inheritdoc />
     public void Upgrade()
     {
         var installed = File.ReadAllText(path);
@@ -73,7 +67,6 @@ internal sealed partial class LibvirtHook(GuardFiles files, string uri, IToolRun
         RandomAccess.FlushToDisk(file);
     }
 
-    /// <inheritdoc />
     public async Task<string> FireAsync(CancellationToken cancellationToken)
     {
         string[] create = ["create", "/dev/stdin", "--paused", "--autodestroy"];

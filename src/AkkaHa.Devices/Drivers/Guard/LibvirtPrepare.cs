@@ -4,9 +4,6 @@ using System.Xml.Linq;
 namespace AkkaHa.Devices.Guard;
 
 /// <summary>Libvirt's <c>prepare</c> hook, which precedes every start, restore and incoming migration.</summary>
-/// <param name="files">The node's files.</param>
-/// <param name="time">The clock.</param>
-/// <param name="configuration">Libvirt's configuration directory.</param>
 internal sealed class LibvirtPrepare(GuardFiles files, TimeProvider time, string configuration = "/etc/libvirt")
 {
     private static readonly TimeSpan MarkerLifetime = TimeSpan.FromSeconds(10);
@@ -33,8 +30,8 @@ internal sealed class LibvirtPrepare(GuardFiles files, TimeProvider time, string
         return await StartGuard.CheckAsync(files, attempt).ConfigureAwait(false);
     }
 
-    // Only the 'migrate' hook just before tells a migration from a start. 'virsh migrate --offline' fires it too, but
-    // then saves a definition instead of going on to 'prepare'.
+    // Only the preceding 'migrate' hook distinguishes a migration from a start. 'virsh migrate --offline' fires it too,
+    // but then saves a definition instead of going on to 'prepare'.
     private bool TakeIncomingMarker(string name)
     {
         var marker = Path.Combine(new PendingStarts(files.RunDirectory).Folder, name + LibvirtHook.IncomingSuffix);

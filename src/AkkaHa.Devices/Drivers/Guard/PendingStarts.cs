@@ -8,7 +8,7 @@ namespace AkkaHa.Devices.Guard;
 /// <summary>
 /// Starts that have reached the guard and may have no process yet. Each counts as a live guest, because a stalled
 /// hypervisor can finish it at any time. The record is a file, so that it outlives the daemon. It is void once the
-/// process that carries out the start has ended.
+/// process that carries out the start has exited.
 /// </summary>
 /// <param name="runDirectory">The node's run directory.</param>
 public sealed class PendingStarts(string runDirectory)

@@ -37,7 +37,7 @@ internal static class StartGuard
         return $"AkkaHa manages {attempt.Name} as {guest.Id} and refuses to run it here. {reason}";
     }
 
-    // Of managed disks only device links are resolved: a hung share must not hold up a guest that does not use it.
+    // For managed disks only device links are resolved: a hung share must not block a guest that does not use it.
     private static string? DiskRefusal(IReadOnlyList<GuardEntry> list, StartAttempt attempt) => (
         from disk in attempt.Disks
         from written in Identities(disk, LibC.RealPath(disk) ?? disk)

@@ -8,69 +8,78 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Health;
 
-/// <summary>What one check of a guest came to.</summary>
+/// <summary>The verdict of one health check.</summary>
 public enum CheckVerdict
 {
-    /// <summary>The guest answered well.</summary>
+    /// <summary>The guest responded correctly.</summary>
     Passed,
 
-    /// <summary>It did not answer, or not well.</summary>
+    /// <summary>The guest did not respond, or responded with an error.</summary>
     Failed,
 
-    /// <summary>It could not be asked for a reason that is not its own: nothing is known of it.</summary>
+    /// <summary>The check could not run, through no fault of the guest. Its health is unknown.</summary>
     Impossible,
 
-    /// <summary>The same, and the reason may pass: the network, the name server, or the hypervisor.</summary>
+    /// <summary>The check could not run for a possibly transient reason: the network, DNS or the hypervisor.</summary>
     Postponed,
 }
 
 /// <summary>The result of a check.</summary>
-/// <param name="Verdict">What it came to.</param>
-/// <param name="Detail">A sentence.</param>
+/// <param name="Verdict">The verdict.</param>
+/// <param name="Detail">An explanation.</param>
 public sealed record CheckOutcome(CheckVerdict Verdict, string Detail)
 {
-    /// <summary>Whether nothing at all came back: a guest that refuses a connection was reached.</summary>
+    /// <summary>Whether there was no response at all. A refused connection is a response.</summary>
     public bool IsSilent { get; init; }
 }
 
-/// <summary>Asks guests of this node whether they are well.</summary>
+/// <summary>Runs the health checks of this node's guests.</summary>
 public interface IGuestChecker
 {
-    /// <summary>Asks once; never throws for what the outside world does.</summary>
+    /// <summary>Runs a check once. External failures are never thrown.</summary>
     Task<CheckOutcome> CheckAsync(ResourceId id, HealthCheck check, CancellationToken cancellationToken = default);
 }
 
 /// <inheritdoc cref="IGuestChecker" />
-/// <param name="control">Reaches agents in guests; null where the hypervisor cannot.</param>
-/// <param name="commands">The commands that checks may name; an operator's word alone runs nothing on a node. Each gets the guest's id as its last argument.</param>
+/// <param name="control">Reaches guest agents; null if the hypervisor cannot.</param>
+/// <param name="commands">
+/// The commands that checks may name, so that a guest's definition alone cannot run arbitrary code on a node. Each gets
+/// the guest's id as its last argument.
+/// </param>
 /// <param name="tools">Runs them.</param>
 /// <param name="time">The clock.</param>
 public sealed class GuestChecker(
-    IGuestControl? control, IReadOnlyDictionary<string, IReadOnlyList<string>> commands, IToolRunner tools, TimeProvider time) : IGuestChecker, IDisposable
+    IGuestControl? control, IReadOnlyDictionary<string, IReadOnlyList<string>> commands, IToolRunner tools,
+    TimeProvider time) : IGuestChecker, IDisposable
 {
     private const int FirstBadStatus = 400;
 
     private readonly NetworkChecks _network = new(time);
 
-    // A check sees what answers now: no connection is kept, and where else a guest would send its visitors does not matter.
-    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.Zero })
+    // Each check must test the guest afresh, so connections are not reused. A redirect's target is irrelevant.
+    private readonly HttpClient _http = new(
+        new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.Zero })
     {
         Timeout = System.Threading.Timeout.InfiniteTimeSpan,
     };
 
     /// <inheritdoc />
-    public Task<CheckOutcome> CheckAsync(ResourceId id, HealthCheck check, CancellationToken cancellationToken = default) => check.Kind switch
+    public Task<CheckOutcome> CheckAsync(
+        ResourceId id, HealthCheck check, CancellationToken cancellationToken = default) => check.Kind switch
     {
         HealthKind.GuestAgent => AgentAsync(id, check, cancellationToken),
-        HealthKind.Tcp => AnswersAsync(id, check, check.Target[..check.Target.LastIndexOf(':')].Trim('[', ']'), stop => ConnectAsync(check.Target, stop), cancellationToken),
-        HealthKind.Http => AnswersAsync(id, check, new Uri(check.Target).DnsSafeHost, stop => FetchAsync(check.Target, stop), cancellationToken),
+        HealthKind.Tcp => AnswersAsync(
+            id, check, check.Target[..check.Target.LastIndexOf(':')].Trim('[', ']'),
+            stop => ConnectAsync(check.Target, stop), cancellationToken),
+        HealthKind.Http => AnswersAsync(
+            id, check, new Uri(check.Target).DnsSafeHost, stop => FetchAsync(check.Target, stop), cancellationToken),
         HealthKind.Command => RunAsync(id, check, cancellationToken),
         _ => Task.FromResult(
             new CheckOutcome(
                 CheckVerdict.Impossible, $"this node does not support health checks of type {check.Kind}")),
     };
 
-    /// <summary>Lets go of connections.</summary>
+    /// <summary>Releases its connections.</summary>
     public void Dispose() => _http.Dispose();
 
     private async Task<CheckOutcome> AgentAsync(ResourceId id, HealthCheck check, CancellationToken cancellationToken)
@@ -92,8 +101,13 @@ public sealed class GuestChecker(
         };
     }
 
-    /// <summary>A name that cannot be looked up says nothing of the guest: the name server may be down, and be a guest itself.</summary>
-    private async Task<CheckOutcome> AnswersAsync(ResourceId id, HealthCheck check, string host, Func<CancellationToken, Task<CheckOutcome>> ask, CancellationToken cancellationToken)
+    /// <summary>
+    /// Runs a network check. A failed name lookup says nothing about the guest: the name server may be down, and may be
+    /// a guest itself.
+    /// </summary>
+    private async Task<CheckOutcome> AnswersAsync(
+        ResourceId id, HealthCheck check, string host, Func<CancellationToken, Task<CheckOutcome>> ask,
+        CancellationToken cancellationToken)
     {
         if (!IPAddress.TryParse(host, out _))
         {
@@ -116,7 +130,8 @@ public sealed class GuestChecker(
         return new CheckOutcome(CheckVerdict.Passed, $"{host} has an address");
     }
 
-    private async Task<CheckOutcome> WithinAsync(HealthCheck check, Func<CancellationToken, Task<CheckOutcome>> ask, CancellationToken cancellationToken)
+    private async Task<CheckOutcome> WithinAsync(
+        HealthCheck check, Func<CancellationToken, Task<CheckOutcome>> ask, CancellationToken cancellationToken)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var asking = ask(ended.Token);
@@ -135,14 +150,14 @@ public sealed class GuestChecker(
         {
             return await asking.ConfigureAwait(false);
         }
-        catch (Exception e) when ((e as SocketException ?? e.InnerException as SocketException)?.SocketErrorCode is SocketError.NetworkDown or SocketError.NetworkUnreachable)
+        catch (Exception e) when (SocketErrorOf(e) is SocketError.NetworkDown or SocketError.NetworkUnreachable)
         {
             return new CheckOutcome(
                 CheckVerdict.Postponed, $"this node has no network path to {check.Target}: {e.Message}");
         }
         catch (HttpRequestException e) when (e.InnerException is AuthenticationException refusal)
         {
-            // A guest that has answered the handshake does not hang, and no reset mends a certificate.
+            // A guest that answered the handshake is not hung, and a reset does not fix a certificate.
             return new CheckOutcome(
                 CheckVerdict.Impossible,
                 $"{check.Target} responds, but the TLS handshake failed: {refusal.Message.TrimEnd('.')}. "
@@ -150,24 +165,30 @@ public sealed class GuestChecker(
         }
         catch (Exception e) when (e is SocketException or HttpRequestException or IOException && !FileShortage.IsBehind(e))
         {
-            var isSilent = (e as SocketException ?? e.InnerException as SocketException)?.SocketErrorCode is SocketError.HostUnreachable or SocketError.TimedOut;
+            var isSilent = SocketErrorOf(e) is SocketError.HostUnreachable or SocketError.TimedOut;
             return new CheckOutcome(
                 CheckVerdict.Failed, $"{check.Target} is not responding: {e.Message}")
             { IsSilent = isSilent };
         }
     }
 
+    private static SocketError? SocketErrorOf(Exception e) =>
+        (e as SocketException ?? e.InnerException as SocketException)?.SocketErrorCode;
+
     private static async Task<CheckOutcome> ConnectAsync(string target, CancellationToken cancellationToken)
     {
         var colon = target.LastIndexOf(':');
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        await socket.ConnectAsync(target[..colon].Trim('[', ']'), int.Parse(target.AsSpan(colon + 1), CultureInfo.InvariantCulture), cancellationToken).ConfigureAwait(false);
+        var host = target[..colon].Trim('[', ']');
+        var port = int.Parse(target.AsSpan(colon + 1), CultureInfo.InvariantCulture);
+        await socket.ConnectAsync(host, port, cancellationToken).ConfigureAwait(false);
         return new CheckOutcome(CheckVerdict.Passed, $"{target} accepts connections");
     }
 
     private async Task<CheckOutcome> FetchAsync(string url, CancellationToken cancellationToken)
     {
-        using var answer = await _http.GetAsync(new Uri(url), HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
+        using var answer = await _http.GetAsync(new Uri(url), HttpCompletionOption.ResponseHeadersRead, cancellationToken)
+            .ConfigureAwait(false);
         var status = (int)answer.StatusCode;
         return new CheckOutcome(
             status < FirstBadStatus ? CheckVerdict.Passed : CheckVerdict.Failed,
@@ -181,7 +202,8 @@ public sealed class GuestChecker(
                 CheckVerdict.Impossible, $"{check.Target} is not defined in akkaha.health.commands on this node");
         try
         {
-            var result = await tools.RunAsync(new ToolCommand(command[0], [.. command.Skip(1), id.ToString()], check.Timeout), cancellationToken).ConfigureAwait(false);
+            var call = new ToolCommand(command[0], [.. command.Skip(1), id.ToString()], check.Timeout);
+            var result = await tools.RunAsync(call, cancellationToken).ConfigureAwait(false);
             return result.Succeeded
                 ? new CheckOutcome(CheckVerdict.Passed, $"{check.Target} succeeded")
                 : new CheckOutcome(CheckVerdict.Failed, result.TimedOut

@@ -11,14 +11,12 @@ namespace AkkaHa.Devices.Hypervisors;
 internal sealed class ForeignDiskCheck(
     IHypervisor hypervisor, GuestCatalog catalog, GuestStopper stopper, TimeProvider time)
 {
-    // The kernel tells the age of a process in hundredths of a second.
+    // The kernel reports a process's age in hundredths of a second.
     private static readonly TimeSpan AgeError = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Lets a guest run that was spawned, unless it has such a disk.</summary>
-    /// <param name="definition">The guest.</param>
-    /// <param name="spawned">What was spawned of it.</param>
-    /// <param name="letRun">Lets it run. A command starts its QEMU only then.</param>
-    public async Task<StartOutcome> WithOwnDisksAsync(VmDefinition definition, StartOutcome spawned, Func<Task<StartOutcome>> letRun)
+    /// <summary>Resumes a spawned guest, unless it has such a disk. A command starts its QEMU only then.</summary>
+    public async Task<StartOutcome> WithOwnDisksAsync(
+        VmDefinition definition, StartOutcome spawned, Func<Task<StartOutcome>> letRun)
     {
         if (spawned.Guest is { ProcessId: > 0 and var waiting } && definition.ExtraArguments.Count > 0)
         {
@@ -32,9 +30,12 @@ internal sealed class ForeignDiskCheck(
 
         var began = time.GetTimestamp();
         var started = await letRun().ConfigureAwait(false);
-        // A look in between may have met its QEMU before that had opened the disks.
+        // A scan in between may have seen its QEMU before the disks were open.
         catalog.NoteWriter(definition);
-        return started is { Verdict: StartVerdict.Started, Guest.ProcessId: 0 } && OwnerOfForeignDisk(definition, await ProcessesOfCommandAsync(definition.Id, began).ConfigureAwait(false)) is { } owner
+        if (started is not { Verdict: StartVerdict.Started, Guest.ProcessId: 0 })
+            return started;
+        var processes = await ProcessesOfCommandAsync(definition.Id, began).ConfigureAwait(false);
+        return OwnerOfForeignDisk(definition, processes) is { } owner
             ? await FailAsync(
                 started,
                 $"its start command attached a disk of {owner}. "
@@ -44,25 +45,33 @@ internal sealed class ForeignDiskCheck(
         async Task<StartOutcome> FailAsync(StartOutcome outcome, string why)
         {
             var killed = await stopper.KillAsync(definition.Id, CancellationToken.None).ConfigureAwait(false);
-            return new StartOutcome(StartVerdict.Failed, $"{definition.Id} must not run: {why} {killed.Detail}", killed.IsGone ? null : outcome.Guest);
+            return new StartOutcome(
+                StartVerdict.Failed,
+                $"{definition.Id} must not run: {why} {killed.Detail}",
+                killed.IsGone ? null : outcome.Guest);
         }
     }
 
-    /// <summary>The QEMUs that a command may have started for a guest. One that has only the disks of another guest looks like a new copy of that one.</summary>
+    /// <summary>
+    /// The QEMUs that a command may have started for a guest. One that has only another guest's disks looks like a new
+    /// instance of that guest.
+    /// </summary>
     private async Task<List<int>> ProcessesOfCommandAsync(ResourceId id, long began)
     {
         await catalog.LearnAliasesAsync().ConfigureAwait(false);
         var copies = catalog.Strays.Look().ToLookup(copy => copy.Guest.Id, copy => copy.Process);
         if (copies.Contains(id) || copies.Count == 0)
             return [.. copies[id]];
-        // After the look: the guests of other starts that are under way are listed.
-        var listed = (await hypervisor.ListAsync(CancellationToken.None).ConfigureAwait(false)).Select(guest => guest.Id).ToHashSet();
+        // Listed after the scan, so that the guests of concurrent starts are included.
+        var listed = (await hypervisor.ListAsync(CancellationToken.None).ConfigureAwait(false))
+            .Select(guest => guest.Id).ToHashSet();
         return
         [
             .. from guest in copies
                let processes = guest.Select(ProcessStat.Read).OfType<ProcessStat>().ToList()
                from process in processes
-               where IsNew(process) && (!listed.Contains(guest.Key) || !processes.TrueForAll(IsNew)) && TraitBook.After(process.Arguments() ?? [], "-incoming") is null
+               where IsNew(process) && (!listed.Contains(guest.Key) || !processes.TrueForAll(IsNew))
+                   && TraitBook.After(process.Arguments() ?? [], "-incoming") is null
                select process.Id,
         ];
 
@@ -71,9 +80,10 @@ internal sealed class ForeignDiskCheck(
 
     private ResourceId? OwnerOfForeignDisk(VmDefinition definition, IEnumerable<int> processes)
     {
-        // This node's list may be behind, and still give a disk of this start to the guest that had it before.
+        // This node's list may be outdated, and still assign one of these disks to its previous guest.
         var own = catalog.TraitsOf(definition).Paths().ToHashSet(StringComparer.Ordinal);
-        var others = catalog.Traits().FindAll(guest => guest.Id != definition.Id && !guest.IsRemoved && !own.Overlaps(guest.Paths()));
+        var others = catalog.Traits()
+            .FindAll(guest => guest.Id != definition.Id && !guest.IsRemoved && !own.Overlaps(guest.Paths()));
         return (from process in processes
                 let arguments = ProcessStat.Read(process)?.Arguments()
                 where arguments is not null

@@ -22,7 +22,7 @@ internal sealed class GuestCatalog
     // The disks of a removed guest count as free once this node is proven dead, so the watchdog must still know it.
     private readonly Dictionary<ResourceId, GuestTraits> _removed = [];
 
-    // Of each guest's last instance here, whose unsent writes outlive it.
+    // The disk moves of each guest's last instance here, whose unsent writes outlive it.
     private readonly ConcurrentDictionary<ResourceId, DiskMove> _moves = new();
     private List<GuestTraits> _traits = [];
     private List<GuestTraits>? _aliased;
@@ -65,10 +65,16 @@ internal sealed class GuestCatalog
     public List<GuestTraits> Traits()
     {
         lock (_lock)
-            return [.. Shares.Complete(_traits.Select(_aliases.Complete).Concat(_removed.Values)).Select(guest => guest with { MovedToPorts = MoveOf(guest.Id).Ports })];
+            return
+            [
+                .. Shares.Complete(_traits.Select(_aliases.Complete).Concat(_removed.Values))
+                    .Select(guest => guest with { MovedToPorts = MoveOf(guest.Id).Ports }),
+            ];
     }
 
-    /// <summary>Takes up what the daemon before knew. This node's replica may know less, where it has no vote any more.</summary>
+    /// <summary>
+    /// Restores the previous daemon's catalog. This node's replica may know less if it has lost its vote.
+    /// </summary>
     public void Recall()
     {
         try
@@ -83,7 +89,7 @@ internal sealed class GuestCatalog
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The log or the CRM tells it soon.
+            // The log or the CRM will soon provide the guests.
         }
     }
 
@@ -120,7 +126,10 @@ internal sealed class GuestCatalog
         }
     }
 
-    /// <summary>Looks at the disks of all guests, if they have changed or a QEMU may have one open by an unknown path.</summary>
+    /// <summary>
+    /// Scans all guests' disks for aliases, if the guests have changed or a QEMU may have a disk open by an unknown
+    /// path.
+    /// </summary>
     public async Task LearnAliasesAsync()
     {
         var isNeeded = Strays.TakeNeedOfAliases();
@@ -132,7 +141,8 @@ internal sealed class GuestCatalog
             traits = _aliased = _traits;
         }
 
-        await LearnAliasesAsync(traits.SelectMany(guest => guest.Disks).Select(path => new VmDisk(path))).ConfigureAwait(false);
+        var disks = traits.SelectMany(guest => guest.Disks).Select(path => new VmDisk(path));
+        await LearnAliasesAsync(disks).ConfigureAwait(false);
     }
 
     public async Task LearnAliasesAsync(IEnumerable<VmDisk> disks)
@@ -158,11 +168,12 @@ internal sealed class GuestCatalog
             if (closed is null or [])
                 continue;
             var known = MoveOf(guest.Key.Id);
-            var move = _moves[guest.Key.Id] = known.Seen(closed, [.. guest.SelectMany(OpenDisks.WrittenBy)], [.. guest.SelectMany(ProcessSockets.Calls)]);
+            var move = _moves[guest.Key.Id] = known.Seen(
+                closed, [.. guest.SelectMany(OpenDisks.WrittenBy)], [.. guest.SelectMany(ProcessSockets.Calls)]);
             isNewPort |= move.Ports.Count > known.Ports.Count;
         }
 
-        // A migration target has its disks open for writing while it waits. If it has arrived, the listing notes them.
+        // A waiting migration target has its disks open for writing. Once it has arrived, the listing records them.
         Shares.Note(OpenDisks.WrittenOnShares(Traits(), incoming));
         if (isNewPort)
             Publish();
@@ -179,7 +190,7 @@ internal sealed class GuestCatalog
             return [.. guests.Select(g => g.Id is { } id && _moves.ContainsKey(id) ? g with { HasMovedDisk = true } : g)];
         }
 
-        // Only for a QEMU is it known which files it has closed.
+        // Closed files are known only for a QEMU.
         IEnumerable<string> WrittenBy(GuestTraits guest) =>
             MoveOf(guest.Id).WrittenBy(guest).Concat(qemus.Contains(guest.Id) ? [] : guest.WrittenOnShares);
     }
@@ -190,34 +201,41 @@ internal sealed class GuestCatalog
             Publish();
     }
 
-    /// <summary>Forgets those whose processes have ended and whose last writes are over.</summary>
+    /// <summary>Forgets removed guests whose processes have exited and whose last writes have finished.</summary>
     public void ForgetRemoved()
     {
         var over = Traits().FindAll(guest =>
-            guest is { IsRemoved: true, WrittenOnShares.Count: 0 } && guest.Processes.All(process => KnownProcess.Of(process.Id) != process) && LivingGuests.AreWritesOver([guest]));
+            guest is { IsRemoved: true, WrittenOnShares.Count: 0 }
+            && guest.Processes.All(process => KnownProcess.Of(process.Id) != process)
+            && LivingGuests.AreWritesOver([guest]));
         if (over.Count == 0)
             return;
         lock (_lock)
         {
-            // One that was added and removed anew meanwhile has other processes.
+            // A guest that was added and removed again meanwhile has other processes.
             foreach (var guest in over.Where(guest => _removed.GetValueOrDefault(guest.Id)?.Processes == guest.Processes))
                 _removed.Remove(guest.Id);
             Publish();
         }
     }
 
-    // As much as a command needs to find a guest and to end it.
-    public static VmDefinition DefinitionOf(GuestTraits guest) => new(guest.Id, guest.Uuid, [.. guest.AllDisks.Select(path => new VmDisk(path))])
-    {
-        Driver = guest.Driver is { } driver ? new DriverDefinition(driver) : null,
-    };
+    // Just enough for a command to find and stop the guest.
+    public static VmDefinition DefinitionOf(GuestTraits guest) =>
+        new(guest.Id, guest.Uuid, [.. guest.AllDisks.Select(path => new VmDisk(path))])
+        {
+            Driver = guest.Driver is { } driver ? new DriverDefinition(driver) : null,
+        };
 
     private void Publish()
     {
         lock (_lock)
         {
             var processes = Strays.Remembered();
-            var traits = Traits().ConvertAll(guest => guest.IsRemoved ? guest : guest with { Processes = [.. processes[guest.Id]], MayRespawn = [.. processes[guest.Id].Where(Strays.MayRespawn)] });
+            var traits = Traits().ConvertAll(guest => guest.IsRemoved ? guest : guest with
+            {
+                Processes = [.. processes[guest.Id]],
+                MayRespawn = [.. processes[guest.Id].Where(Strays.MayRespawn)],
+            });
             Strays.Know(traits);
             try
             {
@@ -226,13 +244,17 @@ internal sealed class GuestCatalog
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                // This daemon finds copies all the same. The watchdog's feeder takes one for alive until a later look has told it.
+                // This daemon still finds instances. The feeder assumes a live guest until a later scan writes the
+                // file.
                 _isUnpublished = true;
             }
         }
     }
 
-    /// <summary>Keeps the guests that a new list lacks and that have left something here, while the old list still tells their processes.</summary>
+    /// <summary>
+    /// Keeps the guests that a new list lacks but that have processes or pending writes here. It must run while the old
+    /// list still matches their processes.
+    /// </summary>
     private void NoteRemoved(List<GuestTraits> remaining)
     {
         var listed = remaining.Select(guest => guest.Id).ToHashSet();
@@ -241,8 +263,13 @@ internal sealed class GuestCatalog
         if (_traits.FindAll(guest => !listed.Contains(guest.Id)) is not { Count: > 0 } gone)
             return;
         var copies = Strays.Look().ToLookup(copy => copy.Guest.Id, copy => KnownProcess.Of(copy.Process));
-        foreach (var guest in Shares.Complete(gone).Where(guest => copies.Contains(guest.Id) || guest.WrittenOnShares.Count > 0))
-            _removed[guest.Id] = _aliases.Complete(guest) with { IsRemoved = true, Processes = [.. copies[guest.Id].OfType<KnownProcess>()] };
+        bool HasRemains(GuestTraits guest) => copies.Contains(guest.Id) || guest.WrittenOnShares.Count > 0;
+        foreach (var guest in Shares.Complete(gone).Where(HasRemains))
+            _removed[guest.Id] = _aliases.Complete(guest) with
+            {
+                IsRemoved = true,
+                Processes = [.. copies[guest.Id].OfType<KnownProcess>()],
+            };
     }
 
     private void RecallRemoved(IEnumerable<GuestTraits> guests)

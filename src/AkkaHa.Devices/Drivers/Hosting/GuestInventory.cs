@@ -17,18 +17,24 @@ internal sealed class GuestInventory(IHypervisor hypervisor, GuestCatalog catalo
     public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken) =>
         await ListAsync(catalog.Strays.Look(), cancellationToken).ConfigureAwait(false);
 
-    /// <summary>Looks at what is written here. Waits a moment for the last writes to all other files that count as written.</summary>
-    /// <returns>The guests that live here.</returns>
-    public Task<IReadOnlyList<RunningGuest>> SettleSharesAsync(IReadOnlyList<(int Process, GuestTraits Guest)> copies, CancellationToken cancellationToken) => catalog.Shares.SettleAsync(() =>
-    {
-        NoteOpenDisks(copies);
-        return ListAsync(copies, cancellationToken);
-    });
+    /// <summary>
+    /// Records the files that are open for writing here, and waits briefly for the last writes to all other files that
+    /// are marked as written.
+    /// </summary>
+    /// <returns>The live guests on this host.</returns>
+    public Task<IReadOnlyList<RunningGuest>> SettleSharesAsync(
+        IReadOnlyList<(int Process, GuestTraits Guest)> copies, CancellationToken cancellationToken) =>
+        catalog.Shares.SettleAsync(() =>
+        {
+            NoteOpenDisks(copies);
+            return ListAsync(copies, cancellationToken);
+        });
 
     public void NoteOpenDisks(IReadOnlyList<(int Process, GuestTraits Guest)> copies) =>
         catalog.NoteOpenDisks(copies, _incomingProcesses);
 
-    private async Task<IReadOnlyList<RunningGuest>> ListAsync(IReadOnlyList<(int Process, GuestTraits Guest)> copies, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<RunningGuest>> ListAsync(
+        IReadOnlyList<(int Process, GuestTraits Guest)> copies, CancellationToken cancellationToken)
     {
         // Read first: a start that stops being pending has a process by then.
         var pending = PendingStarts?.List() ?? [];
@@ -36,7 +42,8 @@ internal sealed class GuestInventory(IHypervisor hypervisor, GuestCatalog catalo
         var guests = catalog.Strays.Join(await hypervisor.ListAsync(cancellationToken).ConfigureAwait(false), copies);
         await catalog.Strays.EndsToldAsync().ConfigureAwait(false);
         found(guests);
-        guests = Migration is { } sender ? await sender.JudgeAsync(guests, cancellationToken).ConfigureAwait(false) : guests;
+        if (Migration is { } sender)
+            guests = await sender.JudgeAsync(guests, cancellationToken).ConfigureAwait(false);
         if (pending.Count > 0)
             guests = [.. guests, .. pending.ExceptBy(guests.Select(guest => guest.Id), start => start.Id)];
         _incomingProcesses = [.. guests.Where(guest => guest.State == RunState.Incoming).Select(g => g.ProcessId)];

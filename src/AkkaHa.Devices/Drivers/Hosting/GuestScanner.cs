@@ -17,21 +17,23 @@ internal sealed class GuestScanner(
     private Task _scan = Task.CompletedTask;
     private Task<Scan>? _nextScan;
 
-    public async Task<RunningGuest?> SearchAsync(VmDefinition definition, bool isPlaced, CancellationToken cancellationToken)
+    public async Task<RunningGuest?> SearchAsync(
+        VmDefinition definition, bool isPlaced, CancellationToken cancellationToken)
     {
-        // The daemon that saw it live here may have lost its files.
+        // The daemon that saw it run here may have lost its files.
         if (isPlaced)
             catalog.NoteWriter(definition);
         else
             departures.Forget(definition.Id);
         try
         {
-            if (hypervisor is IGuestSearch search && await search.SearchAsync(definition, isPlaced, cancellationToken).ConfigureAwait(false) is { } found)
+            if (hypervisor is IGuestSearch search
+                && await search.SearchAsync(definition, isPlaced, cancellationToken).ConfigureAwait(false) is { } found)
                 return catalog.Strays.ByItsProcess(found, catalog.Strays.Look());
         }
         catch (IOException) when (!isPlaced)
         {
-            // Silence holds a failover up only for a while. A writer that is named does so until it ends.
+            // A missing answer delays a failover only for a while, but a named writer blocks it until it exits.
             if (await SearchProcessesAsync(definition).ConfigureAwait(false) is { } writer)
                 return writer;
             throw;
@@ -51,7 +53,8 @@ internal sealed class GuestScanner(
         catalog.ForgetRemoved();
         if (hypervisor is not IGuestSearch { HidesStrangers: true } search)
             return [];
-        var listed = (await inventory.ListAsync(cancellationToken).ConfigureAwait(false)).Select(guest => guest.Id).ToHashSet();
+        var listed = (await inventory.ListAsync(cancellationToken).ConfigureAwait(false))
+            .Select(guest => guest.Id).ToHashSet();
         var unlisted = catalog.Managed.Where(guest => !listed.Contains(guest.Id));
         var errors = new ConcurrentQueue<string>();
         var found = new ConcurrentQueue<RunningGuest>();
@@ -61,7 +64,9 @@ internal sealed class GuestScanner(
             await turns.WaitAsync(cancellationToken).ConfigureAwait(false);
             try
             {
-                if (await search.SearchAsync(GuestCatalog.DefinitionOf(guest), isPlaced: false, cancellationToken).ConfigureAwait(false) is { } alive)
+                var alive = await search.SearchAsync(GuestCatalog.DefinitionOf(guest), isPlaced: false, cancellationToken)
+                    .ConfigureAwait(false);
+                if (alive is not null)
                     found.Enqueue(catalog.Strays.ByItsProcess(alive, catalog.Strays.Look()));
             }
             catch (IOException e)
@@ -82,28 +87,34 @@ internal sealed class GuestScanner(
         {
             catalog.KnowAlso(definition);
             var scan = await NextScanAsync(definition).ConfigureAwait(false);
-            // What this node's replica knows may have replaced it before the scan began: then a copy under another name was not recognized.
+            // The replica's list may have replaced the fingerprint before the scan began. An instance under another
+            // name was then missed.
             if (!catalog.IsKnown(definition))
                 continue;
             var sought = catalog.TraitsOf(definition);
             return scan.Guests.FirstOrDefault(guest => guest.Id == definition.Id)
-                ?? scan.Guests.FirstOrDefault(guest => guest.Id is { } id && (hypervisor as IGuestSearch)?.HasDiskOf(id, definition) == true)
+                ?? scan.Guests.FirstOrDefault(guest =>
+                    guest.Id is { } id && (hypervisor as IGuestSearch)?.HasDiskOf(id, definition) == true)
                 ?? scan.Writers.FirstOrDefault(writer => writer.Guest.Id != definition.Id && writer.Writes(sought)).Guest;
         }
     }
 
-    /// <summary>A scan that begins from now on. After a failure a node is asked for many guests at once, and one scan answers for all of them.</summary>
+    /// <summary>
+    /// A scan that has not begun yet. After a failure, a node is asked about many guests at once, and one scan serves
+    /// them all.
+    /// </summary>
     private Task<Scan> NextScanAsync(VmDefinition sought)
     {
         lock (_lock)
         {
-            _soughtDisks.AddRange(GuestTraits.Of(sought).Disks.Select(path => sought.Disks.FirstOrDefault(disk => disk.Path == path) ?? new VmDisk(path)));
+            _soughtDisks.AddRange(GuestTraits.Of(sought).Disks
+                .Select(path => sought.Disks.FirstOrDefault(disk => disk.Path == path) ?? new VmDisk(path)));
             return _nextScan ??= AfterAsync(_scan);
         }
 
         async Task<Scan> AfterAsync(Task before)
         {
-            // Not while the lock is held: who asks after this scan has begun gets the next one.
+            // Leave the caller's lock first. A caller that comes after this scan has begun gets the next one.
             await Task.Yield();
             await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             Task<Scan> scan;
@@ -123,8 +134,9 @@ internal sealed class GuestScanner(
             await catalog.LearnAliasesAsync(disks).ConfigureAwait(false);
             var writers = catalog.Strays.Writers(out var copies);
             var guests = await inventory.SettleSharesAsync(copies, CancellationToken.None).ConfigureAwait(false);
-            // After the list: a guest that is not on it has left all that it will leave.
-            var isSent = !disks.Exists(disk => UnsentWrites.IsOnNetwork(disk.Path)) || UnsentWrites.Drop(catalog.Traits());
+            // After the listing: a guest that is not listed can queue no further writes.
+            var isSent = !disks.Exists(disk => UnsentWrites.IsOnNetwork(disk.Path))
+                || UnsentWrites.Drop(catalog.Traits());
             return new Scan(guests, [.. writers, .. OtherWriters.Of(catalog.Traits()), (Kernel, KernelHoldsWrites)]);
 
             bool KernelHoldsWrites(GuestTraits guest) => catalog.Shares.AnyOf(guest)
@@ -133,5 +145,6 @@ internal sealed class GuestScanner(
         }
     }
 
-    private sealed record Scan(IReadOnlyList<RunningGuest> Guests, IReadOnlyList<(RunningGuest Guest, Func<GuestTraits, bool> Writes)> Writers);
+    private sealed record Scan(
+        IReadOnlyList<RunningGuest> Guests, IReadOnlyList<(RunningGuest Guest, Func<GuestTraits, bool> Writes)> Writers);
 }

@@ -36,9 +36,11 @@ internal sealed class GuestStarter(
         departures.Forget(definition.Id);
         try
         {
-            if (await NotOwnedAsync(definition, token, arrives: false, admission.Abort).ConfigureAwait(false) is { } refused)
+            if (await NotOwnedAsync(definition, token, arrives: false, admission.Abort).ConfigureAwait(false)
+                is { } refused)
                 return refused with { Guest = await LivingAsync(definition.Id).ConfigureAwait(false) };
-            return await WithVolumesAsync(definition, SpawnAsync, outcome => outcome, outcome => outcome, admission.Abort).ConfigureAwait(false);
+            return await WithVolumesAsync(definition, SpawnAsync, outcome => outcome, outcome => outcome, admission.Abort)
+                .ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (admission.Closed.IsCancellationRequested)
         {
@@ -48,14 +50,20 @@ internal sealed class GuestStarter(
         async Task<StartOutcome> SpawnAsync()
         {
             catalog.NoteWriter(definition);
-            if (gate.Begin(admission, abort => _spawns[definition.Id] = hypervisor.SpawnPausedAsync(definition, token, abort)) is not { } spawning)
+            var spawning = gate.Begin(
+                admission, abort => _spawns[definition.Id] = hypervisor.SpawnPausedAsync(definition, token, abort));
+            if (spawning is null)
                 return ClosedMeanwhile(definition.Id);
             var spawned = await spawning.ConfigureAwait(false);
-            // Again: a look in between did not find it yet, and took it for ended.
+            // Again, because a scan in between may have found no process and treated the guest as exited.
             catalog.NoteWriter(definition);
-            // One that the hypervisor made after the try before had been given up waits to be let run as well.
-            return spawned is { Verdict: StartVerdict.Started } or { Verdict: StartVerdict.AlreadyRunning, Guest.State: RunState.Prelaunch }
-                ? await disks.WithOwnDisksAsync(definition, spawned, () => LetRunAsync(definition.Id, admission, spawned, cancellationToken)).ConfigureAwait(false)
+            // A guest that the hypervisor created after an earlier attempt was aborted also waits to be resumed.
+            var isWaiting = spawned is { Verdict: StartVerdict.Started }
+                or { Verdict: StartVerdict.AlreadyRunning, Guest.State: RunState.Prelaunch };
+            return isWaiting
+                ? await disks.WithOwnDisksAsync(
+                        definition, spawned, () => LetRunAsync(definition.Id, admission, spawned, cancellationToken))
+                    .ConfigureAwait(false)
                 : spawned;
         }
     }
@@ -78,12 +86,15 @@ internal sealed class GuestStarter(
             return closed;
         try
         {
-            if (ownership is not null && await ownership.WrongDiskAsync(definition, catalog.IsCurrent, admission.Abort).ConfigureAwait(false) is { } wrong)
+            if (ownership is not null
+                && await ownership.WrongDiskAsync(definition, catalog.IsCurrent, admission.Abort).ConfigureAwait(false)
+                    is { } wrong)
                 return new IncomingOutcome(
                     new StartOutcome(StartVerdict.NotOwned, $"{definition.Id} cannot be received: {wrong}"));
             var incoming = await WithVolumesAsync(
                 definition,
-                () => gate.Begin(admission, abort => migration.PrepareIncomingAsync(definition, token, listen, abort)) ?? Task.FromResult(closed),
+                () => gate.Begin(admission, abort => migration.PrepareIncomingAsync(definition, token, listen, abort))
+                    ?? Task.FromResult(closed),
                 refusal => new IncomingOutcome(refusal),
                 outcome => outcome.Outcome,
                 admission.Abort).ConfigureAwait(false);
@@ -92,14 +103,15 @@ internal sealed class GuestStarter(
         }
         catch (OperationCanceledException) when (admission.Closed.IsCancellationRequested)
         {
-            // Killed by the driver; told below.
+            // The driver has killed it; this is reported below.
         }
         await hypervisor.KillAsync(definition.Id, CancellationToken.None).ConfigureAwait(false);
         return new IncomingOutcome(ClosedMeanwhile(definition.Id));
     }
 
     /// <summary>Resumes a guest that has arrived. Without a token, its owner records are left for later.</summary>
-    public async Task<StartOutcome> ContinueIncomingAsync(VmDefinition definition, Token? token, CancellationToken cancellationToken)
+    public async Task<StartOutcome> ContinueIncomingAsync(
+        VmDefinition definition, Token? token, CancellationToken cancellationToken)
     {
         var id = definition.Id;
         using var admission = gate.Admit(cancellationToken);
@@ -109,7 +121,8 @@ internal sealed class GuestStarter(
         try
         {
             if (token is { } ordered
-                && await NotOwnedAsync(definition, ordered, arrives: true, admission.Abort).ConfigureAwait(false) is { } refused)
+                && await NotOwnedAsync(definition, ordered, arrives: true, admission.Abort).ConfigureAwait(false)
+                    is { } refused)
                 return await EndCopyAsync(definition, refused).ConfigureAwait(false);
             // A stop may have been ordered while the storage hung.
             cancellationToken.ThrowIfCancellationRequested();
@@ -131,8 +144,10 @@ internal sealed class GuestStarter(
             catalog.KnowAlso(guest);
     }
 
-    /// <summary>Makes a copy of a guest while its volumes are here; they are released again where nothing comes of it.</summary>
-    private async Task<T> WithVolumesAsync<T>(VmDefinition definition, Func<Task<T>> make, Func<StartOutcome, T> refuse, Func<T, StartOutcome> outcomeOf, CancellationToken cancellationToken)
+    /// <summary>Activates a guest's volumes and creates its instance. The volumes are released if that fails.</summary>
+    private async Task<T> WithVolumesAsync<T>(
+        VmDefinition definition, Func<Task<T>> make, Func<StartOutcome, T> refuse, Func<T, StartOutcome> outcomeOf,
+        CancellationToken cancellationToken)
     {
         if (volumes is null)
             return await make().ConfigureAwait(false);
@@ -147,13 +162,15 @@ internal sealed class GuestStarter(
         }
         finally
         {
-            // Nobody waits for a release: a gate that closes least of all.
+            // Not awaited: a release must delay nothing, least of all a closing gate.
             _ = volumes.StartedAsync(definition.Id, mayLive);
         }
     }
 
-    private async Task<StartOutcome?> NotOwnedAsync(VmDefinition definition, Token token, bool arrives, CancellationToken cancellationToken) =>
-        ownership is not null && await ownership.TakeAsync(definition, token, arrives, cancellationToken).ConfigureAwait(false) is { } refusal
+    private async Task<StartOutcome?> NotOwnedAsync(
+        VmDefinition definition, Token token, bool arrives, CancellationToken cancellationToken) =>
+        ownership is not null
+        && await ownership.TakeAsync(definition, token, arrives, cancellationToken).ConfigureAwait(false) is { } refusal
             ? new StartOutcome(
                 refusal.IsLocked ? StartVerdict.DiskLocked : StartVerdict.NotOwned,
                 $"{definition.Id} does not run here: {refusal.Detail}")
@@ -172,7 +189,8 @@ internal sealed class GuestStarter(
     private async Task<RunningGuest?> LivingAsync(ResourceId id) =>
         (await hypervisor.ListAsync(CancellationToken.None).ConfigureAwait(false)).FirstOrDefault(g => g.Id == id);
 
-    private async Task<StartOutcome> LetRunAsync(ResourceId id, HostGate.Admission admission, StartOutcome spawned, CancellationToken cancellationToken)
+    private async Task<StartOutcome> LetRunAsync(
+        ResourceId id, HostGate.Admission admission, StartOutcome spawned, CancellationToken cancellationToken)
     {
         if (gate.Begin(admission, _ => hypervisor.ContinueAsync(id, cancellationToken)) is { } running)
             return await running.ConfigureAwait(false);

@@ -21,8 +21,9 @@ internal sealed class GuestStopper(
 
     public async Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken)
     {
-        var killed = await EndAsync(id, () => hypervisor.KillAsync(id, cancellationToken), TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
-        // One that was awaited and never came has no process whose end would tell.
+        var killed = await EndAsync(id, () => hypervisor.KillAsync(id, cancellationToken), TimeSpan.Zero, cancellationToken)
+            .ConfigureAwait(false);
+        // An incoming guest that never arrived has no process whose exit would release its volumes.
         if (killed.IsGone && volumes is not null)
             _ = volumes.EndedAsync(id);
         return killed;
@@ -35,7 +36,7 @@ internal sealed class GuestStopper(
         while (true)
         {
             var guests = await inventory.ListAsync(CancellationToken.None).ConfigureAwait(false);
-            // A record may outlive its guest, as over a power cut. That is no copy whose disks somebody must check.
+            // A record may outlive its guest, as after a power cut. Such a guest's disks need no check.
             killed.UnionWith(guests.Where(guest => !guest.SeemsGone).Select(guest => guest.Name));
             var outcomes = await Task.WhenAll(guests.Where(guest => guest.Id is not null)
                 .Select(guest => KillAsync(guest.Id!.Value, CancellationToken.None))).ConfigureAwait(false);
@@ -62,15 +63,17 @@ internal sealed class GuestStopper(
                     HaveGuestsEnded = haveEnded,
                 };
             }
-            await Task.Delay(outcomes.All(outcome => outcome.IsGone) ? SweepPause : FailedKillPause, time).ConfigureAwait(false);
+            var pause = outcomes.All(outcome => outcome.IsGone) ? SweepPause : FailedKillPause;
+            await Task.Delay(pause, time).ConfigureAwait(false);
         }
     }
 
-    private async Task<StopOutcome> EndAsync(ResourceId id, Func<Task<StopOutcome>> byDriver, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<StopOutcome> EndAsync(
+        ResourceId id, Func<Task<StopOutcome>> byDriver, TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (inventory.PendingStarts is { } pending && pending.List().Any(start => start.Id == id))
         {
-            // A process that exists already is killed at once, which also ends a start that hangs in it.
+            // An existing process is killed at once, which also aborts a start that hangs in it.
             if (timeout == TimeSpan.Zero)
                 await byDriver().ConfigureAwait(false);
             if (!await pending.WaitAsync(id, time, cancellationToken).ConfigureAwait(false))
@@ -81,9 +84,12 @@ internal sealed class GuestStopper(
         }
 
         catalog.Strays.NoteEnding(id);
-        var outcome = await byDriver().ConfigureAwait(false) is { Verdict: not StopVerdict.NotRunning } ended ? ended : await EndStraysAsync(id, timeout, cancellationToken).ConfigureAwait(false);
+        var outcome = await byDriver().ConfigureAwait(false) is { Verdict: not StopVerdict.NotRunning } ended
+            ? ended
+            : await EndStraysAsync(id, timeout, cancellationToken).ConfigureAwait(false);
         await catalog.Strays.EndsToldAsync().ConfigureAwait(false);
-        // An operator may unmount the share right after a node is emptied, so its files are written out now. This is not awaited: a migrating guest would stand still for it.
+        // An operator may unmount the share right after an evacuation, so the files are flushed now. This is not
+        // awaited, because it would add to a migration's downtime.
         if (outcome.IsGone)
             _ = catalog.Shares.SettleAsync(id);
         return departures.Note(id, outcome);
@@ -91,9 +97,13 @@ internal sealed class GuestStopper(
 
     private async Task<StopOutcome> EndStraysAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        // What somebody has started with the administrator's own command is shut down by that command.
-        if (timeout > TimeSpan.Zero && hypervisor is IGuestSearch { HidesStrangers: true } search && catalog.Strays.Of(id) is { } copied
-            && await search.SearchAsync(GuestCatalog.DefinitionOf(copied), isPlaced: false, cancellationToken).ConfigureAwait(false) is not null)
+        // A guest that was started manually with the configured command is shut down by that command.
+        var isCommandGuest = timeout > TimeSpan.Zero
+            && hypervisor is IGuestSearch { HidesStrangers: true } search
+            && catalog.Strays.Of(id) is { } copied
+            && await search.SearchAsync(GuestCatalog.DefinitionOf(copied), isPlaced: false, cancellationToken)
+                .ConfigureAwait(false) is not null;
+        if (isCommandGuest)
             return await hypervisor.StopAsync(id, timeout, cancellationToken).ConfigureAwait(false);
         return await catalog.Strays.EndAsync(id, timeout, cancellationToken).ConfigureAwait(false)
             ?? new StopOutcome(StopVerdict.NotRunning, $"{id} is not active on this node.");
@@ -105,5 +115,6 @@ internal sealed class GuestStopper(
                 + $"responds, or the host reboots: {string.Join(", ", files)}."
             : "");
 
-    private static string Count(int guests) => guests == 1 ? "1 guest was" : FormattableString.Invariant($"{guests} guests were");
+    private static string Count(int guests) =>
+        guests == 1 ? "1 guest was" : FormattableString.Invariant($"{guests} guests were");
 }

@@ -23,7 +23,7 @@ internal sealed class HostGate(Func<TimeSpan> bootTime)
         }
     }
 
-    /// <summary>Whether the lease has run out, and the guests were not killed for it.</summary>
+    /// <summary>Whether the lease has expired without the guests being killed.</summary>
     public bool HasLapsedLease
     {
         get
@@ -59,7 +59,8 @@ internal sealed class HostGate(Func<TimeSpan> bootTime)
             _closings++;
             closed = _closed;
         }
-        // Not under the lock: the callbacks of a cancellation run the code of whoever waits for it. Nor on the caller's thread, which may hold a lock of its own.
+        // Not under the lock, because cancellation callbacks run the waiters' code. Nor on the caller's thread, which
+        // may hold a lock of its own.
         await closed.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var haveEnded = false;
         try
@@ -78,7 +79,7 @@ internal sealed class HostGate(Func<TimeSpan> bootTime)
         }
     }
 
-    // Counted as under way before it does anything: who closes the gate, and who settles, waits for its end.
+    // A start is counted before it does anything, so that closing the gate and settling both wait for it.
     public Admission? Admit(CancellationToken cancellationToken)
     {
         lock (_gate)
@@ -97,7 +98,8 @@ internal sealed class HostGate(Func<TimeSpan> bootTime)
         }
     }
 
-    // The work begins, and its process is created, before the lock is left: a closing that follows finds it. Null if the gate has closed meanwhile.
+    // The work begins and its process is created under the lock, so a later close finds it. Returns null if the gate
+    // has closed since the admission.
     public Task<T>? Begin<T>(Admission admission, Func<CancellationToken, Task<T>> begin)
     {
         lock (_gate)
@@ -108,7 +110,8 @@ internal sealed class HostGate(Func<TimeSpan> bootTime)
             {
                 return begin(admission.Abort);
             }
-            // A driver that throws before its first await fails the start alone: what is counted as under way must end, or nothing settles any more.
+            // A driver that throws before its first await fails only this start. The admission must still end, or
+            // settling would wait forever.
             catch (Exception e) when (e is not OutOfMemoryException)
             {
                 return Task.FromException<T>(e);
@@ -116,7 +119,7 @@ internal sealed class HostGate(Func<TimeSpan> bootTime)
         }
     }
 
-    // The same opening of the gate, not just an open gate: a close and a reopen in between has killed what was there.
+    // It must be the same opening of the gate: a close in between has killed everything that existed.
     public bool IsOpenSince(CancellationTokenSource closed)
     {
         lock (_gate)
@@ -133,16 +136,17 @@ internal sealed class HostGate(Func<TimeSpan> bootTime)
             return read();
     }
 
-    // Asked under the lock. Whoever holds the lease in time need not have been heard of for the gate to be closed.
+    // Call under the lock. The gate closes by the clock, even if the lease guard has not run.
     private bool IsOpen() => _open && bootTime() < _until;
 
-    /// <summary>A start that was let through the gate and is under way.</summary>
-    public sealed class Admission(CancellationTokenSource closed, CancellationTokenSource abort, Action ended) : IDisposable
+    /// <summary>An admitted start that is in progress.</summary>
+    public sealed class Admission(CancellationTokenSource closed, CancellationTokenSource abort, Action ended)
+        : IDisposable
     {
-        /// <summary>Cancelled when the gate closes; stands for this opening of it.</summary>
+        /// <summary>Cancelled when the gate closes. It also identifies this opening of the gate.</summary>
         public CancellationTokenSource Closed => closed;
 
-        /// <summary>Cancelled when the gate closes or the caller gives up.</summary>
+        /// <summary>Cancelled when the gate closes or the caller cancels.</summary>
         public CancellationToken Abort => abort.Token;
 
         public void Dispose()

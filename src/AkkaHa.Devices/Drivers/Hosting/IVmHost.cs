@@ -3,28 +3,31 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors;
 
-/// <summary>What closing the gate achieved.</summary>
-/// <param name="AllDead">Whether it is verified that no guest of this host lives any more. False means: only the watchdog can help.</param>
+/// <summary>The result of closing the gate.</summary>
+/// <param name="AllDead">Whether all guests on this host are verified dead. If not, only the watchdog can help.</param>
 /// <param name="Killed">The guests that were killed.</param>
-/// <param name="Detail">A sentence; names what could not be killed.</param>
+/// <param name="Detail">A sentence that names whatever could not be killed.</param>
 public sealed record GateClosed(bool AllDead, IReadOnlyList<string> Killed, string Detail)
 {
     /// <summary>
-    /// Whether all guests have ended, though their last writes may still wait for a storage. Those hold up only the guests whose disks they are for, so the gate may open again.
+    /// Whether all guests have exited, though their last writes may still be pending. Those block only the guests that
+    /// use the same disks, so the gate may open again.
     /// </summary>
     public bool HaveGuestsEnded { get => field || AllDead; init; }
 }
 
 /// <summary>
-/// The owner of a node's guests and of the gate in front of them. It belongs to the process, not to an actor system, so that
-/// an actor system that ends and starts again finds it as it was.
+/// Owns a node's guests and the gate that admits their starts. It belongs to the process, so that it survives a restart
+/// of the actor system.
 /// </summary>
 public interface IVmHost
 {
-    /// <summary>Whether guests may be started: it was opened, and the time it was opened for has not passed.</summary>
+    /// <summary>Whether guests may start: the gate was opened, and the lease has not expired.</summary>
     bool IsGateOpen { get; }
 
-    /// <summary>The guests that somebody has migrated away from this boot: <see cref="ByHand.Departures"/>.</summary>
+    /// <summary>
+    /// The guests that were manually migrated away from this boot (see <see cref="ByHand.Departures"/>).
+    /// </summary>
     IEnumerable<ResourceId> MovedByHand => [];
 
     /// <summary>The names of its drivers, the default one first.</summary>
@@ -39,25 +42,27 @@ public interface IVmHost
     Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Lets guests start until the lease ends. From then on the gate is closed by itself: no guest is continued after that moment, whatever
-    /// stood still in between.
+    /// Lets guests start until the lease expires. The gate then closes by itself: no guest is resumed after that
+    /// moment, even if the process or the host was suspended in between.
     /// </summary>
-    /// <param name="until">The end of the lease on CLOCK_BOOTTIME; an earlier one than before changes nothing.</param>
-    /// <returns>False while a closing is still under way or has left something alive; the gate stays closed then.</returns>
+    /// <param name="until">The lease's expiry on CLOCK_BOOTTIME. An earlier value than before has no effect.</param>
+    /// <returns>False, with the gate still closed, while a close is in progress or has left a guest alive.</returns>
     bool OpenGate(TimeSpan until);
 
     /// <summary>
-    /// Closes the gate and kills every guest, verified. The gate is closed when this method returns its task; the task ends when everything
-    /// is dead, or when the timeout has passed with something left alive.
+    /// Closes the gate, kills every guest and verifies that it is dead. The gate is closed by the time this method
+    /// returns. The task completes when all guests are dead or the timeout expires.
     /// </summary>
     /// <param name="reason">Why, for the log: <c>lease ended</c>.</param>
     /// <param name="timeout">How long to keep trying.</param>
     Task<GateClosed> CloseGateAsync(string reason, TimeSpan timeout);
 
-    /// <summary>Starts a guest: spawns it paused under the gate's lock and continues it only if the gate is still open.</summary>
+    /// <summary>Spawns a guest paused under the gate's lock, and resumes it only if the gate is still open.</summary>
     Task<StartOutcome> StartAsync(VmDefinition definition, Token token, CancellationToken cancellationToken = default);
 
-    /// <summary>Ends when no start is under way: what an earlier caller began is then either running and listed, or dead.</summary>
+    /// <summary>
+    /// Waits for the starts in progress. Each of their guests is then either running and listed, or dead.
+    /// </summary>
     Task SettleAsync();
 
     /// <summary>Asks a guest to shut down; kills it when the timeout has passed.</summary>
@@ -66,17 +71,21 @@ public interface IVmHost
     /// <summary>Kills a guest and waits until it is gone.</summary>
     Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default);
 
-    /// <summary>Every guest that lives on this node now; adopts those an earlier daemon started.</summary>
+    /// <summary>Lists and watches all live guests on this node, including those of an earlier daemon.</summary>
     Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Asks for every guest of HA that is not listed: somebody may have started it by hand, and some hypervisors show such a guest only to who asks for it. What is found
-    /// is listed from then on.
+    /// Searches for every managed guest that is not listed. It may have been started manually, and some hypervisors
+    /// reveal such a guest only when asked for it. Guests that are found are listed from then on.
     /// </summary>
-    /// <returns>Those that were found.</returns>
-    /// <exception cref="IOException">Whether one of them runs cannot be told; all others were asked for.</exception>
-    Task<IReadOnlyList<RunningGuest>> FindStrangersAsync(CancellationToken cancellationToken = default) => Task.FromResult<IReadOnlyList<RunningGuest>>([]);
+    /// <returns>The guests that were found.</returns>
+    /// <exception cref="IOException">The status of a guest is unknown. All others were still queried.</exception>
+    Task<IReadOnlyList<RunningGuest>> FindStrangersAsync(CancellationToken cancellationToken = default) =>
+        Task.FromResult<IReadOnlyList<RunningGuest>>([]);
 
-    /// <summary>Calls back once for each guest that ends; the callback must only pass it on. Dispose to end it.</summary>
+    /// <summary>
+    /// Calls back once for each guest that exits. The callback must only forward the event. Dispose the result to
+    /// unsubscribe.
+    /// </summary>
     IDisposable Watch(Action<GuestExit> onExit);
 }

@@ -4,7 +4,10 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors;
 
-/// <summary>What the processes of this node really have open. Definitions tell neither of a disk that was moved under its guest, nor of a restore. No storage is touched.</summary>
+/// <summary>
+/// The disks that this node's processes really have open. Definitions show neither a disk that was moved under its
+/// guest nor a restore. No storage is touched.
+/// </summary>
 internal static class OpenDisks
 {
     /// <summary>The disks of guests on mounted shares that any process of this node writes.</summary>
@@ -12,7 +15,9 @@ internal static class OpenDisks
         IEnumerable<GuestTraits> guests, int[] exceptProcesses)
     {
         var isOnShare = ShareWrites.OnShares();
-        var owners = guests.Where(guest => !guest.IsRemoved).SelectMany(guest => guest.Paths().Where(isOnShare), (guest, path) => (guest.Id, Path: path)).ToLookup(disk => disk.Path, disk => disk.Id);
+        var owners = guests.Where(guest => !guest.IsRemoved)
+            .SelectMany(guest => guest.Paths().Where(isOnShare), (guest, path) => (guest.Id, Path: path))
+            .ToLookup(disk => disk.Path, disk => disk.Id);
         return
             from process in owners.Count > 0 ? ProcessStat.ReadAll() : []
             where !exceptProcesses.Contains(process.Id)
@@ -23,18 +28,18 @@ internal static class OpenDisks
             select (guest, path);
     }
 
-    /// <summary>The disks that a QEMU may write.</summary>
-    public static IEnumerable<string> WrittenBy(int process) => TraitBook.WrittenDisks(process, ProcessStat.Read(process)?.Arguments() ?? []).Select(OpenFile.WithoutMark);
+    public static IEnumerable<string> WrittenBy(int process) =>
+        TraitBook.WrittenDisks(process, ProcessStat.Read(process)?.Arguments() ?? []).Select(OpenFile.WithoutMark);
 
-    /// <summary>The files and devices of a guest that its processes have open no more, as after a mirror and a pivot; each by all its paths.</summary>
-    /// <param name="guest">The guest.</param>
-    /// <param name="processes">Its QEMU processes.</param>
-    /// <param name="complete">Adds the other paths of disks.</param>
-    /// <returns>Null where a process does not tell.</returns>
+    /// <summary>
+    /// All paths of a guest's files and devices that its processes have closed, as after a mirror and a pivot.
+    /// </summary>
+    /// <returns>Null if the open files of a process cannot be read.</returns>
     public static string[]? Closed(GuestTraits guest, List<int> processes, Func<GuestTraits, GuestTraits> complete)
     {
-        var hasOpen = processes.ConvertAll(process => TraitBook.HasOpen(process, ProcessStat.Read(process)?.Arguments() ?? []));
-        // One that has ended meanwhile, or does not let itself be read, seems to have nothing open.
+        var hasOpen = processes.ConvertAll(
+            process => TraitBook.HasOpen(process, ProcessStat.Read(process)?.Arguments() ?? []));
+        // A process that has exited meanwhile, or is unreadable, appears to have nothing open.
         if (!processes.TrueForAll(process => OpenFile.Descriptors(process).Any()))
             return null;
         return

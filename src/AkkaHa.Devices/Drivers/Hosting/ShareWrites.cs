@@ -8,34 +8,34 @@ using AkkaHa.Devices.Storage;
 namespace AkkaHa.Devices.Hypervisors;
 
 /// <summary>
-/// What a process that has ended was still writing to a guest's file on a mounted share. The NFS client lets a killed process go while a write is unanswered, and repeats that write
-/// when the server is back. The kernel does not tell whose such a write is. So a file that was written here counts as written until the share has answered for it.
+/// The pending writes of an exited process to a guest's file on a mounted share. The NFS client lets a killed process
+/// exit while a write is unanswered, and resends the write when the server is back. The kernel does not show whose
+/// write it is. A file that was written here therefore stays marked until the share has confirmed a flush.
 /// </summary>
 /// <param name="time">The clock.</param>
-/// <param name="changed">Called when other files count as written than before.</param>
+/// <param name="changed">Called when the set of marked files changes.</param>
 internal sealed class ShareWrites(TimeProvider time, Action changed)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
-    // One for each share: one that hangs holds up no guest of another.
+    // One thread per share, so that a hung share blocks no guest on another.
     private static readonly ConcurrentDictionary<string, DeviceThread> Threads = new(StringComparer.Ordinal);
 
-    // Each sight of a writer makes a new one. So a write-out that began before that sight does not remove it.
+    // Each observation of a writer creates a new mark, so a flush that began earlier does not remove it.
     private sealed class Mark(string? server)
     {
-        /// <summary>The address of the server to which the file was written; null where a daemon of an earlier version has marked it.</summary>
+        /// <summary>The address of the file's server; null if a daemon of an earlier version set the mark.</summary>
         public string? Server => server;
     }
 
     private readonly ConcurrentDictionary<(ResourceId Guest, string File), Mark> _marks = new();
 
-    /// <summary>Whether any file counts as written.</summary>
     public bool IsAnyWritten => !_marks.IsEmpty;
 
-    /// <summary>The guests, each with its files that count as written.</summary>
     public IEnumerable<GuestTraits> Complete(IEnumerable<GuestTraits> guests)
     {
-        var marks = _marks.ToArray().OrderBy(mark => mark.Key.File, StringComparer.Ordinal).ToLookup(mark => mark.Key.Guest, mark => (mark.Key.File, mark.Value.Server));
+        var marks = _marks.ToArray().OrderBy(mark => mark.Key.File, StringComparer.Ordinal)
+            .ToLookup(mark => mark.Key.Guest, mark => (mark.Key.File, mark.Value.Server));
         return guests.Select(guest => guest with
         {
             WrittenOnShares = [.. marks[guest.Id].Select(mark => mark.File)],
@@ -43,24 +43,24 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
         });
     }
 
-    /// <summary>Whether files of a guest count as written, by itself or by a guest that had them before.</summary>
-    public bool AnyOf(GuestTraits guest) => _marks.Any(mark => mark.Key.Guest == guest.Id || guest.Disks.Concat(guest.Aliases).Contains(mark.Key.File));
+    /// <summary>Whether a guest's files are marked, for itself or for a guest that had them before.</summary>
+    public bool AnyOf(GuestTraits guest) =>
+        _marks.Any(mark => mark.Key.Guest == guest.Id || guest.Disks.Concat(guest.Aliases).Contains(mark.Key.File));
 
-    /// <summary>Tells whether a path lies on a share that is mounted now. It touches no storage.</summary>
+    /// <summary>A test of whether a path is on a currently mounted share. It touches no storage.</summary>
     public static Func<string, bool> OnShares()
     {
         var shares = NetworkMount.All();
         return path => ShareOf(path, shares) is not null;
     }
 
-    /// <summary>Takes up what the daemon before knew.</summary>
     public void Recall(IEnumerable<GuestTraits> guests)
     {
         foreach (var (guest, file) in guests.SelectMany(guest => guest.WrittenOnShares, (guest, file) => (guest, file)))
             _marks[(guest.Id, file)] = new Mark(guest.ShareServers.GetValueOrDefault(file));
     }
 
-    /// <summary>These files are written here, are about to be, or may have been. It touches no storage.</summary>
+    /// <summary>Marks files that are, will be or may have been written here. It touches no storage.</summary>
     public void Note(IEnumerable<(ResourceId Guest, string File)> written)
     {
         var shares = NetworkMount.All();
@@ -68,7 +68,7 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
         foreach (var key in written)
         {
             var known = _marks.GetValueOrDefault(key);
-            // A writer keeps the mount that it has begun with.
+            // A writer keeps using the mount on which it opened the file.
             var server = known?.Server ?? ShareOf(key.File, shares)?.Address;
             if (known is null && server is null)
                 continue;
@@ -85,18 +85,22 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
         }
     }
 
-    /// <summary>Waits a moment for the last writes to the files that nothing writes here any more, and forgets those whose writes are over.</summary>
-    /// <param name="list">Lists the guests that live here, and notes what is written.</param>
+    /// <summary>
+    /// Waits briefly for the last writes to files that no longer have a writer here, and unmarks those that are
+    /// flushed.
+    /// </summary>
+    /// <param name="list">Lists the live guests, and marks the files that are being written.</param>
     /// <returns>That list.</returns>
     public async Task<IReadOnlyList<RunningGuest>> SettleAsync(Func<Task<IReadOnlyList<RunningGuest>>> list)
     {
         var before = _marks.ToArray();
         var guests = await list().ConfigureAwait(false);
-        await SettleAsync([.. before.Where(mark => _marks.GetValueOrDefault(mark.Key) == mark.Value)]).ConfigureAwait(false);
+        await SettleAsync([.. before.Where(mark => _marks.GetValueOrDefault(mark.Key) == mark.Value)])
+            .ConfigureAwait(false);
         return guests;
     }
 
-    /// <summary>Waits a moment for the last writes of one guest that has ended, and forgets it if they are over.</summary>
+    /// <summary>Waits briefly for the last writes of an exited guest, and unmarks the files that are flushed.</summary>
     public Task SettleAsync(ResourceId ended) => SettleAsync([.. _marks.Where(mark => mark.Key.Guest == ended)]);
 
     private async Task SettleAsync(List<KeyValuePair<(ResourceId Guest, string File), Mark>> ended)
@@ -117,19 +121,22 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
         })).ConfigureAwait(false);
     }
 
-    // On the share's thread, which goes on after its caller has given up.
+    // Runs on the share's thread, and continues after its caller has timed out.
     private int Forget(IEnumerable<KeyValuePair<(ResourceId Guest, string File), Mark>> ended)
     {
-        var forgotten = ended.Count(mark => AreWrittenOut([(mark.Key.File, mark.Value.Server)]) && _marks.TryRemove(mark));
+        var forgotten = ended.Count(
+            mark => AreWrittenOut([(mark.Key.File, mark.Value.Server)]) && _marks.TryRemove(mark));
         if (forgotten > 0)
             changed();
         return forgotten;
     }
 
-    /// <summary>Whether the last writes of guests that have ended are over, for a caller that cannot await.</summary>
+    /// <summary>Whether the last writes of exited guests have finished, for a caller that cannot await.</summary>
     public static bool AreOver(IEnumerable<GuestTraits> guests)
     {
-        var files = guests.SelectMany(guest => guest.WrittenOnShares, (guest, file) => (file, guest.ShareServers.GetValueOrDefault(file))).ToList();
+        var files = guests
+            .SelectMany(guest => guest.WrittenOnShares, (guest, file) => (file, guest.ShareServers.GetValueOrDefault(file)))
+            .ToList();
         var areOver = false;
         return files.Count == 0 || (ThreadOf("").EndsWithin(() => areOver = AreWrittenOut(files), Patience) && areOver);
     }
@@ -140,21 +147,24 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
     private static NetworkMount? ShareOf(string path, IReadOnlyList<NetworkMount> shares) =>
         shares.LastOrDefault(share => path.StartsWith(share.MountPoint.TrimEnd('/') + "/", StringComparison.Ordinal));
 
-    // 'umount --lazy' hides a share and leaves its writes. Once it is mounted again, the kernel takes up the same files. A mount from another address is another client.
+    // 'umount --lazy' hides a share but keeps its pending writes. After a remount the kernel reuses the same files, but
+    // a mount from another address is a separate client.
     private static bool AreWrittenOut(IEnumerable<(string Path, string? Server)> files)
     {
         var shares = NetworkMount.All();
-        return files.All(file => ShareOf(file.Path, shares) is { } share && share.Address == (file.Server ?? share.Address) && IsWrittenOut(file.Path));
+        return files.All(file => ShareOf(file.Path, shares) is { } share
+            && share.Address == (file.Server ?? share.Address)
+            && IsWrittenOut(file.Path));
     }
 
-    // A refusal is an answer of the share as well, and a write that has failed lands no more.
+    // An error is also a response from the share, and a failed write cannot land later.
     private static bool IsWrittenOut(string path)
     {
         using var owner = ShareOwner.ForReading(path);
         try
         {
             using var file = SharedFile.Open(path);
-            // The NFS client lets a read through its cache wait for all direct writes to the file.
+            // The NFS client makes a cached read wait for all direct writes to the file.
             LibC.Read((int)file.DangerousGetHandle(), out _, 1);
             LibC.Fsync((int)file.DangerousGetHandle());
             return true;

@@ -6,20 +6,20 @@ using AkkaHa.Devices.Network;
 namespace AkkaHa.Devices.Hypervisors;
 
 /// <summary>
-/// What a guest that has ended was still writing to a disk on the network. The kernel goes on sending it, and it would land on the disk of the next copy once the
-/// link is back. Nothing tells whose such a connection was, so all are dropped that lead to the port of a storage: nobody waits for their writes.
+/// The pending writes of an exited guest to a network disk. The kernel keeps sending them, and they would land on the
+/// disk under the next instance once the link is back. An orphaned connection has no known owner, so all that lead to a
+/// storage port are dropped: nobody waits for their writes.
 /// </summary>
 internal static partial class UnsentWrites
 {
-    /// <summary>Drops them.</summary>
-    /// <param name="guests">The guests, for ports that are not the usual ones.</param>
-    /// <returns>False if some are left.</returns>
+    /// <summary>Drops those connections; false if some remain. The guests' disks supply non-standard ports.</summary>
     public static bool Drop(IReadOnlyList<GuestTraits> guests)
     {
         var remote = guests.SelectMany(guest => guest.Disks).Where(IsOnNetwork).ToList();
         var movedTo = guests.SelectMany(guest => guest.MovedToPorts).ToHashSet();
-        List<OrphanConnection> Find() =>
-            [.. OrphanConnection.All().Where(orphan => movedTo.Contains(orphan.RemotePort) || IsOfStorage(orphan.RemotePort) || remote.Exists(disk => MayUse(disk, orphan.RemotePort)))];
+        bool LeadsToStorage(int port) =>
+            movedTo.Contains(port) || IsOfStorage(port) || remote.Exists(disk => MayUse(disk, port));
+        List<OrphanConnection> Find() => [.. OrphanConnection.All().Where(orphan => LeadsToStorage(orphan.RemotePort))];
         bool AreDropped(List<OrphanConnection> found)
         {
             found.ForEach(orphan => orphan.Drop());
@@ -28,17 +28,18 @@ internal static partial class UnsentWrites
 
         var areGone = AreDropped(Find());
         foreach (var named in NetworkNamespaces.Named())
-            NetworkNamespaces.Within(named, () => areGone &= Find() is not { Count: > 0 } found || NetworkNamespaces.IsOfAnotherMachine() || AreDropped(found));
+            NetworkNamespaces.Within(named, () => areGone &=
+                Find() is not { Count: > 0 } found || NetworkNamespaces.IsOfAnotherMachine() || AreDropped(found));
         return areGone;
     }
 
     /// <summary>Whether the hypervisor itself may reach a disk over the network.</summary>
     public static bool IsOnNetwork(string disk) => !disk.StartsWith('/');
 
-    // NFS, iSCSI, Ceph's monitors and object stores, NBD.
+    // NFS, iSCSI, Ceph's monitors and OSDs, NBD.
     private static bool IsOfStorage(int port) => port is 2049 or 3260 or 3300 or 6789 or (>= 6800 and <= 7568) or 10809;
 
-    // Gluster chooses the ports of its bricks by itself.
+    // Gluster assigns the ports of its bricks dynamically.
     private static bool MayUse(string disk, int port) =>
         (port == 22 && disk.Contains("ssh", StringComparison.Ordinal))
         || (port is >= 49152 and <= 60999 && disk.Contains("gluster", StringComparison.Ordinal))

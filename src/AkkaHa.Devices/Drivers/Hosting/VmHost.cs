@@ -71,8 +71,9 @@ public sealed class VmHost
 
     /// <inheritdoc />
     /// <remarks>
-    /// A guest under another name is recognized by what its definition says. This node's replica may not have that yet when the CRM asks whether it runs here, or
-    /// may never get it; a "no" without it could start the guest a second time.
+    /// A guest that runs under another name is recognized by its definition. This node's replica may not have that yet
+    /// when the CRM asks whether the guest runs here, or may never get it. A "no" without the definition could start
+    /// the guest a second time.
     /// </remarks>
     public bool HidesStrangers => true;
 
@@ -107,7 +108,8 @@ public sealed class VmHost
         VmDefinition definition, Token token, CancellationToken cancellationToken = default) =>
         _starter.ContinueIncomingAsync(definition, token, cancellationToken);
 
-    Task<StartOutcome> IDirectHandOver.ResumeAsync(VmDefinition definition, Token token, CancellationToken cancellationToken) =>
+    Task<StartOutcome> IDirectHandOver.ResumeAsync(
+        VmDefinition definition, Token token, CancellationToken cancellationToken) =>
         _starter.ContinueIncomingAsync(definition, token: null, cancellationToken);
 
     /// <inheritdoc />
@@ -162,29 +164,38 @@ public sealed class VmHost
         _hypervisor.CapabilitiesAsync(cancellationToken);
 
     /// <inheritdoc />
-    public async Task<IReadOnlyList<FoundGuest>> FindAsync(IReadOnlySet<Guid> known, CancellationToken cancellationToken = default)
+    public async Task<IReadOnlyList<FoundGuest>> FindAsync(
+        IReadOnlySet<Guid> known, CancellationToken cancellationToken = default)
     {
-        var described = _hypervisor is IGuestFinder finder ? await finder.FindAsync(known, cancellationToken).ConfigureAwait(false) : [];
-        return [.. described, .. ForeignProcesses.Find(described.Select(guest => guest.Definition.Uuid).Concat(known).ToHashSet())];
+        var described = _hypervisor is IGuestFinder finder
+            ? await finder.FindAsync(known, cancellationToken).ConfigureAwait(false)
+            : [];
+        var uuids = described.Select(guest => guest.Definition.Uuid).Concat(known).ToHashSet();
+        return [.. described, .. ForeignProcesses.Find(uuids)];
     }
 
     /// <inheritdoc />
-    public Task<HandOverOutcome> HandOverAsync(Guid guest, HandOverStep step, CancellationToken cancellationToken = default) =>
-        _hypervisor is IGuestFinder finder ? finder.HandOverAsync(guest, step, cancellationToken) : Task.FromResult(new HandOverOutcome(null));
+    public Task<HandOverOutcome> HandOverAsync(
+        Guid guest, HandOverStep step, CancellationToken cancellationToken = default) =>
+        _hypervisor is IGuestFinder finder
+            ? finder.HandOverAsync(guest, step, cancellationToken)
+            : Task.FromResult(new HandOverOutcome(null));
 
     /// <inheritdoc />
     public void LeaveAlone(Func<ResourceId, bool> isLeftAlone) => (_hypervisor as IGuestRepair)?.LeaveAlone(isLeftAlone);
 
     /// <inheritdoc />
-    public IDisposable Watch(Action<GuestExit> onExit) => new Watching(_hypervisor.Watch(exit => onExit(WithDeparture(exit))), _catalog.Strays.Watch(onExit));
+    public IDisposable Watch(Action<GuestExit> onExit) =>
+        new Watching(_hypervisor.Watch(exit => onExit(WithDeparture(exit))), _catalog.Strays.Watch(onExit));
 
-    /// <summary>Lets go of the driver; the guests live on.</summary>
+    /// <summary>Disposes the driver; the guests keep running.</summary>
     public ValueTask DisposeAsync() => _hypervisor.DisposeAsync();
 
     // A command does not know why its guest is gone.
-    private GuestExit WithDeparture(GuestExit exit) => exit is { ProcessId: 0, Reason: GuestExitReason.Crashed, Id: { } id } && _departures.ByHand.Contains(id)
-        ? exit with { Reason = GuestExitReason.MigratedAway, Detail = $"{exit.Detail} It was migrated manually." }
-        : exit;
+    private GuestExit WithDeparture(GuestExit exit) =>
+        exit is { ProcessId: 0, Reason: GuestExitReason.Crashed, Id: { } id } && _departures.ByHand.Contains(id)
+            ? exit with { Reason = GuestExitReason.MigratedAway, Detail = $"{exit.Detail} It was migrated manually." }
+            : exit;
 
     private sealed class Watching(params IDisposable[] watches) : IDisposable
     {

@@ -6,8 +6,8 @@ namespace AkkaHa.Devices.Hypervisors;
 internal interface IDirectHandOver
 {
     /// <summary>
-    /// Resumes a guest that has arrived, if the gate is open. It writes no owner record, because the guest would stand
-    /// still for the storage.
+    /// Resumes a guest that has arrived, if the gate is open. It writes no owner record, because the guest would stay
+    /// paused until the storage responds.
     /// </summary>
     Task<StartOutcome> ResumeAsync(VmDefinition definition, Token token, CancellationToken cancellationToken);
 }

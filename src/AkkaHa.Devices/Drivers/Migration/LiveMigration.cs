@@ -5,10 +5,10 @@ namespace AkkaHa.Devices.Hypervisors;
 /// <summary>Bounds of a live migration.</summary>
 public sealed record MigrationLimits
 {
-    /// <summary>Bytes per second at most; null for as fast as the network goes.</summary>
+    /// <summary>The maximum in bytes per second; null for no limit.</summary>
     public long? BandwidthBytes { get; init; }
 
-    /// <summary>How long the guest may stand still at the switch-over; the copying goes on until this can be kept.</summary>
+    /// <summary>How long the guest may be paused at the switch-over. Copying continues until this can be met.</summary>
     public TimeSpan Downtime { get; init; } = TimeSpan.FromMilliseconds(300);
 
     /// <summary>How far <see cref="Downtime"/> is raised for a guest that does not converge; null for never.</summary>
@@ -17,15 +17,18 @@ public sealed record MigrationLimits
     /// <summary>Whether the CPUs of a guest that changes its memory too quickly are throttled.</summary>
     public bool AutoConverge { get; init; } = true;
 
-    /// <summary>Ends migrations early when their host must shut down.</summary>
+    /// <summary>Aborts migrations when their host must shut down.</summary>
     public MigrationDeadline? Deadline { get; init; }
 
-    /// <summary>For reaching the switch-over; after it the migration is cancelled and the guest runs on where it was.</summary>
+    /// <summary>
+    /// The time allowed to reach the switch-over. After it, the migration is cancelled and the guest keeps running on
+    /// the source.
+    /// </summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// Called once by a driver whose platform ends the source by itself, as soon as the destination has all of the guest
-    /// and the source can never run again. The copy must then end with <see cref="MigrationStage.AtSwitchOver"/>.
+    /// Called once by a driver whose platform stops the source by itself, as soon as the destination has the whole
+    /// guest and the source can never run again. The copy must then end with <see cref="MigrationStage.AtSwitchOver"/>.
     /// </summary>
     internal Action? OnLeft { get; init; }
 
@@ -36,55 +39,64 @@ public sealed record MigrationLimits
     internal MigrationLimits For(int memoryMib) =>
         IsTimeoutAuto ? this with { Timeout = GuestTimeouts.Migration(memoryMib) } : this;
 
-    /// <summary>The disks that the destination has opened: a guest that was started with others is not sent. Null where they are known to be its own.</summary>
+    /// <summary>
+    /// The disks that the destination has opened. A guest that was started with other disks is not migrated. Null if
+    /// they are known to match.
+    /// </summary>
     public IReadOnlyList<DiskDefinition>? Disks { get; init; }
 }
 
 /// <summary>
-/// Moves a running guest to another node. The order is the caller's: prepare the destination; copy to the switch-over; commit
-/// the new owner; complete; continue the destination (<see cref="IHypervisor.ContinueAsync"/>) only after the source's answer
-/// <see cref="MigrationStage.Completed"/> or a proof for the source; kill the source's shell.
+/// Moves a running guest to another node. The caller must keep this order: prepare the destination; copy up to the
+/// switch-over; commit the new owner; complete; resume the destination (<see cref="IHypervisor.ContinueAsync"/>), but
+/// only after the source has answered <see cref="MigrationStage.Completed"/> or is proven dead; kill the source's
+/// leftover process.
 /// </summary>
 public interface ILiveMigration
 {
     /// <summary>
-    /// On the destination: makes the guest ready to arrive, paused. Nothing of it runs, and its disks are neither locked nor written, before
-    /// it is continued. It need not have a process before the source sends it.
+    /// On the destination: prepares to receive the guest, paused. Until it is resumed, it executes nothing, and its
+    /// disks are neither locked nor written. It need not have a process before the source sends it.
     /// </summary>
     /// <param name="definition">The guest.</param>
     /// <param name="token">The token of the migration.</param>
-    /// <param name="listen">The address to listen on: <c>tcp:HOST:PORT</c> (port 0 takes a free one) or <c>unix:PATH</c>.</param>
-    /// <param name="cancellationToken">Ends the attempt; what was spawned is killed.</param>
-    Task<IncomingOutcome> PrepareIncomingAsync(VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default);
+    /// <param name="listen">The listen address: <c>tcp:HOST:PORT</c> (0 for a free port) or <c>unix:PATH</c>.</param>
+    /// <param name="cancellationToken">Cancels the attempt and kills any spawned process.</param>
+    Task<IncomingOutcome> PrepareIncomingAsync(
+        VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// On the source: copies until the guest stands still at the switch-over. Cancelling, or a limit that is passed, lets it run on here.
+    /// On the source: copies until the guest is paused at the switch-over. After a cancellation or an exceeded limit,
+    /// the guest keeps running here.
     /// </summary>
     Task<MigrationOutcome> CopyToSwitchOverAsync(
-        ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress, CancellationToken cancellationToken = default);
+        ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress,
+        CancellationToken cancellationToken = default);
 
     /// <summary>On the source, after the new owner is committed: hands over.</summary>
     Task<MigrationOutcome> CompleteAsync(ResourceId id, CancellationToken cancellationToken = default);
 
-    /// <summary>On the source: gives the migration up before it has completed; the guest runs on here.</summary>
+    /// <summary>On the source: aborts an incomplete migration. The guest keeps running here.</summary>
     Task<MigrationOutcome> CancelMigrationAsync(ResourceId id, CancellationToken cancellationToken = default);
 
-    /// <summary>On the source: where it stands; also for a daemon that was restarted in the middle.</summary>
+    /// <summary>On the source: the migration's status, even after a daemon restart.</summary>
     Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default);
 }
 
-/// <summary>The part of a VM host that receives guests: the destination of a migration goes through the gate like a start.</summary>
+/// <summary>The part of a VM host that receives guests. An incoming migration passes the gate like a start.</summary>
 public interface IMigrationHost
 {
     /// <summary>The source's side; null if the hypervisor does not migrate.</summary>
     ILiveMigration? Migration { get; }
 
-    /// <summary>Spawns a guest paused and incoming, if the gate is open; a closing that comes meanwhile kills it.</summary>
-    Task<IncomingOutcome> PrepareIncomingAsync(VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default);
+    /// <summary>Spawns a paused migration target, if the gate is open. Closing the gate meanwhile kills it.</summary>
+    Task<IncomingOutcome> PrepareIncomingAsync(
+        VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Lets a guest that has arrived run, if the gate is open and the record beside its disks can be taken; a copy that may not run for the
-    /// sake of the record is killed.
+    /// Resumes a guest that has arrived, if the gate is open and its owner records can be acquired. If a record forbids
+    /// it, the instance is killed.
     /// </summary>
-    Task<StartOutcome> ContinueIncomingAsync(VmDefinition definition, Token token, CancellationToken cancellationToken = default);
+    Task<StartOutcome> ContinueIncomingAsync(
+        VmDefinition definition, Token token, CancellationToken cancellationToken = default);
 }

@@ -11,6 +11,6 @@ public sealed class MigrationDeadline
     /// <summary>Whether the time is up.</summary>
     public bool HasExpired => _hasExpired;
 
-    /// <summary>The time is up.</summary>
+    /// <summary>Marks the deadline as expired.</summary>
     public void Expire() => _hasExpired = true;
 }

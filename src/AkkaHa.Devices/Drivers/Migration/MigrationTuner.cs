@@ -2,7 +2,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors;
 
-/// <summary>Decides, for one migration of any driver, when to allow more downtime and when to give up.</summary>
+/// <summary>Decides, for one migration of any driver, when to allow more downtime and when to abort.</summary>
 internal sealed class MigrationTuner(ResourceId id, MigrationLimits limits)
 {
     // Ordinary guests converge sooner, and auto-converge needs a few passes to start.

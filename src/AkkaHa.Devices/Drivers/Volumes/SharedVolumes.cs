@@ -8,27 +8,30 @@ using AkkaHa.Devices.Storage;
 namespace AkkaHa.Devices.Hypervisors.Volumes;
 
 /// <summary>
-/// The logical volumes of groups that several nodes see. One is active where its guest is to run, and is released where the guest's process has ended. LVM
-/// itself refuses to release one that anything has open.
+/// Activates a logical volume of a shared volume group on the node where its guest starts, and deactivates it when the
+/// guest's process has exited. LVM itself refuses to deactivate an open volume.
 /// </summary>
 /// <remarks>
-/// While a guest migrates, both nodes have its volumes. So they are activated in shared mode (lvmlockd(8)), and exclusively only where their kind allows no
-/// other; groups without lvmlockd know no difference.
+/// During a migration both nodes need the volumes. They are therefore activated in shared mode (lvmlockd(8)), and
+/// exclusively only if their type requires it. Without lvmlockd the two modes are the same.
 /// </remarks>
 /// <param name="storages">The storages that this node has.</param>
 /// <param name="tools">Runs LVM's commands.</param>
 public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, IToolRunner tools)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
-    private static readonly Dictionary<string, string?> Environment = new() { ["LC_ALL"] = "C", ["LANGUAGE"] = null, ["LVM_SUPPRESS_FD_WARNINGS"] = "1" };
+    private static readonly Dictionary<string, string?> Environment =
+        new() { ["LC_ALL"] = "C", ["LANGUAGE"] = null, ["LVM_SUPPRESS_FD_WARNINGS"] = "1" };
 
     private readonly Lock _changing = new();
     private readonly Dictionary<ResourceId, string[]> _volumes = [];
     private readonly HashSet<ResourceId> _starting = [];
     private readonly ConcurrentDictionary<ResourceId, SemaphoreSlim> _turns = new();
 
-    /// <summary>Activates what a guest is about to open. Until <see cref="StartedAsync"/> is told how that went, nothing releases it.</summary>
-    /// <returns>Null if all of it is there; else a sentence that says what is missing.</returns>
+    /// <summary>
+    /// Activates a guest's volumes. They stay active at least until <see cref="StartedAsync"/> is called.
+    /// </summary>
+    /// <returns>Null on success, or else a sentence that says what is missing.</returns>
     public async Task<string?> ActivateAsync(VmDefinition definition, CancellationToken cancellationToken = default)
     {
         var volumes = VolumesOf(definition.Disks.Select(disk => disk.Path));
@@ -40,7 +43,7 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
             _starting.Add(definition.Id);
         }
 
-        // A release that is under way would take away what is activated now.
+        // A deactivation in progress would undo this activation.
         var turn = TurnOf(definition.Id);
         await turn.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
@@ -60,7 +63,7 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
         }
     }
 
-    /// <summary>The guest has opened its volumes, or nothing is left of the attempt: then they are released.</summary>
+    /// <summary>Records that a start has finished. If it left nothing alive, the volumes are deactivated.</summary>
     public Task StartedAsync(ResourceId id, bool mayLive)
     {
         lock (_changing)
@@ -68,7 +71,9 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
         return mayLive ? Task.CompletedTask : EndedAsync(id);
     }
 
-    /// <summary>The guest's process is gone: its volumes are released, unless it is being started again.</summary>
+    /// <summary>
+    /// Deactivates the volumes of a guest whose process has exited, unless it is being started again.
+    /// </summary>
     public async Task EndedAsync(ResourceId id)
     {
         var turn = TurnOf(id);
@@ -78,7 +83,7 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
             string[] volumes;
             lock (_changing)
                 volumes = _starting.Contains(id) ? [] : _volumes.GetValueOrDefault(id, []);
-            // What cannot be released is open for somebody else, and stays.
+            // A volume that cannot be deactivated is open in another process, and stays active.
             foreach (var volume in volumes)
                 await ChangeAsync("n", volume, CancellationToken.None).ConfigureAwait(false);
         }
@@ -88,7 +93,7 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
         }
     }
 
-    /// <summary>Tells which disks guests have that an earlier daemon has started.</summary>
+    /// <summary>Registers the disks of guests that an earlier daemon may have started.</summary>
     public void Know(IEnumerable<GuestTraits> guests)
     {
         lock (_changing)
@@ -103,13 +108,18 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
 
     private SemaphoreSlim TurnOf(ResourceId id) => _turns.GetOrAdd(id, _ => new SemaphoreSlim(1));
 
-    private string[] VolumesOf(IEnumerable<string> disks) => [.. disks.Where(disk => Groups().Any(group => disk.StartsWith(group, StringComparison.Ordinal))).Distinct()];
+    private string[] VolumesOf(IEnumerable<string> disks) =>
+        [.. disks.Where(disk => Groups().Any(group => disk.StartsWith(group, StringComparison.Ordinal))).Distinct()];
 
     private async Task<string?> ChangeAsync(string activation, string volume, CancellationToken cancellationToken)
     {
         try
         {
-            var result = await tools.RunAsync(new ToolCommand("lvchange", ["--activate", activation, volume], Timeout) { Environment = Environment }, cancellationToken).ConfigureAwait(false);
+            var command = new ToolCommand("lvchange", ["--activate", activation, volume], Timeout)
+            {
+                Environment = Environment,
+            };
+            var result = await tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
             return result.Succeeded ? null : result.TimedOut ? "lvchange timed out" : result.LastWords;
         }
         catch (Exception e) when (e is ToolMissingException or Win32Exception)

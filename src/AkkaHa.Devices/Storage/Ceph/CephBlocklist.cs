@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.Storage.Ceph;
 /// <summary>The clients that a Ceph cluster refuses. All calls block.</summary>
 internal sealed class CephBlocklist(CephAccess access, TimeProvider time)
 {
-    // Ceph has no entry without an end, and nobody knows when a frozen host resumes.
+    // Ceph has no permanent entries, and nobody knows when a suspended host resumes.
     private static readonly TimeSpan Duration = TimeSpan.FromDays(3650);
 
     private readonly CephPool _pool = CephPool.Of(access);

@@ -37,7 +37,7 @@ internal sealed class CephConnection : SafeHandleZeroOrMinusOneIsInvalid
         }
     }
 
-    /// <summary>Returns a result that is no error.</summary>
+    /// <summary>Returns a result unless it is an error.</summary>
     /// <exception cref="IOException">It is an error; the errno is the exception's HResult.</exception>
     public int Check(long result, string action)
     {

@@ -8,21 +8,17 @@ namespace AkkaHa.Devices.Storage.Ceph;
 /// It need not wait for the OSDs. A new client starts with an OSD map that has the entries, and an OSD holds a request
 /// back until it has the sender's map (<c>PrimaryLogPG::do_request</c>).
 /// </remarks>
-/// <param name="storages">The storages of this node.</param>
-/// <param name="time">The clock.</param>
 internal sealed class CephFence(IReadOnlyCollection<StorageDefinition> storages, TimeProvider time) : IStorageFence
 {
     // The monitors commit about once a second, so all clients of a node are blocklisted in parallel.
     private readonly DeviceThread _thread = new("Ceph fence", abandonedLimit: 512);
 
-    /// <inheritdoc />
     public Task RegisterAsync(GuestInstance instance) => RunAsync(() =>
     {
         instance.Disks.ForEach(disk => new RbdClients(ImageOf(disk), instance).Register());
         return true;
     });
 
-    /// <inheritdoc />
     public Task<IReadOnlyList<StorageClient>> FindAsync(GuestInstance instance) =>
         RunAsync<IReadOnlyList<StorageClient>>(() =>
         [
@@ -31,7 +27,6 @@ internal sealed class CephFence(IReadOnlyCollection<StorageDefinition> storages,
                select new StorageClient(disk, address),
         ]);
 
-    /// <inheritdoc />
     public Task BlockAsync(IReadOnlyList<StorageClient> clients) => Task.WhenAll(clients.Select(client => RunAsync(() =>
     {
         var image = ImageOf(client.Disk);

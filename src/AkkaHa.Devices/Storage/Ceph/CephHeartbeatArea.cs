@@ -4,9 +4,6 @@ using AkkaHa.Devices.SelfFence;
 namespace AkkaHa.Devices.Storage.Ceph;
 
 /// <summary>A heartbeat area in one object of a Ceph pool.</summary>
-/// <param name="storage">The name of the storage.</param>
-/// <param name="access">How its pool is reached.</param>
-/// <param name="time">The clock.</param>
 internal sealed class CephHeartbeatArea(string storage, CephAccess access, TimeProvider time) : IHeartbeatArea
 {
     private const int FirstReadBytes = 64 * 1024;
@@ -15,10 +12,8 @@ internal sealed class CephHeartbeatArea(string storage, CephAccess access, TimeP
     private readonly DeviceThread _thread = new($"heartbeat {storage}");
     private readonly CephPool _pool = CephPool.Of(access);
 
-    /// <inheritdoc />
     public string Storage { get; } = storage;
 
-    /// <inheritdoc />
     public Task<byte[]?> ReadAsync(Guid cluster) => RunAsync<byte[]?>(() =>
     {
         for (var size = FirstReadBytes; size <= LimitBytes; size *= 4)
@@ -31,10 +26,8 @@ internal sealed class CephHeartbeatArea(string storage, CephAccess access, TimeP
         throw new IOException($"{_pool.Describe(ObjectOf(cluster))} is too large for a heartbeat area");
     });
 
-    /// <inheritdoc />
     public Task CreateAsync(Guid cluster, byte[] header) => RunAsync(() => _pool.TryCreate(ObjectOf(cluster), header));
 
-    /// <inheritdoc />
     public Task WriteAsync(Guid cluster, long offset, byte[] block) => RunAsync(() =>
     {
         // A write that timed out may still arrive after a later one, which took a new session. The comparison keeps
@@ -46,7 +39,6 @@ internal sealed class CephHeartbeatArea(string storage, CephAccess access, TimeP
         return true;
     });
 
-    /// <inheritdoc />
     public void Close()
     {
         // The connection is shared, and holds nothing on the storage.

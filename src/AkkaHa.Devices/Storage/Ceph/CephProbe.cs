@@ -14,7 +14,6 @@ internal sealed class CephProbe(StorageDefinition storage, CephAccess access, Ti
 
     public StorageDefinition Storage => storage;
 
-    /// <summary>Whether the probe only reads.</summary>
     public bool IsReadOnly { get; init; }
 
     public async Task<ProbeResult> ProbeAsync(TimeSpan deadline, CancellationToken cancellationToken = default)

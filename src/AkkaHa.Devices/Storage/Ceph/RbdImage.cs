@@ -1,11 +1,8 @@
 namespace AkkaHa.Devices.Storage.Ceph;
 
 /// <summary>An image in a Ceph pool. All calls block, and fail with an <see cref="IOException"/>.</summary>
-/// <param name="Access">How its pool is reached.</param>
-/// <param name="Name">Its name in the pool.</param>
 internal sealed record RbdImage(CephAccess Access, string Name)
 {
-    /// <inheritdoc />
     public override string ToString() => $"{Access.PoolSpec}/{Name}";
 
     /// <summary>Creates it with the cluster's default features; false if it exists already.</summary>
@@ -30,7 +27,7 @@ internal sealed record RbdImage(CephAccess Access, string Name)
         return buffer[..ceph.Check(LibCeph.ReadImage(image, 0, (nuint)length, buffer), $"read the image {this}")];
     });
 
-    /// <summary>Opens it read-only for a call. That neither watches nor locks it, so its writer is undisturbed.</summary>
+    /// <summary>Opens it read-only for a call. That takes no watch or lock, so its writer is undisturbed.</summary>
     internal T Inspect<T>(Func<CephConnection, nint, T> call) => CephPool.Of(Access).Use(ceph =>
     {
         ceph.Check(LibCeph.OpenImageReadOnly(ceph.Pool, Name, out var image, null), $"open the image {this}");

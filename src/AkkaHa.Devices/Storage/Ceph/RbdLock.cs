@@ -41,8 +41,8 @@ internal sealed record RbdLock(RbdImage Image, string Header, string Client, str
     });
 
     /// <summary>
-    /// Has the OSD ping the image's watchers, and tells whether the holder is one that did not answer. Clients take
-    /// an empty notification as a hint to reread the header.
+    /// Makes the OSD ping the image's watchers, and returns whether the holder failed to answer. Clients treat an empty
+    /// notification as a hint to reread the header.
     /// </summary>
     public unsafe bool IsHolderSilent() => CephPool.Of(Image.Access).Use(ceph =>
     {

@@ -5,10 +5,9 @@ namespace AkkaHa.Devices.Storage.Ceph;
 /// <summary>Combines QEMU's name of an RBD image with the settings of its storage. The name's options win.</summary>
 internal static class RbdPath
 {
-    /// <summary>What every such name starts with.</summary>
     public const string Prefix = "rbd:";
 
-    /// <summary>The image that a disk is; null for a snapshot or any other kind of disk.</summary>
+    /// <summary>The image that a disk's path names; null for a snapshot or any other kind of disk.</summary>
     /// <param name="path">The disk's path.</param>
     /// <param name="storage">The name of its storage; empty if it is not known.</param>
     /// <param name="storages">The storages of this node.</param>

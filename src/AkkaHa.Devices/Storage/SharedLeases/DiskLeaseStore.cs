@@ -3,17 +3,18 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.SharedLeases;
 
 /// <summary>
-/// A file for each lease in a shared directory, changed only under a lock of another file beside it: written anew, flushed, and
-/// renamed over the old one. There is no common clock; the time of an owner is over when its record has not changed for longer than
-/// its duration since this contender first saw it. A directory without the <see cref="Marker"/> is not the shared one: if the file
-/// system were not mounted on one node, that node would get every lease from its own empty directory.
+/// Keeps each lease in a file in a shared directory. The file is replaced (write, flush, rename) only under the lock of
+/// a second file. There is no common clock: a lease has expired when this contender has seen its record unchanged for
+/// longer than its duration. The directory must contain the <see cref="Marker"/>. Otherwise a node on which the file
+/// system is not mounted would get every lease from its own empty directory.
 /// </summary>
-internal sealed class DiskLeaseStore(string directory, string leaseName, TimeProvider time, TimeSpan operationTimeout) : ILeaseStore
+internal sealed class DiskLeaseStore(string directory, string leaseName, TimeProvider time, TimeSpan operationTimeout)
+    : ILeaseStore
 {
-    /// <summary>The file that whoever set the shared directory up has made in it.</summary>
+    /// <summary>The file that the administrator creates in the shared directory.</summary>
     public const string Marker = "akkaha-leases";
 
-    // The owner's clock may be slower than this one, and it counted from before its record could be seen here.
+    // A margin for an owner whose clock is slower. The owner began counting before its record was visible here.
     private const double WaitShare = 1.1;
 
     private static readonly TimeSpan _pause = TimeSpan.FromMilliseconds(5);
@@ -28,7 +29,9 @@ internal sealed class DiskLeaseStore(string directory, string leaseName, TimePro
     {
         var record = Read();
         NoteSeen(record);
-        if (record is not null && record.Owner != owner && time.GetElapsedTime(_seenSince) <= record.Duration * WaitShare)
+        var isHeld = record is not null && record.Owner != owner
+            && time.GetElapsedTime(_seenSince) <= record.Duration * WaitShare;
+        if (isHeld)
             return false;
         DurableFile.Replace(_file, new LeaseRecord(owner, token, 1, duration).ToText());
         return true;

@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace AkkaHa.Devices.SharedLeases;
 
-/// <summary>What stands in the file of a lease. The sequence number changes with each renewal, so that one can see that the owner lives.</summary>
+/// <summary>
+/// The content of a lease file. Each renewal changes the sequence, which shows that the owner is alive.
+/// </summary>
 internal sealed record LeaseRecord(string Owner, long Token, long Sequence, TimeSpan Duration)
 {
     private const string Heading = "akkaha lease 1";
@@ -32,5 +34,6 @@ internal sealed record LeaseRecord(string Owner, long Token, long Sequence, Time
             + "do so only when no owner can be alive.");
     }
 
-    private static string? Value(string line, string name) => line.StartsWith(name, StringComparison.Ordinal) ? line[name.Length..] : null;
+    private static string? Value(string line, string name) =>
+        line.StartsWith(name, StringComparison.Ordinal) ? line[name.Length..] : null;
 }

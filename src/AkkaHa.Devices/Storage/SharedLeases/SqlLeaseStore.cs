@@ -3,8 +3,8 @@ using System.Data.Common;
 namespace AkkaHa.Devices.SharedLeases;
 
 /// <summary>
-/// A row for each lease: owner, token, and when it expires by the wall clock of the machine that the database runs on. Each operation is one statement that changes
-/// the row only if it is as it must be, so the database decides between contenders.
+/// Keeps each lease in a row: owner, token, and expiry by the wall clock of the database's host. Each operation is one
+/// conditional statement, so the database arbitrates between contenders.
 /// </summary>
 internal sealed class SqlLeaseStore : ILeaseStore
 {
@@ -16,7 +16,9 @@ internal sealed class SqlLeaseStore : ILeaseStore
     private readonly (string Create, string Acquire, string Renew, string Release) _sql;
     private bool _hasTable;
 
-    public SqlLeaseStore(SqlDialect dialect, string connectionString, string table, string leaseName, TimeProvider time, TimeSpan operationTimeout)
+    public SqlLeaseStore(
+        SqlDialect dialect, string connectionString, string table, string leaseName, TimeProvider time,
+        TimeSpan operationTimeout)
     {
         _dialect = dialect;
         _connectionString = connectionString;
@@ -33,7 +35,8 @@ internal sealed class SqlLeaseStore : ILeaseStore
             $"DELETE FROM {table} WHERE name = @name AND owner = @owner AND token = @token");
     }
 
-    public bool TryAcquire(string owner, long token, TimeSpan duration) => Execute(_sql.Acquire, owner, token, duration) == 1;
+    public bool TryAcquire(string owner, long token, TimeSpan duration) =>
+        Execute(_sql.Acquire, owner, token, duration) == 1;
 
     public bool TryRenew(string owner, long token, TimeSpan duration) => Execute(_sql.Renew, owner, token, duration) == 1;
 
@@ -66,7 +69,7 @@ internal sealed class SqlLeaseStore : ILeaseStore
         }
         catch (DbException race) when (race.SqlState is "23505" or "42P07" or "42710")
         {
-            // PostgreSQL: another contender made it at the same moment.
+            // PostgreSQL: another contender created it at the same moment.
         }
 
         _hasTable = true;
