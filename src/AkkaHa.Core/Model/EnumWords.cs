@@ -1,6 +1,6 @@
 namespace AkkaHa.Core.Model;
 
-/// <summary>The values of enumerations as operators read and write them.</summary>
+/// <summary>Formats enum values for operators.</summary>
 public static class EnumWords
 {
     /// <summary>A value in lower case: <c>started</c>.</summary>

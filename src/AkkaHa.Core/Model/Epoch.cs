@@ -1,7 +1,8 @@
 namespace AkkaHa.Core.Model;
 
 /// <summary>
-/// One leadership of a CRM over the state log: totally ordered by number, then node, then process, so that two CRMs never share one (S5).
+/// One CRM's term as leader of the state log. Epochs are ordered by number, node and process, so two CRMs never share
+/// one (S5).
 /// </summary>
 /// <param name="Number">Chosen above every number the candidate has seen.</param>
 /// <param name="Node">The candidate's node.</param>

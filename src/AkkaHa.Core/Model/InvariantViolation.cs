@@ -1,19 +1,21 @@
 namespace AkkaHa.Core.Model;
 
 /// <summary>
-/// Something that can never be true was found true: a fault of the program or of a disk that gave back old data. Whoever meets it
-/// must stop acting on that state; it is never caught to go on.
+/// An invariant is broken, by a bug or by a disk that returned stale data. The code must stop acting on that state:
+/// never catch this exception to continue.
 /// </summary>
 internal sealed class InvariantViolation : Exception
 {
     [ThreadStatic]
     private static Action<string>? _witness;
 
-    /// <summary>A mistake was found.</summary>
-    /// <param name="sentence">What was found, about whom, and what should have held.</param>
+    /// <summary>Creates the exception from a sentence that says what was found and what should have held.</summary>
     public InvariantViolation(string sentence)
         : base(sentence) => _witness?.Invoke(sentence);
 
-    /// <summary>Tells the simulation of every violation on this thread, which is one simulated run: supervision hides them in a real node.</summary>
+    /// <summary>
+    /// Reports every violation on this thread, which is one simulated run, to the simulation. Supervision would hide
+    /// them otherwise.
+    /// </summary>
     internal static void WitnessedBy(Action<string>? witness) => _witness = witness;
 }

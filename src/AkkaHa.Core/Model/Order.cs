@@ -1,41 +1,51 @@
 namespace AkkaHa.Core.Model;
 
-/// <summary>A command to an LRM: it names the session it is for and carries the token of its commit.</summary>
-/// <param name="Session">The session that shall carry it out; every other one refuses it.</param>
+/// <summary>A command to an LRM.</summary>
+/// <param name="Session">The session that must execute it. All others refuse it.</param>
 /// <param name="Id">The resource.</param>
 /// <param name="Token">The token of the committed entry behind it.</param>
 internal abstract record Order(Session Session, ResourceId Id, Token Token)
 {
-    /// <summary>The epoch of the CRM that gives it: void where a majority has promised a higher one.</summary>
+    /// <summary>The issuing CRM's epoch. The order is void once a majority has promised a higher one.</summary>
     public Epoch Epoch { get; init; }
 
-    /// <summary>Whether it is newer than all that is known of the resource: an older one may come late, or twice, and is never carried out.</summary>
-    /// <param name="known">The highest token that is known.</param>
+    /// <summary>
+    /// Whether its token is above the highest known one. An older order is late or a duplicate, and is never executed.
+    /// </summary>
     public bool IsAbove(Token known) => Token > known;
 
-    /// <summary>Whether it is to be carried out.</summary>
-    /// <param name="known">The highest token that is known.</param>
-    /// <param name="stand">How the guest stands.</param>
+    /// <summary>Whether to execute it, given the highest known token and the guest's state.</summary>
     public bool IsDue(Token known, GuestState stand) =>
-        IsAbove(known) || (this is Stop { IsRepeated: true } && Token == known && stand is GuestState.StopFailed or GuestState.Running);
+        IsAbove(known)
+        || (this is Stop { IsRepeated: true } && Token == known && stand is GuestState.StopFailed or GuestState.Running);
 
     /// <summary>Start the guest, or confirm that it runs.</summary>
-    public sealed record Start(Session Session, ResourceDefinition Definition, Token Token) : Order(Session, Definition.Id, Token)
+    public sealed record Start(Session Session, ResourceDefinition Definition, Token Token)
+        : Order(Session, Definition.Id, Token)
     {
-        /// <summary>Whether it ran there already. One that has ended meanwhile is not started by this: it may live on where somebody has moved it.</summary>
+        /// <summary>
+        /// Whether it only confirms a running guest. A guest that has exited is not restarted, because it may have been
+        /// migrated away.
+        /// </summary>
         public bool IsConfirmation { get; init; }
 
-        /// <summary>Whether a guest that runs there already is known to have these disks, so that their owner records are to name it.</summary>
+        /// <summary>
+        /// Whether an already running guest is known to have these disks, and should be named in their ownership
+        /// records.
+        /// </summary>
         public bool ClaimsDisks { get; init; }
     }
 
     /// <summary>Stop the guest.</summary>
     public sealed record Stop(Session Session, ResourceId Id, Token Token) : Order(Session, Id, Token)
     {
-        /// <summary>How long it may take to shut down before it is killed; null for the node's configured time.</summary>
+        /// <summary>The shutdown timeout before a kill; null for the node's setting.</summary>
         public TimeSpan? Within { get; init; }
 
-        /// <summary>Whether it was carried out before and has not ended the copy. It is carried out again then, though its token is known.</summary>
+        /// <summary>
+        /// Whether an earlier attempt left the copy alive. The order is then executed again, although its token is
+        /// known.
+        /// </summary>
         public bool IsRepeated { get; init; }
 
         /// <summary>The guest's memory, on which the node's configured time may depend.</summary>
@@ -45,35 +55,43 @@ internal abstract record Order(Session Session, ResourceId Id, Token Token)
         public TimeSpan? KillTimeout { get; init; }
     }
 
-    /// <summary>Wait, paused, for the guest to arrive from another node, and report the address that it is to be sent to.</summary>
-    public sealed record Receive(Session Session, ResourceDefinition Definition, Token Token) : Order(Session, Definition.Id, Token);
+    /// <summary>Wait paused for an incoming migration, and report the address for it.</summary>
+    public sealed record Receive(Session Session, ResourceDefinition Definition, Token Token)
+        : Order(Session, Definition.Id, Token);
 
-    /// <summary>Copy the guest to that address until it stands still at the switch-over.</summary>
+    /// <summary>Copy the guest to the address until it pauses at the switch-over.</summary>
     public sealed record Send(Session Session, ResourceId Id, Token Token, string Address) : Order(Session, Id, Token)
     {
-        /// <summary>What the destination has made its copy from, where the log may not know what the guest was started with; null where it knows.</summary>
+        /// <summary>
+        /// The definition that the destination used, if the log may not know the one that the guest was started with;
+        /// otherwise null.
+        /// </summary>
         public ResourceDefinition? ReceivedAs { get; init; }
 
-        /// <summary>Who is to get <see cref="SourceLeft"/>; null while a node would not understand that.</summary>
+        /// <summary>The recipient of <see cref="SourceLeft"/>; null while a node would not understand it.</summary>
         public Session? Target { get; init; }
 
         /// <summary>The guest's memory, on which the migration's timeout may depend.</summary>
         public int MemoryMib { get; init; }
     }
 
-    /// <summary>Hand the guest over; answer whether it departed or runs on here.</summary>
+    /// <summary>Hand the guest over, and report whether it migrated away or still runs here.</summary>
     public sealed record Complete(Session Session, ResourceId Id, Token Token) : Order(Session, Id, Token);
 
-    /// <summary>Let the guest that has arrived run; if it has not arrived whole, end its copy.</summary>
-    public sealed record Continue(Session Session, ResourceDefinition Definition, Token Token) : Order(Session, Definition.Id, Token);
+    /// <summary>Resume the guest that has arrived, or kill the copy if it is incomplete.</summary>
+    public sealed record Continue(Session Session, ResourceDefinition Definition, Token Token)
+        : Order(Session, Definition.Id, Token);
 
-    /// <summary>Give a migration away up, let the guest run on if it lives here, and answer; start nothing.</summary>
+    /// <summary>Abort an outgoing migration, resume the guest if it is here, and report. Start nothing.</summary>
     public sealed record Resume(Session Session, ResourceId Id, Token Token) : Order(Session, Id, Token)
     {
-        /// <summary>What the guest is known to run with, so that the owner records of its disks are to name it; null where they are left alone.</summary>
+        /// <summary>
+        /// The definition that the guest is known to run with, for updating its disks' ownership records; null to leave
+        /// them alone.
+        /// </summary>
         public ResourceDefinition? RunsAs { get; init; }
     }
 
-    /// <summary>Take over the token and answer how the guest stands; change nothing.</summary>
+    /// <summary>Accept the token and report the guest's state. Change nothing.</summary>
     public sealed record Attest(Session Session, ResourceId Id, Token Token) : Order(Session, Id, Token);
 }

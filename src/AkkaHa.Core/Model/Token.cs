@@ -1,8 +1,8 @@
 namespace AkkaHa.Core.Model;
 
 /// <summary>
-/// What a command to an LRM carries: the epoch and the log index of the entry that ordered it. An LRM refuses a token that is not above
-/// the highest one it knows for the resource, so a late command of an older decision changes nothing.
+/// The epoch and log index of the entry behind an order. An LRM refuses a token that is not above the highest one that
+/// it knows for the resource, so a late order changes nothing.
 /// </summary>
 public readonly record struct Token(Epoch Epoch, long Index) : IComparable<Token>
 {

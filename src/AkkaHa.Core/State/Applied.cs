@@ -1,12 +1,13 @@
 namespace AkkaHa.Core.State;
 
 /// <summary>
-/// What an entry made of the state. A refused entry changes nothing: it was overtaken by an earlier one, and the same on every node.
+/// The result of applying an entry. An entry that an earlier one has made obsolete is refused on every node alike, and
+/// changes nothing.
 /// </summary>
 /// <param name="State">The state after the entry.</param>
-/// <param name="Refusal">Why the entry changed nothing; null where it was applied.</param>
+/// <param name="Refusal">Why the entry was refused; null if it was applied.</param>
 public readonly record struct Applied(ClusterState State, string? Refusal = null)
 {
-    /// <summary>A state that the entry made.</summary>
+    /// <summary>Wraps the state after an accepted entry.</summary>
     public static implicit operator Applied(ClusterState state) => new(state);
 }

@@ -5,14 +5,15 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>What went against a safety rule or an expectation and was recorded for people.</summary>
+/// <summary>A violated safety rule or expectation, recorded for operators.</summary>
 /// <param name="Index">The log index of its record.</param>
 /// <param name="Subject">The node or resource it is about.</param>
 /// <param name="Text">What happened, as a sentence.</param>
 public sealed record Incident(long Index, string Subject, string Text);
 
 /// <summary>
-/// The state that the log's committed entries make: what every CRM knows. Changed by <see cref="ClusterStateMachine"/> alone.
+/// The state built from the committed log entries, which every CRM shares. Only <see cref="ClusterStateMachine"/>
+/// changes it.
 /// </summary>
 public sealed record ClusterState : IStateSnapshot
 {
@@ -22,19 +23,21 @@ public sealed record ClusterState : IStateSnapshot
     /// <summary>How many drills are remembered.</summary>
     public const int MaxDrills = 40;
 
-    /// <summary>Before genesis.</summary>
+    /// <summary>The state before genesis.</summary>
     public static ClusterState Empty { get; } = new();
 
     /// <summary>Which cluster this is; empty before genesis.</summary>
     public Guid ClusterId { get; init; }
 
-    /// <summary>The newest configuration of votes; null before genesis.</summary>
+    /// <summary>The latest voter configuration; null before genesis.</summary>
     public Configuration? Configuration { get; init; }
 
     /// <summary>The log index of the newest entry in this state; -1 before genesis.</summary>
     public long AppliedIndex { get; init; } = -1;
 
-    /// <summary>Whether the only voter was ever restored from a backup, so that the log may lack entries though it is of one generation.</summary>
+    /// <summary>
+    /// Whether a sole voter was ever restored from a backup, so that the log may lack entries within one generation.
+    /// </summary>
     public bool WasRestored { get; init; }
 
     /// <summary>The newest committed version of the shared configuration files.</summary>
@@ -47,14 +50,16 @@ public sealed record ClusterState : IStateSnapshot
     public bool ExemptsHosts { get; init; }
 
     /// <summary>The nodes that were ever admitted.</summary>
-    public ImmutableSortedDictionary<NodeName, NodeRecord> Nodes { get; init; } = ImmutableSortedDictionary<NodeName, NodeRecord>.Empty;
+    public ImmutableSortedDictionary<NodeName, NodeRecord> Nodes { get; init; } =
+        ImmutableSortedDictionary<NodeName, NodeRecord>.Empty;
 
     /// <summary>The resources, tombstones included.</summary>
     public ImmutableSortedDictionary<ResourceId, ResourceRecord> Resources { get; init; } =
         ImmutableSortedDictionary<ResourceId, ResourceRecord>.Empty;
 
     /// <summary>The groups of nodes that resources prefer or are restricted to.</summary>
-    public ImmutableSortedDictionary<GroupName, ResourceGroup> Groups { get; init; } = ImmutableSortedDictionary<GroupName, ResourceGroup>.Empty;
+    public ImmutableSortedDictionary<GroupName, ResourceGroup> Groups { get; init; } =
+        ImmutableSortedDictionary<GroupName, ResourceGroup>.Empty;
 
     /// <summary>The affinity rules.</summary>
     public RuleBook Affinity { get; init; } = RuleBook.Empty;
@@ -63,14 +68,15 @@ public sealed record ClusterState : IStateSnapshot
     public ImmutableSortedDictionary<NodeName, GuardRecord> Guards { get; init; } =
         ImmutableSortedDictionary<NodeName, GuardRecord>.Empty;
 
-    /// <summary>What becomes of the guests of a node that goes away on purpose.</summary>
+    /// <summary>What happens to a node's guests at a planned shutdown or reboot.</summary>
     public ShutdownPolicy ShutdownPolicy { get; init; }
 
-    /// <summary>The log index from which on the cluster is disarmed; null while it is armed.</summary>
+    /// <summary>The log index at which the cluster was disarmed; null while it is armed.</summary>
     public long? DisarmedSince { get; init; }
 
     /// <summary>
-    /// The voters that an operator has left out (<c>quorum expected</c>) and that have not been here since: they know nothing of it, and count their old votes.
+    /// The voters that <c>quorum expected</c> excluded and that have not returned since. They are unaware of it, and
+    /// still count the old votes.
     /// </summary>
     public ImmutableSortedSet<NodeName> LeftOut { get; init; } = [];
 
@@ -89,29 +95,31 @@ public sealed record ClusterState : IStateSnapshot
     /// <summary>The newest drills, oldest first; only the last one can be open.</summary>
     public ImmutableList<Drill> Drills { get; init; } = [];
 
-    /// <summary>The drills that are done again and again.</summary>
+    /// <summary>The recurring drills.</summary>
     public ImmutableList<DrillSchedule> DrillSchedules { get; init; } = [];
 
     /// <summary>The current or last rolling maintenance.</summary>
     public RollingRun? Rolling { get; init; }
 
-    /// <summary>The drill that is not over yet; null without one.</summary>
+    /// <summary>The drill in progress, if any.</summary>
     public Drill? OpenDrill => Drills.Count > 0 && Drills[^1] is { IsOpen: true } open ? open : null;
 
     /// <inheritdoc />
-    public string Describe() => FormattableString.Invariant($"state at {AppliedIndex}: {Nodes.Count} nodes, {Resources.Count} resources");
+    public string Describe() =>
+        FormattableString.Invariant($"state at {AppliedIndex}: {Nodes.Count} nodes, {Resources.Count} resources");
 
-    /// <summary>Whether the cluster knows a node of that name: it was admitted once, or votes.</summary>
+    /// <summary>Whether the node was ever admitted, or is a voter.</summary>
     public bool KnowsNode(NodeName name) => Nodes.ContainsKey(name) || Configuration?.Voters.ContainsKey(name) == true;
 
-    /// <summary>The group of a resource; null where it has none.</summary>
+    /// <summary>The group of a resource; null if it has none.</summary>
     public ResourceGroup? GroupOf(ResourceDefinition resource) =>
         resource.Group is { } name ? Groups.GetValueOrDefault(name) : null;
 
-    /// <summary>Whether a resource goes back by itself to a node that is better for it.</summary>
-    public bool FailsBack(ResourceRecord resource) => resource.Definition.Failback ?? GroupOf(resource.Definition)?.Failback ?? false;
+    /// <summary>Whether a resource moves back to a preferred node automatically.</summary>
+    public bool FailsBack(ResourceRecord resource) =>
+        resource.Definition.Failback ?? GroupOf(resource.Definition)?.Failback ?? false;
 
-    /// <summary>Whether it returns to where a maintenance or a shutdown took it from: it does unless it is told not to.</summary>
+    /// <summary>Whether a resource returns to its node after a maintenance or shutdown. It does by default.</summary>
     public static bool ReturnsAfterMaintenance(ResourceRecord resource) => resource.Definition.Failback ?? true;
 
     /// <summary>The state with one resource changed.</summary>

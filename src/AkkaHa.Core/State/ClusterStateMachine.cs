@@ -6,13 +6,13 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.State;
 
 /// <summary>
-/// Applies log entries to the cluster's state. It is total and deterministic: every replica that applies the same entries holds the same state,
-/// and an entry that does not fit the state it meets is refused rather than half applied.
+/// Applies log entries to the cluster state. It is total and deterministic: replicas that apply the same entries hold
+/// the same state, and an entry that does not fit is refused rather than half applied.
 /// </summary>
 internal static class ClusterStateMachine
 {
     /// <summary>Applies the next entry.</summary>
-    /// <exception cref="InvariantViolation">The entry is not the next one: entries were lost or applied twice.</exception>
+    /// <exception cref="InvariantViolation">Entries were lost or applied twice.</exception>
     public static Applied Apply(ClusterState state, LogEntry entry)
     {
         if (entry.Index != state.AppliedIndex + 1)
@@ -104,10 +104,10 @@ internal static class ClusterStateMachine
         return applied with { State = applied.State with { AppliedIndex = entry.Index } };
     }
 
-    /// <summary>Why the state machine would refuse the command; null where it would apply it.</summary>
+    /// <summary>Why the state machine would refuse the command; null if it would apply it.</summary>
     public static string? Refusal(ClusterState state, LogCommand command) => command switch
     {
-        // These come by the thousand.
+        // These come by the thousand, so they are checked without building a new state.
         PlaceStart c => ResourceTransitions.Refusal(state, c),
         ConfirmStart c => ResourceTransitions.Refusal(state, c),
         ConfirmHealthy c => RecoveryTransitions.Refusal(state, c),
@@ -129,11 +129,16 @@ internal static class ClusterStateMachine
         };
         if (before is null || command.Generation == before.Generation)
             return next;
-        ImmutableSortedSet<NodeName> left = [.. before.Voters.Keys.Except(command.Voters.Keys).Where(node => command.Dead.IsEmpty || command.Dead.Contains(node))];
+        ImmutableSortedSet<NodeName> left =
+        [
+            .. before.Voters.Keys.Except(command.Voters.Keys)
+                .Where(node => command.Dead.IsEmpty || command.Dead.Contains(node)),
+        ];
         return Doubt(next with { LeftOut = next.LeftOut.Union(left) }, entry, left, command.VoidsOrders, command.Disarms);
     }
 
-    private static ClusterState Doubt(ClusterState state, LogEntry entry, ImmutableSortedSet<NodeName> off, bool voidsOrders, bool disarms)
+    private static ClusterState Doubt(
+        ClusterState state, LogEntry entry, ImmutableSortedSet<NodeName> off, bool voidsOrders, bool disarms)
     {
         // An old log must not reboot nodes.
         state = new StopRolling("the state log was restored, or quorum was forced").Apply(state).State;
@@ -142,6 +147,9 @@ internal static class ClusterStateMachine
         // They may also have added a removed node again.
         state = state with { Roster = state.Roster with { Removed = [], Joining = [] } };
         var doubted = MayRunTransitions.Doubt(voidsOrders ? StaleOrders.Void(state, entry, off) : state, entry.Index, off);
-        return disarms ? MaintenanceTransitions.Apply(doubted, entry, new SetArmed(false, "--disarm was given, since the state log may lack later commands")).State : doubted;
+        if (!disarms)
+            return doubted;
+        var disarm = new SetArmed(false, "--disarm was given, since the state log may lack later commands");
+        return MaintenanceTransitions.Apply(doubted, entry, disarm).State;
     }
 }

@@ -3,45 +3,54 @@ using System.Text.Json.Nodes;
 
 namespace AkkaHa.Core.Model;
 
-/// <summary>Finds the disks in QEMU's block options: a name of the form <c>json:{…}</c>, or arguments such as <c>-drive</c> and <c>-blockdev</c>.</summary>
+/// <summary>
+/// Finds the disks in QEMU's block options: a <c>json:{…}</c> name, or arguments such as <c>-drive</c> and
+/// <c>-blockdev</c>.
+/// </summary>
 internal static class BlockOptions
 {
-    // Options of a driver, not nodes below it.
+    // This key holds driver options, not a child node.
     private const string Server = "server";
 
-    // Any user of a host can give a process a command line, and options nest as deep as they are long.
+    // Any local user can craft a command line, and only an option's length limits its nesting depth.
     private const int LongestOption = 4096;
 
-    /// <summary>The disks of a tree of options. One that cannot be read, or names none, is not known.</summary>
+    /// <summary>The disks in an option tree; one unknown disk if it is invalid or names none.</summary>
     public static IReadOnlyList<DiskIdentity> Read(string storage, string json)
     {
         try
         {
-            if (JsonNode.Parse(json) is JsonObject options && Find(storage, Nested(options), isBelow: false).ToList() is { Count: > 0 } disks)
+            if (JsonNode.Parse(json) is JsonObject options
+                && Find(storage, Nested(options), isBelow: false).ToList() is { Count: > 0 } disks)
                 return disks;
         }
         catch (Exception e) when (e is JsonException or ArgumentException or InvalidOperationException)
         {
-            // Told by whoever asks: nobody can say which disk it is.
+            // The caller reports the unknown disk.
         }
 
         return [new DiskIdentity("json:" + json, []) { IsKnown = false }];
     }
 
-    /// <summary>The disks that a guest has by its further arguments for QEMU.</summary>
+    /// <summary>The disks that a guest's extra QEMU arguments attach.</summary>
     public static IEnumerable<DiskDefinition> Drives(IReadOnlyList<string> arguments) =>
-        QemuOptions.Of(arguments).Select(option => NameOf(option.Name, option.Value)).OfType<string>().Select(name => new DiskDefinition("", name));
+        QemuOptions.Of(arguments).Select(option => NameOf(option.Name, option.Value)).OfType<string>()
+            .Select(name => new DiskDefinition("", name));
 
-    /// <summary>The disks that a QEMU with these arguments writes. With <c>snapshot</c> it writes a temporary file instead.</summary>
+    /// <summary>The disks that QEMU writes. With <c>snapshot</c> it writes a temporary file instead.</summary>
     public static IEnumerable<DiskUse> Written(IReadOnlyList<string> arguments)
     {
         var options = QemuOptions.Of(arguments).Where(option => option.Value.Length <= LongestOption).ToList();
-        // Libvirt says "read-only" of the node for the format, which names the node for the disk itself.
-        var onlyRead = options.Where(o => o.Name == "blockdev").Select(o => Node(o.Value)).Where(IsReadOnly).Select(node => Text(node, "file")).Where(name => name.Length > 0).ToHashSet();
+        // libvirt sets "read-only" on the format node, which refers to the disk's own node.
+        var onlyRead = options.Where(o => o.Name == "blockdev").Select(o => Node(o.Value)).Where(IsReadOnly)
+            .Select(node => Text(node, "file")).Where(name => name.Length > 0).ToHashSet();
         var isSnapshot = arguments.Any(argument => argument is "-snapshot" or "--snapshot");
         return from option in options
                let node = option.Name is "blockdev" or "drive" ? Node(option.Value) : []
-               where option.Name == "blockdev" ? !onlyRead.Contains(Text(node, "node-name")) : !(Switch(node, "snapshot") ?? isSnapshot)
+               let isWritten = option.Name == "blockdev"
+                   ? !onlyRead.Contains(Text(node, "node-name"))
+                   : !(Switch(node, "snapshot") ?? isSnapshot)
+               where isWritten
                let name = NameOf(option.Name, option.Value)
                where name is not null
                from use in DiskUse.Of(new DiskDefinition("", name))
@@ -54,7 +63,7 @@ internal static class BlockOptions
         try
         {
             var node = value.StartsWith('{') ? Nested(JsonNode.Parse(value)!.AsObject()) : Options(value);
-            // Strings are decoded when they are asked for, and one may be broken.
+            // Strings are decoded lazily, so read them all here to catch a malformed one.
             _ = node.Select(option => Text(node, option.Key)).ToList();
             return node;
         }
@@ -64,9 +73,10 @@ internal static class BlockOptions
         }
     }
 
-    private static bool IsReadOnly(JsonObject node) => Switch(node, "read-only", "readonly") == true || Text(node, "media") == "cdrom";
+    private static bool IsReadOnly(JsonObject node) =>
+        Switch(node, "read-only", "readonly") == true || Text(node, "media") == "cdrom";
 
-    // The spellings that QEMU takes.
+    // The spellings that QEMU accepts.
     private static bool? Switch(JsonObject node, params string[] keys) => Text(node, keys) switch
     {
         "on" or "yes" or "true" or "y" => true,
@@ -78,16 +88,17 @@ internal static class BlockOptions
     {
         "hda" or "hdb" or "hdc" or "hdd" or "fda" or "fdb" or "sd" or "pflash" or "mtdblock" => value,
         // drive.ID.KEY=VALUE; commas are not doubled here.
-        "set" when value.Split('=', 2) is [var key, var set] && key.Split('.', 3) is ["drive", _, var option] => Named(Drive(new JsonObject { [option] = set }).ToJsonString()),
+        "set" when value.Split('=', 2) is [var key, var set] && key.Split('.', 3) is ["drive", _, var option] =>
+            Named(Drive(new JsonObject { [option] = set }).ToJsonString()),
         "drive" => Named(Drive(Options(value)).ToJsonString()),
         "blockdev" => Named(value.StartsWith('{') ? value : Options(value).ToJsonString()),
         _ => null,
     };
 
-    // Many nodes are no disks: they only name the one below them.
+    // Many nodes are not disks and only refer to their child node.
     private static string? Named(string json) => Read("", json).Any(disk => disk.IsKnown) ? "json:" + json : null;
 
-    // Only here "file" is the name of a file; elsewhere it is that of another node.
+    // In -drive, "file" is a file name. Elsewhere it names another node.
     private static JsonObject Drive(JsonObject options)
     {
         if (options["file"] is { } file && options.Remove("file"))
@@ -99,7 +110,8 @@ internal static class BlockOptions
     private static JsonObject Options(string text)
     {
         var options = new JsonObject();
-        foreach (var part in text.Replace(",,", "\0", StringComparison.Ordinal).Split(',').Select(p => p.Replace('\0', ',').Split('=', 2)))
+        var parts = text.Replace(",,", "\0", StringComparison.Ordinal).Split(',');
+        foreach (var part in parts.Select(p => p.Replace('\0', ',').Split('=', 2)))
             options[part.Length > 1 ? part[0] : "driver"] = part[^1];
         return options;
     }
@@ -166,10 +178,18 @@ internal static class BlockOptions
             "nbd" when Text(server, "path") is { Length: > 0 } socket => DiskNames.NbdSocket(socket, Text(node, "export")),
             "nbd" => DiskNames.Nbd(Text(server, "host"), Text(server, "port"), Text(node, "export")),
             "rbd" when Text(node, "image") is { Length: > 0 } image => DiskNames.Rbd(
-                Text(node, "pool"), Text(node, "namespace"), image + (Text(node, "snapshot") is { Length: > 0 } snapshot ? "@" + snapshot : ""), string.Join(';', servers.Select(s => Text(s, "host")))),
+                Text(node, "pool"),
+                Text(node, "namespace"),
+                image + (Text(node, "snapshot") is { Length: > 0 } snapshot ? "@" + snapshot : ""),
+                string.Join(';', servers.Select(s => Text(s, "host")))),
             "iscsi" when Text(node, "target") is { Length: > 0 } target => DiskNames.Iscsi(target, Text(node, "lun")),
             "gluster" when Text(node, "volume") is { Length: > 0 } volume => DiskNames.Gluster(volume, path),
-            "nfs" or "ssh" when path.Length > 0 => DiskNames.Remote(Text(node, "driver") == "ssh" ? $"ssh:{(Text(server, "port") is { Length: > 0 } port ? port : "22")}" : "nfs", Text(server, "host"), path),
+            "nfs" or "ssh" when path.Length > 0 => DiskNames.Remote(
+                Text(node, "driver") == "ssh"
+                    ? $"ssh:{(Text(server, "port") is { Length: > 0 } port ? port : "22")}"
+                    : "nfs",
+                Text(server, "host"),
+                path),
             _ => null,
         };
     }

@@ -3,15 +3,16 @@ using System.Text.RegularExpressions;
 
 namespace AkkaHa.Core.Model;
 
-/// <summary>Reads the names of disks as QEMU's block drivers do, and those of the links that Linux makes for devices.</summary>
+/// <summary>Parses disk names as QEMU's block drivers do, and the device links that Linux creates.</summary>
 internal static partial class DiskNames
 {
     private const int NbdPort = 10809;
     private const int SshPort = 22;
 
-    /// <summary>The disks that a name stands for: one, unless it is a tree of QEMU's options.</summary>
-    /// <param name="storage">The storage that it is said to lie on: what a relative path is relative to.</param>
-    /// <param name="name">The name.</param>
+    /// <summary>
+    /// The disks that a name stands for: one, unless it is a QEMU option tree. A relative path is relative to
+    /// <paramref name="storage"/>.
+    /// </summary>
     public static IEnumerable<DiskIdentity> Read(string storage, string name)
     {
         var end = name.IndexOfAny([':', '/']);
@@ -29,31 +30,34 @@ internal static partial class DiskNames
         };
     }
 
-    /// <summary>An export of an NBD server.</summary>
     public static DiskIdentity Nbd(string host, string port, string export)
     {
-        var number = int.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out var given) && given > 0 ? given : NbdPort;
-        return new DiskIdentity(string.Create(CultureInfo.InvariantCulture, $"nbd:{number}/{export.TrimStart('/')}"), [DiskIdentity.Server(host)]);
+        var number = int.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out var given) && given > 0
+            ? given
+            : NbdPort;
+        return new DiskIdentity(
+            string.Create(CultureInfo.InvariantCulture, $"nbd:{number}/{export.TrimStart('/')}"),
+            [DiskIdentity.Server(host)]);
     }
 
-    /// <summary>An export of an NBD server behind a socket of the node.</summary>
-    public static DiskIdentity NbdSocket(string socket, string export) => new($"nbd:{Clean(socket)}/{export.TrimStart('/')}", []) { Socket = (socket, export) };
+    public static DiskIdentity NbdSocket(string socket, string export) =>
+        new($"nbd:{Clean(socket)}/{export.TrimStart('/')}", []) { Socket = (socket, export) };
 
-    /// <summary>An image of a Ceph cluster.</summary>
-    public static DiskIdentity Rbd(string pool, string space, string image, string monitors) =>
-        new($"rbd:{(pool.Length == 0 ? RbdName.DefaultPool : pool)}/{space}/{image}", [.. Monitor().Matches(monitors).Select(m => DiskIdentity.Server(m.Groups["host"].Value))]);
+    public static DiskIdentity Rbd(string pool, string space, string image, string monitors) => new(
+        $"rbd:{(pool.Length == 0 ? RbdName.DefaultPool : pool)}/{space}/{image}",
+        [.. Monitor().Matches(monitors).Select(m => DiskIdentity.Server(m.Groups["host"].Value))]);
 
-    /// <summary>A unit of an iSCSI target: its name is its own all over the world, whatever portal leads to it.</summary>
+    /// <summary>An iSCSI LUN. Target names are globally unique, so the portal does not matter.</summary>
     public static DiskIdentity Iscsi(string target, string unit) =>
         new($"iscsi:{target.ToLowerInvariant()}/{(unit.TrimStart('0') is { Length: > 0 } number ? number : "0")}", []);
 
-    /// <summary>A file of a Gluster volume, which each of its servers has.</summary>
+    /// <summary>A file on a Gluster volume. All of the volume's servers provide it.</summary>
     public static DiskIdentity Gluster(string volume, string path) => new($"gluster:{volume}/{Clean(path)}", []);
 
-    /// <summary>A file of another host.</summary>
-    public static DiskIdentity Remote(string driver, string host, string path) => new($"{driver}:{Clean(path)}", [DiskIdentity.Server(host)]);
+    public static DiskIdentity Remote(string driver, string host, string path) =>
+        new($"{driver}:{Clean(path)}", [DiskIdentity.Server(host)]);
 
-    /// <summary>A file or device of the node.</summary>
+    /// <summary>A local file or device.</summary>
     public static DiskIdentity File(string storage, string path)
     {
         var isWhole = path.StartsWith('/');
@@ -82,7 +86,8 @@ internal static partial class DiskNames
         var parts = path.Split('/', 2);
         return driver.Split('+')[0] switch
         {
-            "nbd" when driver == "nbd+unix" => NbdSocket(Socket().Match(Uri.UnescapeDataString(url.Groups["query"].Value)).Groups["path"].Value, path),
+            "nbd" when driver == "nbd+unix" => NbdSocket(
+                Socket().Match(Uri.UnescapeDataString(url.Groups["query"].Value)).Groups["path"].Value, path),
             "nbd" => Nbd(host, port, path),
             "iscsi" or "iser" => Iscsi(parts[0], parts[^1]),
             "gluster" => Gluster(parts[0], parts[^1]),
@@ -105,7 +110,7 @@ internal static partial class DiskNames
 
     private static DiskIdentity OfRbd(RbdName name)
     {
-        // A snapshot is another disk than its image: nobody can write it.
+        // A snapshot is read-only, so it is a different disk from its image.
         var snapshot = name.Snapshot.Length > 0 ? "@" + name.Snapshot : "";
         return Rbd(name.Pool, name.Namespace, name.Image + snapshot, string.Join(';', name.Values("mon_host"))) with
         {
@@ -122,8 +127,10 @@ internal static partial class DiskNames
 
     private static string Clean(string path)
     {
-        // Nearly all are spelt plainly, and each new resource is compared with all there are.
-        if (!path.Contains("//", StringComparison.Ordinal) && !path.Contains("/.", StringComparison.Ordinal) && !path.StartsWith('.'))
+        // Fast path: most paths are normal already, and each new resource is compared with all others.
+        var isNormal = !path.Contains("//", StringComparison.Ordinal) && !path.Contains("/.", StringComparison.Ordinal)
+            && !path.StartsWith('.');
+        if (isNormal)
             return path.Trim('/');
         var parts = new List<string>();
         foreach (var part in path.Split('/', StringSplitOptions.RemoveEmptyEntries))
@@ -137,25 +144,35 @@ internal static partial class DiskNames
         return string.Join('/', parts);
     }
 
-    // The device mapper doubles the dashes within names, to tell them from the one between them.
+    // The device mapper doubles dashes within names, to distinguish them from the separator.
     private static string Single(string mapped) => mapped.Replace("--", "-", StringComparison.Ordinal);
 
-    [GeneratedRegex(@"\A[^:/]+://(?<server>[^/?#]*)/?(?<path>[^?#]*)(\?(?<query>[^#]*))?", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"\A[^:/]+://(?<server>[^/?#]*)/?(?<path>[^?#]*)(\?(?<query>[^#]*))?",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Url();
 
     [GeneratedRegex(@"(\A|&)socket=(?<path>[^&]*)", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Socket();
 
     // 10.0.0.1:6789, ceph1, [fd00::1]:6789, [v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0]
-    [GeneratedRegex(@"(\A|[,;\s\[]+)(v[12]:)?(?<host>\[[0-9a-fA-F:]+\]|[^\[\],;:/\s]+)(:[0-9]+)?(/[0-9]+)?\]?", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"(\A|[,;\s\[]+)(v[12]:)?(?<host>\[[0-9a-fA-F:]+\]|[^\[\],;:/\s]+)(:[0-9]+)?(/[0-9]+)?\]?",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Monitor();
 
-    [GeneratedRegex(@"\Adev/mapper/(?<group>([^-]|--)+)-(?<volume>([^-]|--)+)\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"\Adev/mapper/(?<group>([^-]|--)+)-(?<volume>([^-]|--)+)\z",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Mapped();
 
-    [GeneratedRegex(@"\Adev/(rbd|rbd-pve/[^/]+)/(?<pool>[^/]+)/((?<space>[^/]+)/)?(?<image>[^/]+)\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"\Adev/(rbd|rbd-pve/[^/]+)/(?<pool>[^/]+)/((?<space>[^/]+)/)?(?<image>[^/]+)\z",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex RbdDevice();
 
-    [GeneratedRegex(@"\Adev/disk/by-path/.*-iscsi-(?<target>.+)-lun-(?<unit>[0-9]+)\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"\Adev/disk/by-path/.*-iscsi-(?<target>.+)-lun-(?<unit>[0-9]+)\z",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex IscsiDevice();
 }

@@ -4,19 +4,19 @@ using System.Text.Json.Nodes;
 
 namespace AkkaHa.Core.Model;
 
-/// <summary>Who may write a VM's disks, as it stands beside them.</summary>
-/// <param name="Token">The token of the start or the migration that made it.</param>
+/// <summary>Names the permitted writer of a VM's disks. It is stored next to them.</summary>
+/// <param name="Token">The token of the start or migration that wrote it.</param>
 /// <param name="Owner">The boot that owns them.</param>
-/// <param name="At">When it was written, by the writer's wall clock; for people only.</param>
+/// <param name="At">When it was written, on the writer's wall clock; for display only.</param>
 public sealed record OwnershipRecord(Token Token, Boot Owner, DateTimeOffset At)
 {
-    /// <summary>The guest, in the record of a disk; null in that of a guest, whose name tells it.</summary>
+    /// <summary>The guest, in a disk's record; null in a guest's record, whose name identifies it.</summary>
     public ResourceId? Guest { get; init; }
 
-    /// <summary>What the guest calls the disk.</summary>
+    /// <summary>The guest's name for the disk.</summary>
     public string? Disk { get; init; }
 
-    /// <summary>The cluster whose guest it is; empty where the writer did not know it, as earlier versions.</summary>
+    /// <summary>The guest's cluster; empty if the writer did not know it, as in earlier versions.</summary>
     public Guid Cluster { get; init; }
 
     /// <summary>The record as text.</summary>
@@ -45,7 +45,7 @@ public sealed record OwnershipRecord(Token Token, Boot Owner, DateTimeOffset At)
     };
 
     /// <summary>Reads a record.</summary>
-    /// <exception cref="FormatException">The text is none.</exception>
+    /// <exception cref="FormatException">The text is not a valid record.</exception>
     public static OwnershipRecord Parse(string text)
     {
         try
@@ -54,7 +54,10 @@ public sealed record OwnershipRecord(Token Token, Boot Owner, DateTimeOffset At)
             if (json["version"]?.GetValue<int>() != 1)
                 throw new FormatException("an ownership record of an unknown version");
             var epochNode = json["epochNode"]!.GetValue<string>();
-            var epoch = new Epoch(json["epoch"]!.GetValue<long>(), epochNode.Length == 0 ? default : new NodeName(epochNode), json["epochUid"]!.GetValue<long>());
+            var epoch = new Epoch(
+                json["epoch"]!.GetValue<long>(),
+                epochNode.Length == 0 ? default : new NodeName(epochNode),
+                json["epochUid"]!.GetValue<long>());
             return new OwnershipRecord(
                 new Token(epoch, json["index"]!.GetValue<long>()),
                 new Boot(new NodeName(json["node"]!.GetValue<string>()), new BootId(json["boot"]!.GetValue<string>())),
@@ -78,20 +81,23 @@ public enum OwnershipVerdict
     /// <summary>The record is written and read back.</summary>
     Taken,
 
-    /// <summary>A record with a newer token stands there: this command is out of date.</summary>
+    /// <summary>The existing record has a newer token, so this command is out of date.</summary>
     Newer,
 
-    /// <summary>Another guest's record of an older command stands there: the start is refused as long as that guest may run with the disk, which the CRM knows.</summary>
+    /// <summary>
+    /// Another guest holds the record from an older command. The start is refused while that guest may run with the
+    /// disk, which the CRM knows.
+    /// </summary>
     Held,
 
-    /// <summary>The storage could not be reached or the record not be read: the start is refused, and another node may be tried.</summary>
+    /// <summary>The storage or record is inaccessible. The start is refused; another node may be tried.</summary>
     Unreachable,
 }
 
 /// <summary>The result of a change of owner.</summary>
 /// <param name="Verdict">How it ended.</param>
 /// <param name="Detail">A sentence naming the VM, the storage and the cause.</param>
-/// <param name="Found">The record that stood there before.</param>
+/// <param name="Found">The previous record.</param>
 public sealed record OwnershipOutcome(OwnershipVerdict Verdict, string Detail, OwnershipRecord? Found = null)
 {
     /// <summary>Whether an unreachable record may only wait for a dead node's lock or lease to expire.</summary>

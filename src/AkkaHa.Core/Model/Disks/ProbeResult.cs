@@ -1,13 +1,14 @@
 namespace AkkaHa.Core.Model;
 
-/// <summary>What one probe of a storage came to.</summary>
+/// <summary>The result of one storage probe.</summary>
 /// <param name="Succeeded">Whether a record was written and read back in time.</param>
 /// <param name="Latency">How long it took.</param>
 /// <param name="Error">Why it failed; null if it did not.</param>
-/// <param name="TotalBytes">Size of the storage, if it was told.</param>
-/// <param name="UsedBytes">How much of it is used, if it was told.</param>
-public sealed record ProbeResult(bool Succeeded, TimeSpan Latency, string? Error = null, long? TotalBytes = null, long? UsedBytes = null)
+/// <param name="TotalBytes">The size of the storage, if known.</param>
+/// <param name="UsedBytes">The used space, if known.</param>
+public sealed record ProbeResult(
+    bool Succeeded, TimeSpan Latency, string? Error = null, long? TotalBytes = null, long? UsedBytes = null)
 {
-    /// <summary>Why a start could not take its owner records, although the storage answers; null if it could.</summary>
+    /// <summary>Why ownership records fail although the storage responds; null if they work.</summary>
     internal string? RecordProblem { get; init; }
 }

@@ -3,10 +3,10 @@ namespace AkkaHa.Core.Model;
 /// <summary>How storages are probed.</summary>
 public sealed record ProbeSettings
 {
-    /// <summary>Between two probes of a storage.</summary>
+    /// <summary>The time between two probes of a storage.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>For one probe.</summary>
+    /// <summary>The timeout of one probe.</summary>
     public TimeSpan Deadline { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Good probes in a row that make a storage available again.</summary>
@@ -16,8 +16,8 @@ public sealed record ProbeSettings
     public int Fall { get; init; } = 2;
 
     /// <summary>
-    /// How long a storage must be unavailable before guests that use it are given up: the other nodes must have had time to find out that it is
-    /// gone for them, too.
+    /// How long a storage must be unavailable before its guests count as failed. The other nodes need this time to
+    /// detect whether they have lost it too.
     /// </summary>
     public TimeSpan FailAfter { get; init; } = TimeSpan.FromSeconds(15);
 }

@@ -1,15 +1,17 @@
 namespace AkkaHa.Core.Model;
 
-/// <summary>How a node sees one of its storages.</summary>
+/// <summary>The status of a storage on one node.</summary>
 /// <param name="IsUp">Whether a guest could start on it there.</param>
-/// <param name="IsShared">Whether every node that has it sees the same content: only then can another node start what lies on it.</param>
-/// <param name="HasFailed">Whether it has not reached it for so long that what runs on it is given up: a short outage only keeps new guests away.</param>
+/// <param name="IsShared">Whether all nodes see the same content, so that its guests can start elsewhere.</param>
+/// <param name="HasFailed">
+/// Whether it has been down so long that its guests count as failed. A short outage only blocks new starts.
+/// </param>
 public readonly record struct StorageSight(bool IsUp, bool IsShared = true, bool HasFailed = false)
 {
-    /// <summary>Whether the node reaches it again since a short time only: other nodes may be about to.</summary>
+    /// <summary>Whether it has only just recovered here, so it may be about to on other nodes.</summary>
     public bool IsJustBack { get; init; }
 
-    /// <summary>Whether it is down only because owner records fail there. Running guests are not affected.</summary>
+    /// <summary>Whether it is down only because ownership records fail. Running guests are unaffected.</summary>
     internal bool RecordsFail { get; init; }
 
     /// <summary>Whether the node's running guests reach it.</summary>

@@ -1,8 +1,8 @@
 namespace AkkaHa.Core.Model;
 
-/// <summary>What the disks of all canaries tell.</summary>
-/// <param name="Drill">The drill for which they were read, by its log entry.</param>
-/// <param name="IsOver">Whether that was after the fault; else it was before.</param>
-/// <param name="Conflicts">How often canaries have found that somebody else wrote on their disks since they exist; null where a disk could not be read.</param>
-/// <param name="Problem">Why not; empty where all were read.</param>
+/// <summary>The conflicts recorded on the disks of all canaries.</summary>
+/// <param name="Drill">The log index of the drill for which they were read.</param>
+/// <param name="IsOver">Whether they were read after the fault rather than before it.</param>
+/// <param name="Conflicts">The foreign writes that canaries have ever detected; null if a disk is unreadable.</param>
+/// <param name="Problem">Why a disk is unreadable; empty if all were read.</param>
 public sealed record CanaryCount(long Drill, bool IsOver, long? Conflicts, string Problem);

@@ -1,6 +1,6 @@
 namespace AkkaHa.Core.Model;
 
-/// <summary>Where a resource stands.</summary>
+/// <summary>The actual state of a resource.</summary>
 public enum ActualState
 {
     /// <summary>It runs nowhere, and no start is ordered.</summary>
@@ -15,7 +15,7 @@ public enum ActualState
     /// <summary>A stop is committed and ordered.</summary>
     Stopping,
 
-    /// <summary>It moves between two nodes while it runs.</summary>
+    /// <summary>It is being migrated live.</summary>
     Migrating,
 
     /// <summary>It is stopped on one node to be started on another.</summary>
@@ -27,9 +27,9 @@ public enum ActualState
     /// <summary>It waits for a node to run on.</summary>
     Recovery,
 
-    /// <summary>Its node shut down under a policy that keeps it there.</summary>
+    /// <summary>It is held for its node's reboot or shutdown, and restarts there.</summary>
     Frozen,
 
-    /// <summary>It cannot run, and the reason is told; an operator or a passing cause ends it.</summary>
+    /// <summary>It cannot run, for a recorded reason, until an operator acts or a transient cause passes.</summary>
     Error,
 }

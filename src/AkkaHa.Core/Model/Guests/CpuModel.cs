@@ -3,8 +3,8 @@ using System.Globalization;
 namespace AkkaHa.Core.Model;
 
 /// <summary>
-/// Models of processors that guests see. Beside QEMU's own there are the levels of the x86-64 psABI, which distributions are built for:
-/// QEMU's own default is below <c>x86-64-v2</c>, and RHEL 9 does not start on it.
+/// Guest CPU models: QEMU's own, and the x86-64 psABI levels that distributions are built for. QEMU's default is below
+/// <c>x86-64-v2</c>, and RHEL 9 does not boot on it.
 /// </summary>
 internal static class CpuModel
 {
@@ -13,27 +13,30 @@ internal static class CpuModel
 
     private const string Prefix = "x86-64-v";
 
-    // What each level adds to the one before, in the words of /proc/cpuinfo and in QEMU's. 'cx16', 'lahf_lm' and what is older every x86-64 host of today has.
+    // The flags that each level adds, as /proc/cpuinfo and QEMU name them. Every current x86-64 host has 'cx16',
+    // 'lahf_lm' and all older flags.
     private static readonly (string[] Host, string[] Qemu)[] _levels =
     [
         ([], []),
-        (["pni", "ssse3", "sse4_1", "sse4_2", "popcnt", "cx16", "lahf_lm"], ["pni", "ssse3", "sse4.1", "sse4.2", "popcnt", "cx16", "lahf_lm"]),
-        (["avx", "avx2", "bmi1", "bmi2", "f16c", "fma", "abm", "movbe", "xsave"], ["avx", "avx2", "bmi1", "bmi2", "f16c", "fma", "abm", "movbe", "xsave"]),
-        (["avx512f", "avx512bw", "avx512cd", "avx512dq", "avx512vl"], ["avx512f", "avx512bw", "avx512cd", "avx512dq", "avx512vl"]),
+        (["pni", "ssse3", "sse4_1", "sse4_2", "popcnt", "cx16", "lahf_lm"],
+            ["pni", "ssse3", "sse4.1", "sse4.2", "popcnt", "cx16", "lahf_lm"]),
+        (["avx", "avx2", "bmi1", "bmi2", "f16c", "fma", "abm", "movbe", "xsave"],
+            ["avx", "avx2", "bmi1", "bmi2", "f16c", "fma", "abm", "movbe", "xsave"]),
+        (["avx512f", "avx512bw", "avx512cd", "avx512dq", "avx512vl"],
+            ["avx512f", "avx512bw", "avx512cd", "avx512dq", "avx512vl"]),
     ];
 
     /// <summary>The level by its number, from 1 to 4.</summary>
     public static string Level(int number) => Prefix + number.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>The highest level that a CPU has, with AES if it has that.</summary>
-    /// <param name="flags">Its flags, as the kernel names them.</param>
+    /// <summary>The highest level of a CPU with these kernel flags, plus AES if it supports that.</summary>
     public static string LevelOf(IReadOnlySet<string> flags) =>
         Level(Math.Max(1, _levels.TakeWhile(level => level.Host.All(flags.Contains)).Count()))
         + (flags.Contains("aes") && flags.Contains("pclmulqdq") ? Aes : "");
 
-    /// <summary>What a new guest gets where its definition says nothing.</summary>
-    /// <param name="nodes">The model that each node gives by itself; null where a node tells none.</param>
-    /// <returns>The model that all give, or the highest level that all have; null where there is none.</returns>
+    /// <summary>The default model for a new guest.</summary>
+    /// <param name="nodes">Each node's default model; null if a node reports none.</param>
+    /// <returns>The model that all share, or their highest common level; null if there is neither.</returns>
     public static string? Common(IReadOnlyCollection<string?> nodes)
     {
         if (nodes.Count == 0 || nodes.Contains(null))
@@ -45,15 +48,18 @@ internal static class CpuModel
         return levels.Contains(null) ? null : Level(levels.Min()!.Value) + (allHaveAes ? Aes : "");
     }
 
-    /// <summary>What QEMU is told: a level as the flags that it consists of, any other model as it stands.</summary>
+    /// <summary>The model for QEMU: a level is expanded into its flags, any other model is unchanged.</summary>
     public static string ForQemu(string model)
     {
         var parts = model.Split(',', 2);
         return Number(parts[0]) is { } level
-            ? string.Concat(_levels.Take(level).SelectMany(l => l.Qemu).Select(flag => $",+{flag}").Prepend("qemu64")) + (parts.Length > 1 ? "," + parts[1] : "")
+            ? string.Concat(_levels.Take(level).SelectMany(l => l.Qemu).Select(flag => $",+{flag}").Prepend("qemu64"))
+                + (parts.Length > 1 ? "," + parts[1] : "")
             : model;
     }
 
     private static int? Number(string? model) =>
-        model is { Length: 9 } && model.StartsWith(Prefix, StringComparison.Ordinal) && model[^1] is >= '1' and <= '4' ? model[^1] - '0' : null;
+        model is { Length: 9 } && model.StartsWith(Prefix, StringComparison.Ordinal) && model[^1] is >= '1' and <= '4'
+            ? model[^1] - '0'
+            : null;
 }

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace AkkaHa.Core.Model;
 
 /// <summary>
-/// What QEMU is told of a disk or a card beside what the model names, in QEMU's own words: <c>serial=DATA01,readonly=on</c>. A comma within a
-/// value is doubled. Only what leaves image locks, caches and the way to the disk alone may be said.
+/// Extra QEMU options of a disk or NIC, such as <c>serial=DATA01,readonly=on</c>. A comma within a value is doubled.
+/// Options that affect image locks, caching or the path to the disk are not allowed.
 /// </summary>
 internal static partial class DeviceOptions
 {
@@ -17,32 +17,34 @@ internal static partial class DeviceOptions
 
     private static readonly string[] _card = ["host_mtu", "bootindex", "bus", "addr"];
 
-    /// <summary>What is wrong with the options of a disk; null if nothing is.</summary>
-    public static string? DiskProblem(string options) => Problem(options, name => IsOfImage(name) || _disk.Contains(name), [.. _image, "throttling.…", .. _disk]);
+    /// <summary>Why a disk's options are invalid; null if they are valid.</summary>
+    public static string? DiskProblem(string options) =>
+        Problem(options, name => IsOfImage(name) || _disk.Contains(name), [.. _image, "throttling.…", .. _disk]);
 
-    /// <summary>What is wrong with the options of a network card; null if nothing is.</summary>
+    /// <summary>Why a NIC's options are invalid; null if they are valid.</summary>
     public static string? CardProblem(string options) => Problem(options, _card.Contains, _card);
 
-    /// <summary>The value of an option; null where it is not given.</summary>
+    /// <summary>The value of an option; null if it is not given.</summary>
     public static string? Value(string options, string name) =>
         options.Length == 0 ? null : Parts(options).LastOrDefault(part => part.Name == name).Value;
 
-    /// <summary>What is said at all.</summary>
     public static IEnumerable<string> Names(string options) => Parts(options).Select(part => part.Name);
 
-    /// <summary>Those that say how QEMU treats the image, each with a comma before it.</summary>
+    /// <summary>The options for the image, each preceded by a comma.</summary>
     public static string OfImage(string options) => Joined(options, IsOfImage);
 
-    /// <summary>Those that say what the guest sees, each with a comma before it.</summary>
+    /// <summary>The options for the guest's device, each preceded by a comma.</summary>
     public static string OfDevice(string options) => Joined(options, name => !IsOfImage(name));
 
-    /// <summary>An option as it is written among others.</summary>
+    /// <summary>Formats one option, escaping its commas.</summary>
     public static string Write(string name, string value) => $"{name}={value.Replace(",", ",,", StringComparison.Ordinal)}";
 
     private static bool IsOfImage(string name) => _image.Contains(name) || Throttling().IsMatch(name);
 
-    private static string Joined(string options, Func<string, bool> isWanted) =>
-        options.Length == 0 ? "" : string.Concat(Parts(options).Where(part => isWanted(part.Name)).Select(part => "," + Write(part.Name, part.Value)));
+    private static string Joined(string options, Func<string, bool> isWanted) => options.Length == 0
+        ? ""
+        : string.Concat(
+            Parts(options).Where(part => isWanted(part.Name)).Select(part => "," + Write(part.Name, part.Value)));
 
     private static string? Problem(string options, Func<string, bool> isKnown, string[] known)
     {

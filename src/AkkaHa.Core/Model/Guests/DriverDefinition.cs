@@ -34,13 +34,15 @@ public sealed record DriverDefinition(string Name)
     /// <summary>Whether the guest is edited with the platform's tools, and the cluster follows.</summary>
     public bool IsFollowed => Source is not null;
 
-    /// <summary>Whether the platform keeps one definition for all nodes, and starts the guest only where that is.</summary>
+    /// <summary>
+    /// Whether the platform has one cluster-wide definition, and starts the guest only on the node that holds it.
+    /// </summary>
     internal bool IsShared => Name == Proxmox;
 
     /// <summary>Whether a failover may lose the writes since the last replication.</summary>
     internal bool AcceptsDataLoss => Name == Proxmox && Content == Replicated;
 
-    /// <summary>An entry that carries it counts once more for each KiB.</summary>
+    /// <summary>The weight of a log entry that carries it: 1, plus 1 for each KiB.</summary>
     internal int LogWeight => 1 + (Content.Length / 1024);
 
     /// <summary>Leaves the content out, so that it cannot reach a log file.</summary>

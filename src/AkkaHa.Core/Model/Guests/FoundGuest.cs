@@ -2,49 +2,52 @@ using System.Collections.Immutable;
 
 namespace AkkaHa.Core.Model;
 
-/// <summary>A guest that runs on a node and that HA does not care for.</summary>
-/// <param name="Name">What its hypervisor calls it.</param>
-/// <param name="Definition">What it is, as far as its hypervisor tells.</param>
+/// <summary>A guest on a node that HA does not manage.</summary>
+/// <param name="Name">Its name in the hypervisor.</param>
+/// <param name="Definition">Its definition, as far as the hypervisor reports it.</param>
 public sealed record FoundGuest(string Name, ResourceDefinition Definition)
 {
-    /// <summary>Whether its name or its resource tells the id in the definition; else that one means nothing.</summary>
+    /// <summary>Whether the definition's id comes from its name or resource; if not, it is meaningless.</summary>
     public bool HasId { get; init; }
 
-    /// <summary>Whether its hypervisor tells only a part of what it is.</summary>
+    /// <summary>Whether the hypervisor reports only part of its definition.</summary>
     public bool IsPartial { get; init; }
 
-    /// <summary>Whether it is defined and does not run.</summary>
+    /// <summary>Whether it is defined but not running.</summary>
     public bool IsOff { get; init; }
 
     /// <summary>What adding it changes on its platform, one sentence each.</summary>
     public ImmutableList<string> Changes { get; init; } = [];
 
-    /// <summary>What it has now and would not have any more after its next start, a few words each.</summary>
+    /// <summary>What it would lose at its next start, one phrase each.</summary>
     public ImmutableList<string> Losses { get; init; } = [];
 
-    /// <summary>Why it cannot be taken over as it is, and what to do about it, as sentences; null where it can.</summary>
+    /// <summary>Why it cannot be adopted as it is, with the remedy; null if it can.</summary>
     public string? Obstacle { get; init; }
 
-    /// <summary>The id that a hypervisor's name for a guest speaks of: <c>vm-100</c>, or <c>100</c> alone.</summary>
-    public static ResourceId? IdOf(string name) => ResourceId.TryParse(name.Replace('-', ':'), out var id) || ResourceId.TryParse("vm:" + name, out id) ? id : null;
+    /// <summary>The id in a hypervisor's guest name, such as <c>vm-100</c> or <c>100</c>.</summary>
+    public static ResourceId? IdOf(string name) =>
+        ResourceId.TryParse(name.Replace('-', ':'), out var id) || ResourceId.TryParse("vm:" + name, out id)
+            ? id
+            : null;
 }
 
-/// <summary>The steps in which a hypervisor lets go of a guest that HA takes over. The guest runs on all the while.</summary>
+/// <summary>The steps in which a hypervisor releases a guest that HA adopts. The guest keeps running.</summary>
 public enum HandOverStep
 {
-    /// <summary>Before HA has it: its hypervisor must not start it by itself any more.</summary>
+    /// <summary>Before the commit: disables the hypervisor's autostart of the guest.</summary>
     Hold,
 
-    /// <summary>The cluster has committed it.</summary>
+    /// <summary>The cluster has committed the adoption.</summary>
     Take,
 
-    /// <summary>HA was refused it: what <see cref="Hold"/> has changed is put back.</summary>
+    /// <summary>The adoption was refused: undoes <see cref="Hold"/>.</summary>
     GiveBack,
 }
 
-/// <summary>How a step of a guest's handing over has ended.</summary>
+/// <summary>The result of one step of an adoption.</summary>
 /// <param name="Problem">Why it failed, as a sentence; null if it did not.</param>
-/// <param name="WasAutomatic">Whether its hypervisor would have started it by itself.</param>
+/// <param name="WasAutomatic">Whether autostart was enabled in the hypervisor.</param>
 public sealed record HandOverOutcome(string? Problem, bool WasAutomatic = false)
 {
     /// <summary>The guest with its complete definition, where its driver owns one.</summary>

@@ -15,7 +15,10 @@ public enum DiskFormat
     Vmdk,
 }
 
-/// <summary>How a guest's writes reach the storage. Caching in the host would lose acknowledged writes with the node, so there is no such mode.</summary>
+/// <summary>
+/// How a guest's writes reach the storage. There is no mode with a host cache, because a node failure would lose
+/// acknowledged writes.
+/// </summary>
 public enum DiskCache
 {
     /// <summary>No host cache; the guest's flushes reach the storage.</summary>
@@ -28,64 +31,72 @@ public enum DiskCache
 /// <summary>How the guest sees a disk.</summary>
 public enum DiskBus
 {
-    /// <summary>IDE: any guest knows it.</summary>
+    /// <summary>IDE, which every guest supports.</summary>
     Ide,
 
     /// <summary>Paravirtualised.</summary>
     Virtio,
 
-    /// <summary>SCSI on the guest's SCSI controller, a virtio one where none is named.</summary>
+    /// <summary>SCSI on the guest's controller, virtio by default.</summary>
     Scsi,
 
     /// <summary>SATA on a controller of its own.</summary>
     Sata,
 }
 
-/// <summary>A network card of a guest.</summary>
-/// <param name="Bridge">The bridge of the host it is plugged into, the same name on every node; <c>user</c> for the hypervisor's own network behind the host.</param>
-/// <param name="Mac">Its address: <c>52:54:00:12:34:56</c>. The same wherever the guest runs.</param>
+/// <summary>A guest's NIC.</summary>
+/// <param name="Bridge">
+/// The host bridge, with the same name on every node; <c>user</c> for user-mode networking.
+/// </param>
+/// <param name="Mac">Its address, such as <c>52:54:00:12:34:56</c>; the same on every node.</param>
 public sealed record NicDefinition(string Bridge, string Mac)
 {
-    /// <summary>The network of the hypervisor itself, for trying.</summary>
+    /// <summary>The hypervisor's user-mode network, for tests.</summary>
     public const string UserNetwork = "user";
 
-    /// <summary>The card's model as QEMU names it.</summary>
+    /// <summary>The NIC model as QEMU names it.</summary>
     public string Model { get; init; } = "virtio-net-pci";
 
-    /// <summary>Whether its cable is pulled: the guest sees the card, and no link.</summary>
+    /// <summary>Whether its link is down. The guest still sees the NIC.</summary>
     public bool IsUnplugged { get; init; }
 
-    /// <summary>What else QEMU is told of it, in its own words: <c>host_mtu=9000</c> (<see cref="DeviceOptions"/>).</summary>
+    /// <summary>Extra QEMU options, such as <c>host_mtu=9000</c> (<see cref="DeviceOptions"/>).</summary>
     public string Options { get; init; } = "";
 }
 
 /// <summary>The firmware of a guest that boots by UEFI.</summary>
 /// <param name="Code">The file with its code, the same path on every node.</param>
-/// <param name="Variables">The file with this guest's variables, on shared storage; null for a guest that keeps none.</param>
+/// <param name="Variables">The guest's variable store, on shared storage; null if it has none.</param>
 public sealed record FirmwareDefinition(string Code, DiskDefinition? Variables);
 
-/// <summary>What a guest has beside memory, processors and disks. Where a value is missing, the guest has what guests had before there was such a value.</summary>
+/// <summary>
+/// A guest's hardware besides memory, CPUs and disks. An unset value gives the hardware that guests had before that
+/// setting existed.
+/// </summary>
 public sealed record GuestHardware
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>No additional hardware.</summary>
     public static GuestHardware None { get; } = new();
 
-    /// <summary>Its network cards.</summary>
+    /// <summary>Its NICs.</summary>
     public ImmutableList<NicDefinition> Nics { get; init; } = [];
 
     /// <summary>Its firmware; null for the BIOS.</summary>
     public FirmwareDefinition? Firmware { get; init; }
 
-    /// <summary>Further arguments for the hypervisor, given as they stand (<c>qemu</c> only).</summary>
+    /// <summary>Extra hypervisor arguments, passed unchanged (<c>qemu</c> only).</summary>
     public ImmutableList<string> ExtraArguments { get; init; } = [];
 
-    /// <summary>QEMU's machine type, <c>pc-i440fx-7.2</c>: the same after an upgrade of QEMU. Null for that of the node's settings.</summary>
+    /// <summary>
+    /// QEMU's machine type, such as <c>pc-i440fx-7.2</c>, which is stable across QEMU upgrades; null for the node's
+    /// setting.
+    /// </summary>
     public string? Machine { get; init; }
 
-    /// <summary>The processor's model as QEMU names it, or a level such as <c>x86-64-v2</c>; null for QEMU's own choice.</summary>
+    /// <summary>A QEMU CPU model, or a level such as <c>x86-64-v2</c>; null for QEMU's default.</summary>
     public string? Cpu { get; init; }
 
-    /// <summary>In how many sockets its processors are: Windows for desktops uses two at most. Null for the hypervisor's own choice.</summary>
+    /// <summary>The number of CPU sockets; null for the default. Desktop Windows uses at most two.</summary>
     public int? Sockets { get; init; }
 
     /// <summary>The SCSI controller as QEMU names it; null for <c>virtio-scsi-pci</c>.</summary>
@@ -94,22 +105,24 @@ public sealed record GuestHardware
     /// <summary>The graphics card as QEMU names it; null for none.</summary>
     public string? Display { get; init; }
 
-    /// <summary>Whether its clock shows local time, as Windows expects it, instead of UTC.</summary>
+    /// <summary>Whether its clock uses local time, as Windows expects, instead of UTC.</summary>
     public bool HasLocalTime { get; init; }
 
-    /// <summary>By which the guest knows that it is no copy of itself (VM generation ID); null where it is not told.</summary>
+    /// <summary>The VM generation ID, by which a guest detects that it was cloned; null for none.</summary>
     public Guid? GenerationId { get; init; }
 
     /// <summary>Where its guest agent's device is. The cluster sets this when the health check changes.</summary>
     public AgentChannel AgentChannel { get; init; }
 
-    /// <summary>Whether the other says the same; lists are compared by what is in them.</summary>
+    /// <summary>Compares by value, including the contents of lists.</summary>
     public bool Equals(GuestHardware? other) => other is not null
         && Nics.SequenceEqual(other.Nics) && ExtraArguments.SequenceEqual(other.ExtraArguments) && Firmware == other.Firmware
         && AgentChannel == other.AgentChannel
         && (Machine, Cpu, Sockets, ScsiController, Display, HasLocalTime, GenerationId)
-            == (other.Machine, other.Cpu, other.Sockets, other.ScsiController, other.Display, other.HasLocalTime, other.GenerationId);
+            == (other.Machine, other.Cpu, other.Sockets, other.ScsiController, other.Display, other.HasLocalTime,
+                other.GenerationId);
 
     /// <inheritdoc />
-    public override int GetHashCode() => HashCode.Combine(Nics.Count, ExtraArguments.Count, Firmware, Machine, Cpu, ScsiController, Display, GenerationId);
+    public override int GetHashCode() => HashCode.Combine(
+        Nics.Count, ExtraArguments.Count, Firmware, Machine, Cpu, ScsiController, Display, GenerationId);
 }

@@ -8,28 +8,32 @@ public enum StartVerdict
     /// <summary>The guest runs.</summary>
     Started,
 
-    /// <summary>It already ran, under the same identity.</summary>
+    /// <summary>It was already running, with the same identity.</summary>
     AlreadyRunning,
 
-    /// <summary>The gate of the VM host is closed: nothing was spawned, or what was spawned is dead again.</summary>
+    /// <summary>The VM host's gate is closed: nothing was spawned, or the process is dead again.</summary>
     GateClosed,
 
     /// <summary>A disk is held by another process, here or on another node.</summary>
     DiskLocked,
 
-    /// <summary>The ownership record beside a disk could not be reached, or names the owner of a newer command.</summary>
+    /// <summary>A disk's ownership record is unreachable, or was written by a newer command.</summary>
     NotOwned,
 
-    /// <summary>A disk could not be opened, or not in time. After a power cut storages come up later than nodes.</summary>
+    /// <summary>A disk could not be opened in time. After a power cut, storages come up later than nodes.</summary>
     DiskMissing,
 
-    /// <summary>The host lacks what the guest needs: memory, a bridge, its processor's virtualization. It may have that again, and another node may have it now.</summary>
+    /// <summary>
+    /// The host lacks memory, a bridge or CPU virtualization. That may pass, and another node may have it.
+    /// </summary>
     HostLacks,
 
     /// <summary>It did not start for another reason.</summary>
     Failed,
 
-    /// <summary>The hypervisor itself did not answer, and nothing was left of the attempt: the node's trouble, not the guest's.</summary>
+    /// <summary>
+    /// The hypervisor did not respond, and the attempt left nothing behind. This is the node's fault, not the guest's.
+    /// </summary>
     Unreachable,
 
     /// <summary>The platform is not ready, for example without its own quorum. It does not count as a failure.</summary>
@@ -37,18 +41,18 @@ public enum StartVerdict
 }
 
 /// <summary>
-/// The result of a start. Whatever is not <see cref="StartVerdict.Started"/> or <see cref="StartVerdict.AlreadyRunning"/> left no process
-/// behind, unless it names a guest: that one could not be killed, or is another's, and must be taken for running.
+/// The result of a start. A failed start leaves no process behind, unless the result names a guest. That guest could
+/// not be killed or belongs to someone else, and must be treated as running.
 /// </summary>
 /// <param name="Verdict">How it ended.</param>
 /// <param name="Detail">A sentence naming guest and cause.</param>
-/// <param name="Guest">The guest, if it lives or may live.</param>
+/// <param name="Guest">The guest, if it is or may be alive.</param>
 public sealed record StartOutcome(StartVerdict Verdict, string Detail, RunningGuest? Guest = null)
 {
-    /// <summary>The record of another guest that may still run with one of its disks, where that is why it was not started.</summary>
+    /// <summary>The ownership record that blocked the start: its guest may still run with the disk.</summary>
     public OwnershipRecord? HeldBy { get; init; }
 
-    /// <summary>Whether the driver gave the attempt up and killed its process.</summary>
+    /// <summary>Whether the driver aborted the attempt and killed its process.</summary>
     internal bool WasKilled { get; init; }
 
     /// <summary>Whether the guest runs now.</summary>
@@ -58,16 +62,16 @@ public sealed record StartOutcome(StartVerdict Verdict, string Detail, RunningGu
 /// <summary>How a stop or a kill ended.</summary>
 public enum StopVerdict
 {
-    /// <summary>The guest shut down by itself after it was asked.</summary>
+    /// <summary>The guest shut down on request.</summary>
     Stopped,
 
     /// <summary>Its process was killed and is gone.</summary>
     Killed,
 
-    /// <summary>No such guest lives here.</summary>
+    /// <summary>No such guest runs here.</summary>
     NotRunning,
 
-    /// <summary>Its process is still there (for example stuck in a dead storage): it must be taken for running.</summary>
+    /// <summary>Its process remains, for example stuck on dead storage. It is treated as running.</summary>
     Failed,
 }
 
@@ -84,9 +88,7 @@ public sealed record StopOutcome(StopVerdict Verdict, string Detail)
         IsExiting = true,
     };
 
-    /// <summary>What a kill came to that followed a shutdown which did not come in time.</summary>
-    /// <param name="id">The guest.</param>
-    /// <param name="timeout">The time that it had.</param>
+    /// <summary>This result of a kill, worded for a kill that followed a shutdown timeout.</summary>
     internal StopOutcome After(ResourceId id, TimeSpan timeout) => this with
     {
         Detail = string.Create(
@@ -95,7 +97,7 @@ public sealed record StopOutcome(StopVerdict Verdict, string Detail)
             + $"s{(IsGone ? " and was powered off." : ". " + Detail)}"),
     };
 
-    /// <summary>Whether what was ended was the source of a migration by hand, so that the guest may live on elsewhere.</summary>
+    /// <summary>Whether it was the source of a manual migration, so the guest may run elsewhere.</summary>
     public bool WasLeaving { get; init; }
 
     /// <summary>

@@ -1,7 +1,7 @@
 namespace AkkaHa.Core.Model;
 
 /// <summary>
-/// The last limits for operations that the platform reports as under way. They grow with a guest's memory, which a host
+/// Hard limits for operations that the platform reports as in progress. They grow with a guest's memory, which a host
 /// must clear before a start, copy for a migration and release after a kill.
 /// </summary>
 internal static class GuestTimeouts

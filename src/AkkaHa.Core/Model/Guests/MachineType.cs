@@ -4,15 +4,15 @@ using System.Text.RegularExpressions;
 namespace AkkaHa.Core.Model;
 
 /// <summary>
-/// QEMU's machine types. <c>pc</c> and <c>q35</c> mean another hardware after each upgrade of QEMU: Windows then looks for drivers, and no guest
-/// migrates between a new QEMU and an old one. So a guest keeps a versioned type.
+/// Pins guests to a versioned QEMU machine type. <c>pc</c> and <c>q35</c> mean different hardware after each QEMU
+/// upgrade, which makes Windows search for drivers and prevents migration between the two versions.
 /// </summary>
 internal static partial class MachineType
 {
     /// <summary>The type that a guest is pinned to.</summary>
-    /// <param name="wanted">What its definition says; null for what the nodes are set to.</param>
-    /// <param name="nodes">The versioned type that each node's QEMU takes by itself; null where a node tells none.</param>
-    /// <returns>A type that every node has; <paramref name="wanted"/> where that is not known.</returns>
+    /// <param name="wanted">The type in its definition; null for the nodes' setting.</param>
+    /// <param name="nodes">Each node's default versioned type; null if a node reports none.</param>
+    /// <returns>A type that every node supports; <paramref name="wanted"/> if none is known.</returns>
     public static string? Pinned(string? wanted, IReadOnlyCollection<string?> nodes)
     {
         if (nodes.Count == 0 || nodes.Contains(null) || (wanted is not null && FamilyOf(wanted) is null))
@@ -23,18 +23,22 @@ internal static partial class MachineType
         if (parsed.Contains(null) || (wanted is null && parsed.Select(v => v!.Value.Family).Distinct().Count() > 1))
             return wanted;
         var lowest = parsed.Select(v => v!.Value).MinBy(v => (v.Major, v.Minor));
-        return string.Create(CultureInfo.InvariantCulture, $"{(wanted is null ? lowest.Family : FamilyOf(wanted))}-{lowest.Major}.{lowest.Minor}");
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"{(wanted is null ? lowest.Family : FamilyOf(wanted))}-{lowest.Major}.{lowest.Minor}");
     }
 
-    /// <summary>What a name without a version stands for: <c>pc</c>, <c>q35</c>; null for others.</summary>
+    /// <summary>The family that the alias <c>pc</c> or <c>q35</c> stands for; null for other names.</summary>
     public static string? FamilyOf(string alias) => alias switch { "pc" => "pc-i440fx", "q35" => "pc-q35", _ => null };
 
-    /// <summary>Whether the guest has the chipset Q35, whose PCI buses are others.</summary>
+    /// <summary>Whether the guest has the Q35 chipset, whose PCI buses differ.</summary>
     public static bool IsQ35(string machine) => machine.Contains("q35", StringComparison.Ordinal);
 
     private static (string Family, int Major, int Minor)? Version(string? machine) =>
         machine is not null && Versioned().Match(machine) is { Success: true } match
-            ? (match.Groups[1].Value, int.Parse(match.Groups[2].ValueSpan, CultureInfo.InvariantCulture), int.Parse(match.Groups[3].ValueSpan, CultureInfo.InvariantCulture))
+            ? (match.Groups[1].Value,
+                int.Parse(match.Groups[2].ValueSpan, CultureInfo.InvariantCulture),
+                int.Parse(match.Groups[3].ValueSpan, CultureInfo.InvariantCulture))
             : null;
 
     [GeneratedRegex(@"\A(pc-i440fx|pc-q35)-(\d{1,4})\.(\d{1,4})\z", RegexOptions.CultureInvariant)]

@@ -1,36 +1,36 @@
 namespace AkkaHa.Core.Model;
 
-/// <summary>Where a migration stands, as its source tells.</summary>
+/// <summary>The stage of a migration, as its source reports it.</summary>
 public enum MigrationStage
 {
-    /// <summary>There is none; the guest runs here or does not live here.</summary>
+    /// <summary>There is no migration. The guest may or may not run here.</summary>
     None,
 
     /// <summary>Memory is being copied; the guest runs here.</summary>
     Copying,
 
     /// <summary>
-    /// The guest stands still, and everything but its last state is copied: the moment to commit the new owner. Where the source's process has ended by then,
-    /// all of it waits at the destination.
+    /// The guest is paused and all but its final state is copied, so the new owner can be committed. If the source
+    /// process has already exited, the complete guest waits at the destination.
     /// </summary>
     AtSwitchOver,
 
-    /// <summary>The destination has everything. This copy never runs again by itself; the destination may continue.</summary>
+    /// <summary>The destination has everything and may resume. This copy never resumes by itself.</summary>
     Completed,
 
-    /// <summary>It failed or was cancelled, and the guest runs on here.</summary>
+    /// <summary>It failed or was cancelled, and the guest keeps running here.</summary>
     Failed,
 
     /// <summary>The source's process is gone or does not answer: nothing is known.</summary>
     Unknown,
 }
 
-/// <summary>Where a migration stands.</summary>
+/// <summary>The status of a migration.</summary>
 /// <param name="Stage">The stage.</param>
 /// <param name="Detail">A sentence naming guest and cause.</param>
 public sealed record MigrationOutcome(MigrationStage Stage, string Detail);
 
-/// <summary>How far a migration is.</summary>
+/// <summary>The progress of a migration.</summary>
 /// <param name="TransferredBytes">Memory sent so far.</param>
 /// <param name="RemainingBytes">Memory still to send, as of now.</param>
 /// <param name="TotalBytes">The guest's memory.</param>
@@ -57,5 +57,5 @@ public sealed record MigrationProgress(long TransferredBytes, long RemainingByte
 
 /// <summary>A destination that waits for its guest.</summary>
 /// <param name="Outcome">How its start ended.</param>
-/// <param name="Address">Where the source is to send to; null if it did not start.</param>
+/// <param name="Address">Where the source must send the guest; null if the start failed.</param>
 public sealed record IncomingOutcome(StartOutcome Outcome, string? Address = null);

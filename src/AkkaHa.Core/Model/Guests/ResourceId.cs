@@ -18,14 +18,14 @@ public readonly record struct ResourceId(ResourceKind Kind, int Number) : ICompa
     /// <summary>Shorthand for a virtual machine's id.</summary>
     public static ResourceId Vm(int number) => new(ResourceKind.Vm, number);
 
-    /// <summary>Reads an id as people write it.</summary>
-    /// <exception cref="FormatException">The text is no resource id.</exception>
+    /// <summary>Parses an id.</summary>
+    /// <exception cref="FormatException">The text is not a resource id.</exception>
     public static ResourceId Parse(string text) =>
         TryParse(text, out var id)
             ? id
             : throw new FormatException($"'{text}' is not a resource id: expected vm:N or ct:N with N from 1 to 999999999.");
 
-    /// <summary>Reads an id; false if the text is none.</summary>
+    /// <summary>Parses an id; false if the text is invalid.</summary>
     public static bool TryParse(string? text, out ResourceId id)
     {
         id = default;
@@ -47,8 +47,7 @@ public readonly record struct ResourceId(ResourceKind Kind, int Number) : ICompa
     /// <inheritdoc />
     public int CompareTo(ResourceId other)
     {
-        // As their texts sort: ct before vm.
-        // The comparison of enums allocates, and ids are compared more often than anything else.
+        // Sorts like the text: ct before vm. Comparing enums allocates, and this is the most frequent comparison.
         var byKind = ((int)other.Kind).CompareTo((int)Kind);
         return byKind != 0 ? byKind : Number.CompareTo(other.Number);
     }

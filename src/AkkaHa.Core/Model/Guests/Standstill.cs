@@ -1,21 +1,21 @@
 namespace AkkaHa.Core.Model;
 
-/// <summary>Why a guest does nothing though its process lives.</summary>
+/// <summary>Why a guest is paused while its process is alive.</summary>
 public enum Standstill
 {
-    /// <summary>It does not stand still.</summary>
+    /// <summary>It is not paused.</summary>
     None,
 
-    /// <summary>The node does not say; all of it may be with another node already.</summary>
+    /// <summary>The node gives no reason. The guest may already have migrated to another node.</summary>
     Unsaid,
 
-    /// <summary>Somebody has paused it.</summary>
+    /// <summary>It was paused manually.</summary>
     Paused,
 
     /// <summary>It has suspended itself to RAM.</summary>
     Asleep,
 
-    /// <summary>A disk of it failed, or its storage is full.</summary>
+    /// <summary>One of its disks failed, or its storage is full.</summary>
     DiskError,
 
     /// <summary>Its own watchdog, set to pause it, has fired.</summary>
@@ -24,16 +24,16 @@ public enum Standstill
     /// <summary>Its kernel panicked.</summary>
     Panicked,
 
-    /// <summary>It switched itself off.</summary>
+    /// <summary>It powered itself off.</summary>
     SwitchedOff,
 
     /// <summary>It runs on another node.</summary>
     MovedAway,
 
-    /// <summary>Its hypervisor cannot go on with it.</summary>
+    /// <summary>Its hypervisor hit an internal error.</summary>
     Broken,
 
-    /// <summary>It is the source of a migration that HA has not ordered, and may run on the other host already.</summary>
+    /// <summary>It is the source of a manual migration, and may already run on the other host.</summary>
     Leaving,
 
     /// <summary>A task of its platform is restarting, migrating or backing it up.</summary>

@@ -1,17 +1,20 @@
 namespace AkkaHa.Core.Model;
 
-/// <summary>What people are told of a guest that stands still.</summary>
+/// <summary>Classifies and describes pause reasons.</summary>
 internal static class Standstills
 {
     /// <summary>
-    /// Whether a guest that stands still for good may live on elsewhere. One that arrived by a migration still tells that this is complete, whatever has ended it since.
+    /// Whether a guest that is paused for good may be running elsewhere. A guest that arrived by migration keeps
+    /// reporting a completed migration, whatever has stopped it since.
     /// </summary>
-    public static bool MayHaveLeft(Standstill standstill) => standstill is not (Standstill.Panicked or Standstill.SwitchedOff or Standstill.Broken);
+    public static bool MayHaveLeft(Standstill standstill) =>
+        standstill is not (Standstill.Panicked or Standstill.SwitchedOff or Standstill.Broken);
 
-    /// <summary>Whether a guest stands still for no migration, and goes on where it is when it is resumed.</summary>
-    public static bool GoesOn(Standstill standstill) => standstill is Standstill.Paused or Standstill.Asleep or Standstill.DiskError or Standstill.Watchdog;
+    /// <summary>Whether the pause is unrelated to a migration, so the guest can resume in place.</summary>
+    public static bool GoesOn(Standstill standstill) =>
+        standstill is Standstill.Paused or Standstill.Asleep or Standstill.DiskError or Standstill.Watchdog;
 
-    /// <summary>Of one that can go on: what has stopped it, and what lets it go on.</summary>
+    /// <summary>What paused a resumable guest, and how to resume it.</summary>
     public static string Text(Standstill standstill, NodeName node) => standstill switch
     {
         Standstill.Paused => $"it is paused on {node}: it was suspended manually; resume it there",
@@ -26,7 +29,7 @@ internal static class Standstills
         _ => $"it is paused on {node}",
     };
 
-    /// <summary>Of one that never goes on by itself: what became of it.</summary>
+    /// <summary>What happened to a guest that will not resume by itself.</summary>
     public static string Ended(Standstill standstill) => standstill switch
     {
         Standstill.Panicked => "panicked",

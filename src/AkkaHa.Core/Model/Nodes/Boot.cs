@@ -1,12 +1,14 @@
 namespace AkkaHa.Core.Model;
 
-/// <summary>The id of one boot of a node's kernel (Linux: <c>/proc/sys/kernel/random/boot_id</c>; a lab machine has a file for it).</summary>
+/// <summary>
+/// The id of one kernel boot, from <c>/proc/sys/kernel/random/boot_id</c> or, on a lab machine, a file.
+/// </summary>
 public readonly record struct BootId : IComparable<BootId>
 {
     private readonly string? _value;
 
-    /// <summary>Wraps the id; white space around it is cut.</summary>
-    /// <exception cref="FormatException">The text is empty, longer than 64 characters or has control characters.</exception>
+    /// <summary>Wraps the id, trimming white space.</summary>
+    /// <exception cref="FormatException">The text is not 1 to 64 printable characters.</exception>
     public BootId(string value)
     {
         var text = value.Trim();
@@ -15,7 +17,7 @@ public readonly record struct BootId : IComparable<BootId>
         _value = text;
     }
 
-    /// <summary>The id as text; empty for the default value, which is no boot.</summary>
+    /// <summary>The id as text; empty for the default value.</summary>
     public string Value => _value ?? "";
 
     /// <inheritdoc />
@@ -26,7 +28,7 @@ public readonly record struct BootId : IComparable<BootId>
 }
 
 /// <summary>
-/// One kernel boot of one node: what VMs live as long as, and so what admission, denial, lease, fence and proof are about.
+/// One kernel boot of one node. No VM outlives it, so admissions, denials, leases, fences and proofs refer to a boot.
 /// </summary>
 public readonly record struct Boot(NodeName Node, BootId Id) : IComparable<Boot>
 {

@@ -1,28 +1,31 @@
 namespace AkkaHa.Core.Model;
 
 /// <summary>
-/// What an admission says of a boot's self-fence, so that a voter can tell from its log alone when the boot must be dead. A change is a new
-/// admission.
+/// A boot's self-fence parameters. They are part of its admission, so a voter can compute from its log alone when the
+/// boot must be dead. Changing them needs a new admission.
 /// </summary>
 /// <param name="NodeTtl">How long a lease of this boot lasts from the first send of its request.</param>
 /// <param name="WatchdogTimeout">The timeout of its watchdog, as the driver reads it back; zero without one.</param>
-/// <param name="IsArmed">Whether a feeder process holds a watchdog for this boot. Only then the passing of time proves anything.</param>
+/// <param name="IsArmed">Whether a feeder holds a watchdog for this boot. Only then is time a proof.</param>
 public sealed record LeaseTerms(TimeSpan NodeTtl, TimeSpan WatchdogTimeout, bool IsArmed)
 {
     /// <summary>
-    /// When its daemon said that it is about to be restarted while its guests live on, on CLOCK_BOOTTIME; null while it runs. It tells one restart from the
-    /// next: the longer lease is for the daemon that was admitted with these very terms.
+    /// When its daemon announced a restart with guests running, on CLOCK_BOOTTIME; null otherwise. It identifies the
+    /// restart: only the daemon admitted with exactly these terms gets the longer lease.
     /// </summary>
     public TimeSpan? RestartsAt { get; init; }
 
-    /// <summary>Whether its daemon is being restarted: its absence is no sign that the node is lost before the lease for that has ended.</summary>
+    /// <summary>
+    /// Whether its daemon is restarting. The node is not declared lost before the restart lease ends.
+    /// </summary>
     public bool IsRestarting => RestartsAt is not null;
 
-    /// <summary>Of a boot that said nothing: no lease is long enough, and time proves nothing.</summary>
+    /// <summary>The terms of a boot that reported none: it has no usable lease, and time proves nothing.</summary>
     public static LeaseTerms None { get; } = new(TimeSpan.Zero, TimeSpan.Zero, IsArmed: false);
 
-    /// <summary>One phrase for people.</summary>
+    /// <summary>The terms as a phrase.</summary>
     public string Describe() => IsArmed
-        ? FormattableString.Invariant($"leases of {NodeTtl.TotalSeconds:0.#} s, a watchdog of {WatchdogTimeout.TotalSeconds:0.#} s")
+        ? FormattableString.Invariant(
+            $"leases of {NodeTtl.TotalSeconds:0.#} s, a watchdog of {WatchdogTimeout.TotalSeconds:0.#} s")
         : FormattableString.Invariant($"leases of {NodeTtl.TotalSeconds:0.#} s, no watchdog");
 }

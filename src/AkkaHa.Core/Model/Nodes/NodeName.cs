@@ -1,17 +1,18 @@
 namespace AkkaHa.Core.Model;
 
-/// <summary>The name of a node as the configuration gives it: a host name label (letters, digits, '-'), compared by ordinal order.</summary>
+/// <summary>A node's configured name: a host name label (letters, digits, '-'), compared ordinally.</summary>
 /// <remarks>Order matters: where the design says "the lowest name", it means this order.</remarks>
 public readonly record struct NodeName : IComparable<NodeName>
 {
     private readonly string? _value;
 
     /// <summary>Wraps a checked name.</summary>
-    /// <exception cref="FormatException">The text is no host name label.</exception>
+    /// <exception cref="FormatException">The text is not a host name label.</exception>
     public NodeName(string value)
     {
         if (!IsValid(value))
-            throw new FormatException($"'{value}' is not a node name: expected 1 to 63 letters, digits or '-', not starting or ending with '-'.");
+            throw new FormatException(
+                $"'{value}' is not a node name: expected 1 to 63 letters, digits or '-', not starting or ending with '-'.");
         _value = value;
     }
 

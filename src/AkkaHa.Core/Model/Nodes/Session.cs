@@ -1,10 +1,8 @@
 namespace AkkaHa.Core.Model;
 
-/// <summary>
-/// One run of the node daemon within a boot. Commands to an LRM name its session, and an LRM refuses those of another one.
-/// </summary>
+/// <summary>One run of the node daemon within a boot. An LRM refuses orders for any other session.</summary>
 /// <param name="Boot">The boot it runs in.</param>
-/// <param name="StartedAtNanos">CLOCK_BOOTTIME of the daemon's start in nanoseconds: orders the sessions of one boot.</param>
+/// <param name="StartedAtNanos">CLOCK_BOOTTIME at the daemon's start, which orders the sessions of a boot.</param>
 public readonly record struct Session(Boot Boot, long StartedAtNanos)
 {
     /// <summary>The node it runs on.</summary>

@@ -1,25 +1,25 @@
 namespace AkkaHa.Core.Model;
 
 /// <summary>
-/// The UUID that a machine's firmware gives it. The kernel tells it from the SMBIOS tables, and the machine's BMC tells it over IPMI: so one can see
-/// whose power a BMC switches.
+/// A host's firmware UUID. The kernel reads it from SMBIOS and the BMC reports it over IPMI, so comparing the two shows
+/// which host a BMC controls.
 /// </summary>
 public sealed record SystemUuid
 {
     private const int Length = 16;
 
-    /// <summary>How many orders of the same bytes two programs can print.</summary>
+    /// <summary>The number of byte orders in which tools can print one UUID.</summary>
     private const int Orders = 8;
 
-    // What firmware has where nobody gave the machine an identity.
+    // Firmware defaults on hosts that were never given a UUID.
     private static readonly string[] _placeholders = ["03000200040005000006000700080009", "12345678123456781234567812345678"];
 
     private readonly string _digits;
 
     private SystemUuid(string digits) => _digits = digits;
 
-    /// <summary>Reads a UUID as people and tools write it, with dashes or without.</summary>
-    /// <returns>Null for what is none, and for what a whole series of machines has alike.</returns>
+    /// <summary>Parses a UUID, with or without dashes.</summary>
+    /// <returns>Null for invalid text, and for placeholders that many hosts share.</returns>
     public static SystemUuid? Parse(string text)
     {
         var digits = text.Trim().Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
@@ -30,8 +30,9 @@ public sealed record SystemUuid
     }
 
     /// <summary>
-    /// Whether both are the same machine's. SMBIOS has the first three fields little-endian since its version 2.6, IPMI has all of it backwards, and
-    /// firmware follows one or the other; the kernel and ipmitool each guess. So all orders of the same bytes that come of that are one machine.
+    /// Whether both identify the same host. SMBIOS 2.6 and later stores the first three fields little-endian, and IPMI
+    /// reverses all bytes. Firmware follows either, and the kernel and ipmitool each guess, so all resulting byte
+    /// orders match.
     /// </summary>
     public bool IsSameMachine(SystemUuid other)
     {
@@ -41,7 +42,7 @@ public sealed record SystemUuid
         {
             if (mine.AsSpan().SequenceEqual(others))
                 return true;
-            // By turns, these two lead through every order that they can make together.
+            // Alternating these two steps visits every byte order that they can produce.
             if (turn % 2 == 0)
                 SwapFields(mine);
             else

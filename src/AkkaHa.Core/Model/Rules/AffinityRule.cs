@@ -15,15 +15,15 @@ public enum AffinityKind
 /// <summary>Resources that belong on one node, or on different ones.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Kind">What it asks for.</param>
-/// <param name="Strict">Whether it is kept at the price of a resource that does not run; a soft one only makes a node better or worse.</param>
-/// <param name="Resources">The resources, two at least.</param>
+/// <param name="Strict">Whether it holds even if a resource then cannot run. A soft rule only ranks nodes.</param>
+/// <param name="Resources">At least two resources.</param>
 public sealed record AffinityRule(RuleName Name, AffinityKind Kind, bool Strict, ImmutableSortedSet<ResourceId> Resources)
 {
-    /// <summary>Whether the other says the same.</summary>
+    /// <summary>Compares by value.</summary>
     public bool IsSameAs(AffinityRule other) =>
         Name == other.Name && Kind == other.Kind && Strict == other.Strict && Resources.SetEquals(other.Resources);
 
-    /// <summary>The rule as people write it: <c>strict apart vm:100 vm:101</c>.</summary>
+    /// <summary>The rule as operators write it: <c>strict apart vm:100 vm:101</c>.</summary>
     public string Describe() =>
         $"{(Strict ? "strict" : "soft")} {(Kind == AffinityKind.Together ? "together" : "apart")} {string.Join(' ', Resources)}";
 }

@@ -13,11 +13,11 @@ public sealed record ResourceGroup(GroupName Name, ImmutableSortedDictionary<Nod
     /// <summary>Whether its resources move back by themselves when a better node returns.</summary>
     public bool Failback { get; init; }
 
-    /// <summary>Whether the other says the same.</summary>
+    /// <summary>Compares by value.</summary>
     public bool IsSameAs(ResourceGroup other) =>
         Name == other.Name && Restricted == other.Restricted && Failback == other.Failback && Nodes.SequenceEqual(other.Nodes);
 
-    /// <summary>The group as people write it: <c>pve1=1 pve2=2 restricted</c>.</summary>
+    /// <summary>The group as operators write it: <c>pve1=1 pve2=2 restricted</c>.</summary>
     public string Describe() => string.Join(' ', Nodes.Select(n => FormattableString.Invariant($"{n.Key}={n.Value}")))
         + (Restricted ? " restricted" : "") + (Failback ? " failback" : "");
 }

@@ -38,7 +38,7 @@ public readonly record struct RuleName : IComparable<RuleName>
     public override string ToString() => Value;
 }
 
-/// <summary>What groups and rules may be called.</summary>
+/// <summary>Validates the names of groups and rules.</summary>
 internal static class RuleWord
 {
     private const int MaxLength = 63;

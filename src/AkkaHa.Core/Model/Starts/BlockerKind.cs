@@ -12,7 +12,7 @@ public enum BlockerKind
     /// <summary>The guest was migrated outside AkkaHa, and no node runs it.</summary>
     MigratedAway,
 
-    /// <summary>The guest is frozen with a node that was rebooted or shut down.</summary>
+    /// <summary>The guest is held for its node's reboot or shutdown.</summary>
     Frozen,
 
     /// <summary>A lost node may run the guest and is not proven off.</summary>

@@ -6,7 +6,7 @@ namespace AkkaHa.Core.Model;
 /// <param name="Host">The host that it concerns, if any.</param>
 public sealed record StartBlocker(BlockerKind Kind, ResourceId Guest, NodeName? Host = null)
 {
-    /// <summary>What the kind leaves open, such as the name of a writer or the cause of an error.</summary>
+    /// <summary>Details, such as the name of a writer or the cause of an error.</summary>
     public string Detail { get; init; } = "";
 
     /// <summary>The time until the start stops waiting for it; null without a deadline.</summary>

@@ -3,41 +3,41 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>What a drill breaks on purpose. Each kind ends by itself.</summary>
+/// <summary>The fault that a drill injects. Each ends automatically.</summary>
 public enum DrillKind
 {
-    /// <summary>A node is emptied as for a maintenance.</summary>
+    /// <summary>A node is drained as for maintenance.</summary>
     Maintenance,
 
-    /// <summary>Guests move away from their node live, and back.</summary>
+    /// <summary>Guests migrate live to other nodes, and back.</summary>
     Migrate,
 
-    /// <summary>The acting CRM gives its place to another one.</summary>
+    /// <summary>The acting CRM steps down for another one.</summary>
     Crm,
 
-    /// <summary>A node's fence devices switch it off, and on again.</summary>
+    /// <summary>A node's fence devices power it off, and on again.</summary>
     PowerOff,
 
     /// <summary>A node is cut off from all others.</summary>
     Partition,
 
-    /// <summary>A node's daemon stands still; its guests run on.</summary>
+    /// <summary>A node's daemon is suspended while its guests keep running.</summary>
     ServiceStop,
 
-    /// <summary>A node does not reach its shared storages any more.</summary>
+    /// <summary>A node loses access to its shared storages.</summary>
     Storage,
 }
 
-/// <summary>How far a drill is.</summary>
+/// <summary>The phases of a drill.</summary>
 public enum DrillPhase
 {
-    /// <summary>Guests that are not at stake move away.</summary>
+    /// <summary>Guests that are not at risk move away.</summary>
     Preparing,
 
-    /// <summary>The fault stands, and what the cluster makes of it is watched.</summary>
+    /// <summary>The fault is active, and the cluster's reaction is recorded.</summary>
     Struck,
 
-    /// <summary>The fault is taken back.</summary>
+    /// <summary>The fault is reverted.</summary>
     Healing,
 
     /// <summary>Guests that were moved away come back.</summary>
@@ -47,69 +47,72 @@ public enum DrillPhase
     Ended,
 }
 
-/// <summary>A moment of a drill.</summary>
+/// <summary>An event in a drill's timeline.</summary>
 /// <param name="At">When the acting CRM saw it, on its wall clock.</param>
-/// <param name="Event">What happened: the name that events have.</param>
+/// <param name="Event">The event's name.</param>
 /// <param name="Subject">The node or resource it is about.</param>
-/// <param name="Text">The same as a sentence.</param>
+/// <param name="Text">The event as a sentence.</param>
 public sealed record DrillMoment(DateTimeOffset At, string Event, string Subject, string Text);
 
-/// <summary>A guest that a drill hits.</summary>
+/// <summary>A guest that a drill affects.</summary>
 /// <param name="Id">The guest.</param>
 /// <param name="From">Where it ran.</param>
 public sealed record DrillGuest(ResourceId Id, NodeName From)
 {
-    /// <summary>Where it runs again, or still did at the end; null while it does not.</summary>
+    /// <summary>Where it recovered, or still ran at the end; null while it is down.</summary>
     public NodeName? To { get; init; }
 
-    /// <summary>When it ran again; null also for one that never left.</summary>
+    /// <summary>When it recovered; null until then, and if it never moved.</summary>
     public DateTimeOffset? RunsAt { get; init; }
 }
 
-/// <summary>A drill on this cluster: the open one, or the report of an earlier one.</summary>
+/// <summary>The open drill, or the report of an earlier one.</summary>
 /// <param name="Index">The log entry that began it.</param>
-/// <param name="Kind">What it breaks.</param>
-/// <param name="Node">Which node.</param>
+/// <param name="Kind">The injected fault.</param>
+/// <param name="Node">The target node.</param>
 /// <param name="BegunAt">When it began.</param>
 public sealed record Drill(long Index, DrillKind Kind, NodeName Node, DateTimeOffset BegunAt)
 {
-    /// <summary>How many moments are kept.</summary>
+    /// <summary>How many timeline events are kept.</summary>
     public const int MaxMoments = 200;
 
-    /// <summary>How far it is.</summary>
+    /// <summary>The current phase.</summary>
     public DrillPhase Phase { get; init; }
 
-    /// <summary>Since when.</summary>
+    /// <summary>When that phase began.</summary>
     public DateTimeOffset PhaseSince { get; init; }
 
     /// <summary>Who began it, as USER@HOST.</summary>
     public string By { get; init; } = "";
 
-    /// <summary>The recovery time that the cluster is held to.</summary>
+    /// <summary>The recovery time objective.</summary>
     public TimeSpan Rto { get; init; }
 
-    /// <summary>Whether all guests of the node are at stake; else only canaries are.</summary>
+    /// <summary>Whether all of the node's guests are at risk, rather than only canaries.</summary>
     public bool RisksAll { get; init; }
 
-    /// <summary>Whether it was begun though the cluster could not do without the node.</summary>
+    /// <summary>Whether it was begun although the cluster could not spare the node.</summary>
     public bool IsForced { get; init; }
 
     /// <summary>When the fault was committed; null before.</summary>
     public DateTimeOffset? StruckAt { get; init; }
 
-    /// <summary>The epoch in which that was: a later one is another CRM's.</summary>
+    /// <summary>The epoch in which the fault was committed. A later one belongs to another CRM.</summary>
     public Epoch StruckIn { get; init; }
 
     /// <summary>The session of the node at that time.</summary>
     public Session? StruckSession { get; init; }
 
-    /// <summary>When all that it hit ran again; null where it did not come to that.</summary>
+    /// <summary>When everything affected had recovered; null if that did not happen.</summary>
     public DateTimeOffset? RecoveredAt { get; init; }
 
-    /// <summary>What kept it from going its way: a real failure, an operator, or too long a wait. It ends as soon as it can, and holds up nothing.</summary>
+    /// <summary>
+    /// What interrupted it: a real failure, an operator or a timeout. It then ends as soon as possible, and blocks
+    /// nothing.
+    /// </summary>
     public string? Interrupted { get; init; }
 
-    /// <summary>The guests that it hits.</summary>
+    /// <summary>The affected guests.</summary>
     public ImmutableList<DrillGuest> Guests { get; init; } = [];
 
     /// <summary>What happened, oldest first.</summary>
@@ -118,10 +121,10 @@ public sealed record Drill(long Index, DrillKind Kind, NodeName Node, DateTimeOf
     /// <summary>What went wrong.</summary>
     public ImmutableList<string> Issues { get; init; } = [];
 
-    /// <summary>How often canaries had found another writer on their disks when the fault was committed; null where nobody could read them.</summary>
+    /// <summary>The canaries' count of foreign writes when the fault was committed; null if unreadable.</summary>
     public long? ConflictsBefore { get; init; }
 
-    /// <summary>How often they found one during the drill.</summary>
+    /// <summary>The foreign writes that canaries detected during the drill.</summary>
     public long? Conflicts { get; init; }
 
     /// <summary>Whether it is not over yet.</summary>
@@ -130,16 +133,16 @@ public sealed record Drill(long Index, DrillKind Kind, NodeName Node, DateTimeOf
     /// <summary>Whether the cluster did what is expected of it.</summary>
     public bool HasPassed => !IsOpen && Interrupted is null && Issues.IsEmpty;
 
-    /// <summary>Whether the others give the node up for it, and with it what still runs there.</summary>
+    /// <summary>Whether the fault makes the cluster declare the node lost, with its remaining guests.</summary>
     public bool TakesNodeDown => TakesDown(Kind);
 
-    /// <summary>Whether guests that are not at stake move away first.</summary>
+    /// <summary>Whether guests that are not at risk move away first.</summary>
     public bool EmptiesNode => Empties(Kind);
 
-    /// <summary>Whether something does not work until the cluster has recovered: that time is held against the recovery time objective.</summary>
+    /// <summary>Whether it causes an outage, which is measured against the recovery time objective.</summary>
     public bool Interrupts => EmptiesNode || Kind == DrillKind.Crm;
 
-    /// <summary>How long a fault that its node makes itself lasts at most.</summary>
+    /// <summary>The longest duration of a fault that the node injects itself.</summary>
     public TimeSpan Lasts => Rto + TimeSpan.FromSeconds(30);
 
     /// <inheritdoc cref="TakesNodeDown" />
@@ -148,20 +151,25 @@ public sealed record Drill(long Index, DrillKind Kind, NodeName Node, DateTimeOf
     /// <inheritdoc cref="EmptiesNode" />
     public static bool Empties(DrillKind kind) => TakesDown(kind) || kind == DrillKind.Storage;
 
-    /// <summary>Whether a guest of the node is let run into the fault.</summary>
+    /// <summary>Whether a guest is left on the node, exposed to the fault.</summary>
     public bool IsAtStake(ResourceRecord resource) => RisksAll || resource.Definition.IsCanary;
 
-    /// <summary>Whether a guest's node may only feign the loss of its storages, and the guest is no part of that. Probes take a moment to find a storage again.</summary>
+    /// <summary>
+    /// Whether the storage loss on a guest's node may be simulated, and the guest is not part of the drill. This
+    /// outlasts the fault, because probes need time to see the storage again.
+    /// </summary>
     public bool FeignsLossBeside(ResourceRecord resource, DateTimeOffset clock) =>
         Kind == DrillKind.Storage && resource.Owner?.Node == Node && clock - StruckAt < Lasts + TimeSpan.FromSeconds(30)
         && !IsAtStake(resource) && !Guests.Exists(hit => hit.Id == resource.Id);
 
-    /// <summary>Whether a resource is not to run on a node, or to leave it, because of this drill.</summary>
-    public bool KeepsOff(ResourceRecord resource, NodeName node) => IsOpen && Interrupted is null && node == Node && Kind switch
-    {
-        DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop or DrillKind.Storage => Phase < DrillPhase.Returning && !IsAtStake(resource),
-        DrillKind.Migrate => Phase == DrillPhase.Struck && IsAtStake(resource),
-        DrillKind.Maintenance or DrillKind.Crm => false,
-        _ => throw new InvariantViolation($"the drill of {Node} is of the unknown kind {Kind}"),
-    };
+    /// <summary>Whether this drill keeps a resource off a node, or moves it away.</summary>
+    public bool KeepsOff(ResourceRecord resource, NodeName node) =>
+        IsOpen && Interrupted is null && node == Node && Kind switch
+        {
+            DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop or DrillKind.Storage =>
+                Phase < DrillPhase.Returning && !IsAtStake(resource),
+            DrillKind.Migrate => Phase == DrillPhase.Struck && IsAtStake(resource),
+            DrillKind.Maintenance or DrillKind.Crm => false,
+            _ => throw new InvariantViolation($"the drill of {Node} is of the unknown kind {Kind}"),
+        };
 }

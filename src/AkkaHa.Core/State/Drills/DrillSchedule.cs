@@ -3,40 +3,37 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>A drill that is done again and again.</summary>
-/// <param name="Kind">What it breaks.</param>
-/// <param name="Node">Which node; for the CRM's drill whichever it runs on then.</param>
+/// <summary>A recurring drill.</summary>
+/// <param name="Kind">The injected fault.</param>
+/// <param name="Node">The target node. A CRM drill uses the CRM's current node instead.</param>
 /// <param name="Cron">When, as a cron expression in UTC.</param>
 public sealed record DrillSchedule(DrillKind Kind, NodeName Node, string Cron)
 {
-    /// <summary>How long after its time it may begin: it waits until the cluster is well.</summary>
+    /// <summary>How long a due drill may wait for the cluster to be healthy.</summary>
     public TimeSpan Window { get; init; } = TimeSpan.FromHours(2);
 
-    /// <summary>The recovery time that the cluster is held to.</summary>
+    /// <summary>The recovery time objective.</summary>
     public TimeSpan Rto { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>Whether all guests of the node are at stake.</summary>
+    /// <summary>Whether all of the node's guests are at risk.</summary>
     public bool RisksAll { get; init; }
 
-    /// <summary>Only later times are due: when it was set, or when the last one was dealt with.</summary>
+    /// <summary>When it was scheduled, or last run or skipped. Only later times are due.</summary>
     public DateTimeOffset After { get; init; } = DateTimeOffset.UnixEpoch;
 
-    /// <summary>Why the last one was left out; null where it was done.</summary>
+    /// <summary>Why the last drill was skipped; null if it ran.</summary>
     public string? Skipped { get; init; }
 }
 
-/// <summary>Has a drill done again and again; one of the same kind and node is replaced.</summary>
-/// <param name="Schedule">When, and how.</param>
+/// <summary>Schedules a drill, replacing a schedule with the same kind and node.</summary>
 public sealed record ScheduleDrill(DrillSchedule Schedule) : LogCommand;
 
-/// <summary>Ends that.</summary>
-/// <param name="Kind">The kind of drill.</param>
-/// <param name="Node">The node.</param>
+/// <summary>Removes the schedule with this kind and node.</summary>
 public sealed record UnscheduleDrill(DrillKind Kind, NodeName Node) : LogCommand;
 
-/// <summary>A drill was due, and the cluster was not well enough for it until its window had passed.</summary>
+/// <summary>Skips a due drill, because the cluster was not healthy within its window.</summary>
 /// <param name="Kind">The kind of drill.</param>
 /// <param name="Node">The node.</param>
-/// <param name="At">When it was given up, by the CRM's wall clock.</param>
+/// <param name="At">When it was skipped, on the CRM's wall clock.</param>
 /// <param name="Why">Why, as a sentence.</param>
 public sealed record SkipDrill(DrillKind Kind, NodeName Node, DateTimeOffset At, string Why) : LogCommand;

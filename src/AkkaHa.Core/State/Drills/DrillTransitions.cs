@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>What the commands of drills make of the committed state.</summary>
+/// <summary>Applies the drill commands.</summary>
 internal static class DrillTransitions
 {
     public static Applied Apply(ClusterState state, LogEntry entry, BeginDrill command)
@@ -37,7 +37,7 @@ internal static class DrillTransitions
         };
         var drills = state.Drills.Add(drill);
         if (command.IsScheduled && Find(state, command.Kind, command.Node) is { } schedule)
-            state = state with { DrillSchedules = state.DrillSchedules.Replace(schedule, schedule with { After = command.At, Skipped = null }) };
+            state = Replace(state, schedule, schedule with { After = command.At, Skipped = null });
         return state with { Drills = drills.Count > ClusterState.MaxDrills ? drills.RemoveAt(0) : drills };
     }
 
@@ -52,17 +52,21 @@ internal static class DrillTransitions
         var schedule = command.Schedule;
         if (!state.Nodes.ContainsKey(schedule.Node))
             return new Applied(state, state.NoSuchHost(schedule.Node));
-        return state with { DrillSchedules = [.. state.DrillSchedules.Where(s => s != Find(state, schedule.Kind, schedule.Node)), schedule] };
+        var others = state.DrillSchedules.Where(s => s != Find(state, schedule.Kind, schedule.Node));
+        return state with { DrillSchedules = [.. others, schedule] };
     }
 
-    public static Applied Apply(ClusterState state, UnscheduleDrill command) => Find(state, command.Kind, command.Node) is { } schedule
-        ? state with { DrillSchedules = state.DrillSchedules.Remove(schedule) }
-        : new Applied(
-            state, $"{command.Node}: no such drill is scheduled. Run 'akkaha drill schedule' to list the schedules.");
+    public static Applied Apply(ClusterState state, UnscheduleDrill command) =>
+        Find(state, command.Kind, command.Node) is { } schedule
+            ? state with { DrillSchedules = state.DrillSchedules.Remove(schedule) }
+            : new Applied(
+                state,
+                $"{command.Node}: no such drill is scheduled. Run 'akkaha drill schedule' to list the schedules.");
 
-    public static Applied Apply(ClusterState state, SkipDrill command) => Find(state, command.Kind, command.Node) is { } schedule && schedule.After < command.At
-        ? state with { DrillSchedules = state.DrillSchedules.Replace(schedule, schedule with { After = command.At, Skipped = command.Why }) }
-        : new Applied(state, $"{command.Node}: no such drill is due.");
+    public static Applied Apply(ClusterState state, SkipDrill command) =>
+        Find(state, command.Kind, command.Node) is { } schedule && schedule.After < command.At
+            ? Replace(state, schedule, schedule with { After = command.At, Skipped = command.Why })
+            : new Applied(state, $"{command.Node}: no such drill is due.");
 
     public static Applied Apply(ClusterState state, LogEntry entry, StepDrill command)
     {
@@ -98,9 +102,10 @@ internal static class DrillTransitions
         }
     }
 
-    /// <summary>Whether the fault finds a guest on the node and has to do with it.</summary>
+    /// <summary>Whether the guest runs on the target node and the fault affects it.</summary>
     private static bool Hits(Drill drill, ResourceRecord resource) =>
-        resource is { IsWanted: true, Actual: ActualState.Started, Owner: { } owner } && owner.Node == drill.Node && drill.Kind switch
+        resource is { IsWanted: true, Actual: ActualState.Started, Owner: { } owner } && owner.Node == drill.Node
+        && drill.Kind switch
         {
             DrillKind.Maintenance or DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop or DrillKind.Storage => true,
             DrillKind.Migrate => drill.IsAtStake(resource),
@@ -113,7 +118,7 @@ internal static class DrillTransitions
         DrillKind.Maintenance => MaintenanceTransitions.Apply(state, new SetMaintenance(drill.Node, true)),
         DrillKind.PowerOff =>
             PowerTransitions.Apply(state, entry, new SwitchPower(drill.Node, On: false, "requested by a drill")),
-        // Who is to do it reads it here: the CRM, placement, the node.
+        // The CRM, placement or the node reads the phase from the state and injects the fault.
         DrillKind.Crm or DrillKind.Migrate or DrillKind.Partition or DrillKind.ServiceStop or DrillKind.Storage => state,
         _ => throw new InvariantViolation($"the drill of {drill.Node} is of the unknown kind {drill.Kind}"),
     };
@@ -121,31 +126,40 @@ internal static class DrillTransitions
     private static Applied Heal(ClusterState state, LogEntry entry, Drill drill) => drill.Kind switch
     {
         DrillKind.Maintenance => MaintenanceTransitions.Apply(state, new SetMaintenance(drill.Node, false)),
-        // One that was fenced for it is off; one that is there again, or was never missed, stays as it is.
-        DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop => PowerTransitions.Apply(state, entry, new SwitchPower(drill.Node, On: true, "the drill is over")),
+        // Powers on a node that was fenced. A node that is back, or was never lost, is unchanged.
+        DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop =>
+            PowerTransitions.Apply(state, entry, new SwitchPower(drill.Node, On: true, "the drill is over")),
         DrillKind.Crm or DrillKind.Migrate or DrillKind.Storage => state,
         _ => throw new InvariantViolation($"the drill of {drill.Node} is of the unknown kind {drill.Kind}"),
     };
 
     /// <summary>
-    /// Nobody wants a node off any more whose drill does not go its way. No device may be able to prove it off: if it lives and runs nothing, its own word does.
+    /// Withdraws the power-off of an interrupted drill. It may be that no device can prove the node off. If the node is
+    /// alive and runs nothing, its own report then serves as the proof.
     /// </summary>
     private static ClusterState Withdraw(ClusterState state, Drill drill) =>
-        drill is { Kind: DrillKind.PowerOff, StruckAt: not null } && state.Nodes[drill.Node] is { Condition: NodeCondition.Lost, Power.IsOn: false } node
+        drill is { Kind: DrillKind.PowerOff, StruckAt: not null }
+        && state.Nodes[drill.Node] is { Condition: NodeCondition.Lost, Power.IsOn: false } node
             ? state.With(node with { Power = null })
             : state;
 
     private static DrillSchedule? Find(ClusterState state, DrillKind kind, NodeName node) =>
         state.DrillSchedules.Find(s => s.Kind == kind && (s.Node == node || kind == DrillKind.Crm));
 
-    private static Applied After(Applied effect, Drill next) => effect.Refusal is null ? With(effect.State, next) : effect;
+    private static ClusterState Replace(ClusterState state, DrillSchedule old, DrillSchedule next) =>
+        state with { DrillSchedules = state.DrillSchedules.Replace(old, next) };
+
+    private static Applied After(Applied effect, Drill next) =>
+        effect.Refusal is null ? With(effect.State, next) : effect;
 
     private static Drill Noted(Drill drill, StepDrill command)
     {
         var timeline = drill.Timeline.AddRange(command.Moments);
         return drill with
         {
-            Timeline = timeline.Count > Drill.MaxMoments ? timeline.RemoveRange(Drill.MaxMoments, timeline.Count - Drill.MaxMoments) : timeline,
+            Timeline = timeline.Count > Drill.MaxMoments
+                ? timeline.RemoveRange(Drill.MaxMoments, timeline.Count - Drill.MaxMoments)
+                : timeline,
             Guests = [.. drill.Guests.Select(g => command.Recovered.Find(r => r.Id == g.Id) ?? g)],
             Issues = drill.Issues.AddRange(command.Issues),
             Interrupted = drill.Interrupted ?? command.Interrupted,
@@ -153,5 +167,6 @@ internal static class DrillTransitions
         };
     }
 
-    private static ClusterState With(ClusterState state, Drill drill) => state with { Drills = state.Drills.SetItem(state.Drills.Count - 1, drill) };
+    private static ClusterState With(ClusterState state, Drill drill) =>
+        state with { Drills = state.Drills.SetItem(state.Drills.Count - 1, drill) };
 }

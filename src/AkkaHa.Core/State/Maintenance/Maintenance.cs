@@ -1,9 +1,9 @@
 namespace AkkaHa.Core.State;
 
-/// <summary>What becomes of a node's guests when it shuts down or reboots on purpose (the cluster's <c>shutdown-policy</c>).</summary>
+/// <summary>What happens to a node's guests at a planned shutdown or reboot (<c>shutdown-policy</c>).</summary>
 public enum ShutdownPolicy
 {
-    /// <summary>A reboot freezes them, a shutdown has them fail over: the default.</summary>
+    /// <summary>The default: <see cref="Freeze"/> for a reboot, <see cref="Failover"/> for a shutdown.</summary>
     Conditional,
 
     /// <summary>They are stopped and stay with the node.</summary>
@@ -12,11 +12,11 @@ public enum ShutdownPolicy
     /// <summary>They are stopped and start elsewhere.</summary>
     Failover,
 
-    /// <summary>They are moved away before the node goes, and return when it is back.</summary>
+    /// <summary>They move away before the node leaves, and return when it is back.</summary>
     Migrate,
 }
 
-/// <summary>How a node goes away on purpose.</summary>
+/// <summary>The kind of a node's planned departure.</summary>
 public enum LeaveKind
 {
     /// <summary>It comes back by itself.</summary>
@@ -26,12 +26,12 @@ public enum LeaveKind
     Shutdown,
 }
 
-/// <summary>A node that was announced to go away.</summary>
-/// <param name="Kind">How it goes.</param>
-/// <param name="Policy">What becomes of its guests; never <see cref="ShutdownPolicy.Conditional"/>, which is decided by how it goes.</param>
+/// <summary>A node's announced departure.</summary>
+/// <param name="Kind">Reboot or shutdown.</param>
+/// <param name="Policy">What happens to its guests; never <see cref="ShutdownPolicy.Conditional"/>.</param>
 public sealed record Leaving(LeaveKind Kind, ShutdownPolicy Policy)
 {
-    /// <summary>What a policy means for this way to go.</summary>
+    /// <summary>Resolves the policy for this kind of departure.</summary>
     public static Leaving Of(LeaveKind kind, ShutdownPolicy policy) => new(kind, policy switch
     {
         ShutdownPolicy.Conditional => kind == LeaveKind.Reboot ? ShutdownPolicy.Freeze : ShutdownPolicy.Failover,

@@ -4,50 +4,47 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>Takes a node into maintenance, or out of it: what runs there is moved away within the rules, and nothing new is placed there.</summary>
-/// <param name="Node">The node.</param>
-/// <param name="Enable">True to begin, false to end.</param>
+/// <summary>
+/// Begins or ends a node's maintenance, during which its guests move away within the rules and none is placed there.
+/// </summary>
 public sealed record SetMaintenance(NodeName Node, bool Enable) : LogCommand;
 
-/// <summary>Announces that a node is about to go away on purpose: its guests are frozen, failed over or moved, by the shutdown policy.</summary>
-/// <param name="Node">The node.</param>
-/// <param name="Kind">How it goes.</param>
+/// <summary>
+/// Announces a node's planned departure. The shutdown policy decides whether its guests are held for it, fail over or
+/// migrate.
+/// </summary>
 public sealed record BeginLeave(NodeName Node, LeaveKind Kind) : LogCommand;
 
-/// <summary>Takes the announcement back: the node stays.</summary>
-/// <param name="Node">The node.</param>
+/// <summary>Cancels a node's announced departure.</summary>
 public sealed record CancelLeave(NodeName Node) : LogCommand;
 
-/// <summary>Sets what becomes of the guests of nodes that go away on purpose.</summary>
-/// <param name="Policy">The policy, from the next announcement on.</param>
+/// <summary>Sets the shutdown policy for departures that are announced from now on.</summary>
 public sealed record SetShutdownPolicy(ShutdownPolicy Policy) : LogCommand;
 
-/// <summary>A frozen resource may run again: its node is back, or is not waited for any longer.</summary>
-/// <param name="Id">The resource.</param>
+/// <summary>Lets a <c>Frozen</c> resource run again: its node is back, or is no longer awaited.</summary>
 public sealed record Thaw(ResourceId Id) : LogCommand;
 
-/// <summary>A resource that was moved out of the way of a maintenance gives up to return.</summary>
-/// <param name="Id">The resource.</param>
+/// <summary>Cancels the return of a resource that was moved away for a maintenance.</summary>
 public sealed record ForgetReturn(ResourceId Id) : LogCommand;
 
-/// <summary>Ends the quarantine of a node that failed too often: guests are placed there again.</summary>
-/// <param name="Node">The node.</param>
+/// <summary>Ends a node's quarantine, so that guests are placed there again.</summary>
 public sealed record ReleaseNode(NodeName Node) : LogCommand;
 
-/// <summary>Another machine takes the place of a node, or the same one installed anew: the next that answers by that name is admitted as it.</summary>
+/// <summary>Allows a replaced or reinstalled host: the next host with the node's name is admitted as it.</summary>
 /// <param name="Node">The node; it must be proven off.</param>
 public sealed record ReplaceMachine(NodeName Node) : LogCommand;
 
 /// <summary>
-/// Disarms the whole cluster, for work on what it is connected by, or arms it again. A disarmed CRM watches and answers, but loses, fences,
-/// starts, stops and moves nothing.
+/// Disarms the cluster, for example for network work, or arms it again. A disarmed CRM monitors and answers, but
+/// declares no node lost, and fences, starts, stops and moves nothing.
 /// </summary>
 /// <param name="Armed">True to arm.</param>
-/// <param name="Why">Why, for people.</param>
+/// <param name="Why">The reason, for operators.</param>
 public sealed record SetArmed(bool Armed, string Why) : LogCommand
 {
     /// <summary>
-    /// The guests that are to run, and of which their nodes do not say so while the cluster is armed again: nobody watched where somebody may have started them meanwhile.
+    /// The guests that should run, but that their nodes do not report as running when the cluster is armed. They may
+    /// have been started manually anywhere in the meantime.
     /// </summary>
     public ImmutableSortedSet<ResourceId> Unwatched { get; init; } = [];
 

@@ -4,7 +4,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>What the commands of maintenance make of the committed state. Each can be given again without another effect.</summary>
+/// <summary>Applies the maintenance commands. All are idempotent.</summary>
 internal static class MaintenanceTransitions
 {
     public static Applied Apply(ClusterState state, SetMaintenance command)
@@ -35,7 +35,7 @@ internal static class MaintenanceTransitions
             ? new Applied(state, refusal)
             : state.With(node with { IsQuarantined = false, Losses = [] });
 
-    // A later boot proves the earlier one dead only on the same machine, so the old one must be proven off before its name is free.
+    // A new boot proves the old one dead only on the same host, so the old host must be proven off first.
     public static Applied Apply(ClusterState state, ReplaceMachine command) =>
         Find(state, command.Node, out var node) is { } refusal ? new Applied(state, refusal)
         : node.HostMayBeOn
@@ -58,8 +58,9 @@ internal static class MaintenanceTransitions
             return state;
         if (command.Armed)
             return MayRunTransitions.AfterDisarming(state with { DisarmedSince = null }, command, entry.Index);
-        // From here on, and before any node is told, no time proves these boots dead.
-        var nodes = state.Nodes.Values.Where(n => n.IsOnline).ToImmutableSortedDictionary(n => n.Name, n => n with { LeaseFreeSince = entry.Index });
+        // Marked before any node is notified: from here on, time cannot prove these boots dead.
+        var nodes = state.Nodes.Values.Where(n => n.IsOnline)
+            .ToImmutableSortedDictionary(n => n.Name, n => n with { LeaseFreeSince = entry.Index });
         return state with { DisarmedSince = entry.Index, Nodes = state.Nodes.SetItems(nodes) };
     }
 
@@ -67,21 +68,23 @@ internal static class MaintenanceTransitions
     {
         if (!state.Resources.TryGetValue(command.Id, out var resource) || resource.Actual != ActualState.Frozen)
             return new Applied(state, $"{command.Id}: it is not frozen.");
-        // Who thaws a guest that still waits for its node may have tried to start it by hand first.
-        var thawed = (WaitsForItsNode(state, resource) ? resource.LongUnseen() : resource) with { Reason = null, ReturnTo = null, AwaitsEveryAnswer = true };
+        // An operator who thaws a guest while its node is still away may have tried a manual start first.
+        var thawed = (WaitsForItsNode(state, resource) ? resource.LongUnseen() : resource)
+            with { Reason = null, ReturnTo = null, AwaitsEveryAnswer = true };
         return MayRunTransitions.Keep(state, thawed with { Actual = MayRunTransitions.Standing(state, thawed) });
     }
 
-    /// <summary>Whether a frozen guest stays so until an operator thaws it, or its node is back.</summary>
+    /// <summary>Whether a <c>Frozen</c> guest is held until its node is back or an operator thaws it.</summary>
     public static bool WaitsForItsNode(ClusterState state, ResourceRecord resource) =>
-        resource is { IsWanted: true, ReturnTo: { } home } && state.Nodes.TryGetValue(home, out var node) && (!node.IsOnline || node.Leaving is not null);
+        resource is { IsWanted: true, ReturnTo: { } home } && state.Nodes.TryGetValue(home, out var node)
+        && (!node.IsOnline || node.Leaving is not null);
 
     public static Applied Apply(ClusterState state, ForgetReturn command) =>
         state.Resources.TryGetValue(command.Id, out var resource) && resource.ReturnTo is not null
             ? state.With(resource with { ReturnTo = null })
             : new Applied(state, $"{command.Id}: it has no node to return to.");
 
-    /// <summary>A guest was stopped on its node as ordered: where the resource stands if that node goes away under a policy that keeps it there.</summary>
+    /// <summary>After an ordered stop: holds the resource if its node leaves under the <c>Freeze</c> policy.</summary>
     public static ResourceRecord Stopped(ClusterState state, ResourceRecord resource, NodeName node) =>
         resource.Actual == ActualState.Recovery && state.Nodes[node].Leaving is { Policy: ShutdownPolicy.Freeze }
             ? resource with

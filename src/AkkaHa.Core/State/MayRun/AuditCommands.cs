@@ -5,13 +5,13 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.State;
 
 /// <summary>
-/// Records that several nodes run one guest, asked again: the copy of the newest order stays, every other one is ordered to stop, and the
-/// resource waits in error for an operator.
+/// Records a confirmed split: several nodes run one guest. The copy of the latest order stays, all others are ordered
+/// to stop, and the resource waits in error for an operator.
 /// </summary>
 /// <param name="Id">The resource.</param>
-/// <param name="Copies">The sessions that say that it lives there.</param>
+/// <param name="Copies">The sessions that report a copy.</param>
 public sealed record DeclareSplit(ResourceId Id, ImmutableList<Session> Copies) : LogCommand
 {
-    /// <summary>Whether it ends a migration that was given up. That may wait for hours until its destination is proven off.</summary>
+    /// <summary>Whether it ends an aborted migration, which could wait hours for its destination's proof.</summary>
     public bool EndsMigration { get; init; }
 }

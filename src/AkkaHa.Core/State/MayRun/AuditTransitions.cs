@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>What the auditor's finding makes of the committed state.</summary>
+/// <summary>Applies the auditor's findings.</summary>
 internal static class AuditTransitions
 {
     public static Applied Apply(ClusterState state, LogEntry entry, DeclareSplit command)
@@ -14,9 +14,9 @@ internal static class AuditTransitions
             resource = resource with { Owner = givenUp.Source, Migration = null, PreferredNode = null };
         if (resource.Migration is not null)
             return new Applied(state, $"{command.Id}: it is being migrated, so two copies are expected.");
-        if (command.Copies.Count < 2 || !command.Copies.All(s => state.Nodes.TryGetValue(s.Node, out var node) && node.IsOnline && node.Session == s))
+        if (command.Copies.Count < 2 || !command.Copies.All(s => IsOpen(state, s)))
             return new Applied(state, $"{command.Id}: the reports are not of the newest sessions of two nodes.");
-        // The newest order names the owner. Without one nobody can tell which copy is right, and none is kept.
+        // The latest order names the owner. Without one, the right copy is unknown, so none is kept.
         var keeps = resource.Owner is { } owner && command.Copies.Contains(owner);
         var where = string.Join(" and ", command.Copies.Select(s => s.Node));
         var reason = $"split-brain: {where} ran {command.Id} at once; "
@@ -37,4 +37,7 @@ internal static class AuditTransitions
         };
         return state.With(split).WithIncident(entry.Index, command.Id.ToString(), reason);
     }
+
+    private static bool IsOpen(ClusterState state, Session session) =>
+        state.Nodes.TryGetValue(session.Node, out var node) && node.IsOnline && node.Session == session;
 }

@@ -5,7 +5,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.State;
 
 /// <summary>What a host's start guard has acknowledged.</summary>
-/// <param name="Identity">The machine that holds the list. Its replacement does not inherit the record.</param>
+/// <param name="Identity">The host that holds the list. Its replacement does not inherit the record.</param>
 /// <param name="Entries">The fingerprints of the list entries.</param>
 public sealed record GuardRecord(string Identity, ImmutableSortedSet<long> Entries);
 

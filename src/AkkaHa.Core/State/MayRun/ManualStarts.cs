@@ -9,7 +9,7 @@ namespace AkkaHa.Core.State;
 /// </summary>
 internal static class ManualStarts
 {
-    // A failover takes seconds. Whoever waits longer may start the guest manually.
+    // A failover takes seconds. An administrator who waits longer may start the guest manually.
     private static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(30);
 
     /// <summary>Whether supported tools can start the guest on the host, or migrate it there, without asking.</summary>
@@ -22,7 +22,7 @@ internal static class ManualStarts
         || IsLongAgo(guest.AwaySince, now)
         || IsLongAgo(guest.UnseenSince, now);
 
-    /// <summary>Those of the boots that join may-run when a manual start has to be ruled out.</summary>
+    /// <summary>The given boots that join may-run when a manual start has to be ruled out.</summary>
     public static ImmutableSortedSet<Boot> Suspects(
         ClusterState state, ResourceRecord guest, ImmutableSortedSet<Boot> boots) =>
         boots.Except(boots.Where(boot => IsExempt(state, state.Nodes[boot.Node], guest)));

@@ -5,12 +5,13 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.State;
 
 /// <summary>
-/// Where copies of guests may be alive. Starts and reports add boots; only a node's own answer, a newer session's full report, or a proof
-/// takes one out. Every change of a resource's may-run is in this file.
+/// Tracks may-run, the boots on which a copy of a guest may be alive. Starts and reports add boots. Only a node's own
+/// answer, a newer session's full report or a proof removes one. Migrations and splits add their boots in
+/// <see cref="MoveTransitions"/> and <see cref="AuditTransitions"/>.
 /// </summary>
 internal static class MayRunTransitions
 {
-    /// <summary>A start is committed: from here on a copy may be alive on that boot.</summary>
+    /// <summary>Records an ordered start: from now on a copy may be alive on that boot.</summary>
     public static ResourceRecord Order(ResourceRecord resource, Session session, Token token) => resource with
     {
         Actual = ActualState.Starting,
@@ -26,12 +27,12 @@ internal static class MayRunTransitions
         MayHaveMoved = false,
         IsAskedTwice = false,
         IsNewlyWanted = false,
-        // Where a copy of an earlier order may be alive, that one is asked to go on.
+        // A copy from an earlier order may be alive, and keeps the definition that it was started with.
         StartedAs = resource.MayRun.IsEmpty ? null : resource.StartedAs,
         IsStartInDoubt = resource.IsStartInDoubt && !resource.MayRun.IsEmpty,
     };
 
-    /// <summary>A node runs the guest already, and no other copy can be alive: it belongs there from now on.</summary>
+    /// <summary>Makes a node the owner of a guest that it already runs. No other copy can be alive.</summary>
     public static ResourceRecord Adopt(ResourceRecord resource, Session session, Token token) => resource with
     {
         AwaySince = null,
@@ -54,52 +55,65 @@ internal static class MayRunTransitions
     };
 
     /// <summary>
-    /// HA did not know of the guest, or did not watch it: every boot that is not proven dead may run it, until it answers afresh or is proven.
+    /// HA did not know or monitor the guest, so every live boot may run it until that boot answers again or is proven
+    /// dead.
     /// </summary>
     public static ResourceRecord Unwatched(ClusterState state, ResourceRecord resource, long index) =>
         Ask(Unseen(resource), LiveBoots.Of(state.Nodes), index);
 
-    /// <summary>The cluster was disarmed, and nobody watched these guests. A migration that is under way tells of its own where they are.</summary>
+    /// <summary>
+    /// Asks about the guests that went unmonitored while the cluster was disarmed. A migration in progress locates its
+    /// guest by itself.
+    /// </summary>
     public static ClusterState AfterDisarming(ClusterState state, SetArmed arming, long index)
     {
         foreach (var id in arming.Unwatched)
         {
-            if (state.Resources.TryGetValue(id, out var resource) && resource.Migration is null)
-                state = state.With(Settle(state, Unwatched(state, resource.LongUnseen() with { IsAskedTwice = resource.IsAskedTwice || (arming.AsksTwice && resource.Owner is null) }, index)));
+            if (!state.Resources.TryGetValue(id, out var resource) || resource.Migration is not null)
+                continue;
+            var isAskedTwice = resource.IsAskedTwice || (arming.AsksTwice && resource.Owner is null);
+            var unseen = resource.LongUnseen() with { IsAskedTwice = isAskedTwice };
+            state = state.With(Settle(state, Unwatched(state, unseen, index)));
         }
 
         return state;
     }
 
     /// <summary>
-    /// It was stopped, and is wanted again. Somebody may have started it by hand on a node that was lost since, or whose daemon is stopped: that one answers nobody, so it is
-    /// proven off first.
+    /// A stopped guest is requested to start again. It may have been started manually on a node that was lost since, or
+    /// whose daemon is stopped. Such a node cannot answer, so it is proven off first. <paramref name="stoppedAt"/> is
+    /// the index of the guest's latest order: the stop, or an earlier one.
     /// </summary>
-    /// <param name="state">The state before.</param>
-    /// <param name="resource">The resource.</param>
-    /// <param name="stoppedAt">The newest order for it: the one that stopped it, or an earlier one.</param>
-    /// <param name="index">The entry that wants it again.</param>
     public static ResourceRecord WantedAgain(ClusterState state, ResourceRecord resource, long stoppedAt, long index)
     {
-        ImmutableSortedSet<Boot> lost = [.. from node in state.Nodes.Values where (node is { Condition: NodeCondition.Lost, Admitted: not null, HoldsStrangers: true } && node.DenialIndex > stoppedAt) || node.HostMayBeOn select node.Admitted!.Value];
+        ImmutableSortedSet<Boot> lost =
+        [
+            .. from node in state.Nodes.Values
+               where (IsLostSuspect(node) && node.DenialIndex > stoppedAt) || node.HostMayBeOn
+               select node.Admitted!.Value,
+        ];
         lost = ManualStarts.Suspects(state, resource, lost);
-        return resource is { Owner: null, MayRun.IsEmpty: true } && !lost.IsEmpty ? Ask(Unseen(resource), lost, index) : Unseen(resource);
+        return resource is { Owner: null, MayRun.IsEmpty: true } && !lost.IsEmpty
+            ? Ask(Unseen(resource), lost, index)
+            : Unseen(resource);
     }
 
     /// <summary>
-    /// A person says that a node is dead, and may have started its guests by hand before that. Nodes that are online say so before each start. A host that may be on and answers
-    /// nobody must answer, or be proven off.
+    /// An operator has confirmed that a node is dead, and may have started its guests manually before. Online nodes are
+    /// asked before every start anyway. A silent host that may be on must answer or be proven off.
     /// </summary>
     /// <param name="before">The state before the proof.</param>
-    /// <param name="state">The state in which its guests are known to be dead.</param>
+    /// <param name="state">The state with the dead node's guests released.</param>
     /// <param name="index">The entry with the proof.</param>
     public static ClusterState AskHosts(ClusterState before, ClusterState state, long index)
     {
-        var hosts = LiveBoots.Silent(state.Nodes).Union(state.Nodes.Values.Where(node => node is { Condition: NodeCondition.Lost, Admitted: not null, HoldsStrangers: true }).Select(node => node.Admitted!.Value));
+        var hosts = LiveBoots.Silent(state.Nodes)
+            .Union(state.Nodes.Values.Where(IsLostSuspect).Select(node => node.Admitted!.Value));
         foreach (var (id, resource) in state.Resources)
         {
             var isReleased = before.Resources[id] is { MayRun.IsEmpty: false } held && !ReferenceEquals(held, resource);
-            if (isReleased && resource is { IsWanted: true, Owner: null } && resource.MayRun.All(resource.Unheard.Contains))
+            var awaitsStart = isReleased && resource is { IsWanted: true, Owner: null };
+            if (awaitsStart && resource.MayRun.All(resource.Unheard.Contains))
             {
                 var (unseen, suspects) = (resource.LongUnseen(), ManualStarts.Suspects(state, resource, hosts));
                 state = state.With(suspects.IsEmpty ? unseen : Settle(state, Ask(unseen, suspects, index)));
@@ -109,17 +123,20 @@ internal static class MayRunTransitions
         return state;
     }
 
-    /// <summary>It is about to be started after a long time: hosts that may be on must say first that nobody has started it there.</summary>
-    public static ResourceRecord Sought(ClusterState state, ResourceRecord resource, ImmutableSortedSet<Boot> hosts, long index) => Settle(state, Ask(resource, hosts, index));
+    /// <summary>Before a late start, the hosts that may be on must confirm that they do not run the guest.</summary>
+    public static ResourceRecord Sought(
+        ClusterState state, ResourceRecord resource, ImmutableSortedSet<Boot> hosts, long index) =>
+        Settle(state, Ask(resource, hosts, index));
 
     /// <summary>
-    /// A host that may be on answers nobody from here on. Of the guests that wait for a start, somebody may start one there by hand: they wait for its answer, or a proof.
+    /// A host that may be on stops answering. Guests that wait for a start could be started there manually, so they
+    /// wait for its answer or a proof.
     /// </summary>
     public static ClusterState FallSilent(ClusterState state, Boot boot, long index, DateTimeOffset? now)
     {
         foreach (var (_, resource) in state.Resources)
         {
-            // One in error, too: it is tried again by itself.
+            // This includes guests in error, which are retried automatically.
             if (!resource.MayRun.Contains(boot) && resource.MayRunByHand(now)
                 && !ManualStarts.IsExempt(state, state.Nodes[boot.Node], resource))
                 state = state.With(Settle(state, Ask(resource, [boot], index)));
@@ -128,8 +145,13 @@ internal static class MayRunTransitions
         return state;
     }
 
-    // An owner tells only that it runs as long as nothing is under way: it may have ended long ago on a node that was lost, or whose answer to its stop is out.
-    private static ResourceRecord Unseen(ResourceRecord resource) => resource is { Owner: not null, Actual: ActualState.Started } ? resource : resource.LongUnseen();
+    private static bool IsLostSuspect(NodeRecord node) =>
+        node is { Condition: NodeCondition.Lost, Admitted: not null, HoldsStrangers: true };
+
+    // Only a started guest with an owner is known to run. Any other may have exited long ago, on a lost node or on one
+    // that has not answered its stop.
+    private static ResourceRecord Unseen(ResourceRecord resource) =>
+        resource is { Owner: not null, Actual: ActualState.Started } ? resource : resource.LongUnseen();
 
     private static ResourceRecord Ask(ResourceRecord resource, ImmutableSortedSet<Boot> boots, long index)
     {
@@ -138,7 +160,7 @@ internal static class MayRunTransitions
 
         var mayRun = resource.MayRun;
         var unheard = resource.Unheard;
-        // Of a boot that is in may-run by an order, the answer to that order tells.
+        // A boot that is in may-run because of an order answers that order instead.
         foreach (var boot in boots.Except(resource.MayRun))
         {
             mayRun = mayRun.Add(boot);
@@ -149,13 +171,11 @@ internal static class MayRunTransitions
     }
 
     /// <summary>
-    /// An operator has begun a new generation, or restored the only voter. What was committed before may be missing in this log: a start, the return of
-    /// a node, or that guests live without a lease. So every boot that may live answers afresh for all that HA cares for, what stood as offline is proven
-    /// to be off once more, and no time proves a boot dead before it has said that it goes by its lease.
+    /// An operator has begun a new generation or restored the sole voter, so the log may lack a start, a node's return
+    /// or a disarming. Every live boot must report again on all managed guests, offline nodes need a new proof, and
+    /// time proves no boot dead until it confirms that it obeys its lease. <paramref name="off"/> holds the excluded
+    /// voters, which are off according to a device or the operator.
     /// </summary>
-    /// <param name="state">The state before.</param>
-    /// <param name="index">The entry that says so.</param>
-    /// <param name="off">The voters that were left out: a device or the operator says that they are off.</param>
     public static ClusterState Doubt(ClusterState state, long index, ImmutableSortedSet<NodeName> off)
     {
         foreach (var node in state.Nodes.Values.Where(n => n.Admitted is not null && !off.Contains(n.Name)))
@@ -165,22 +185,24 @@ internal static class MayRunTransitions
         foreach (var (_, resource) in state.Resources)
         {
             var doubted = resource with { IsStartInDoubt = true };
-            state = state.With(resource is { Removed: false, Requested: RequestedState.Started or RequestedState.Stopped } ? Settle(state, Unwatched(left, doubted, index)) : doubted);
+            var isManaged = resource is { Removed: false, Requested: RequestedState.Started or RequestedState.Stopped };
+            state = state.With(isManaged ? Settle(state, Unwatched(left, doubted, index)) : doubted);
         }
 
         return state;
     }
 
-    /// <summary>Another definition: what may be alive goes on as it was started. Of what was never started nothing is kept.</summary>
+    /// <summary>Changes the definition. If a started copy may be alive, its old definition is kept too.</summary>
     public static ResourceRecord Redefine(ResourceRecord resource, ResourceDefinition definition)
     {
         var started = resource.StartedAs ?? resource.Definition;
         var isSame = started.MemoryMib == definition.MemoryMib && started.Cpus == definition.Cpus
             && started.Disks.SequenceEqual(definition.Disks) && started.Hardware == definition.Hardware;
-        return resource with { Definition = definition, StartedAs = isSame || resource.MayRun.IsEmpty || (resource.Owner is null && resource.Token == Token.None) ? null : started };
+        var dropsOld = isSame || resource.MayRun.IsEmpty || (resource.Owner is null && resource.Token == Token.None);
+        return resource with { Definition = definition, StartedAs = dropsOld ? null : started };
     }
 
-    /// <summary>The boot answered that it runs the guest no more, or is proven dead.</summary>
+    /// <summary>Removes a boot that has reported the guest gone, or is proven dead.</summary>
     public static ResourceRecord Release(ResourceRecord resource, Boot boot)
     {
         var next = Without(resource, boot);
@@ -190,54 +212,64 @@ internal static class MayRunTransitions
     }
 
     /// <summary>
-    /// Its owner has handed the guest over, and HA did not ask for that: it lives on where somebody has moved it, and is started nowhere before every
-    /// boot that may be that place has answered.
+    /// The guest has migrated away from its owner without an order. It runs elsewhere, so it is not started until every
+    /// possible destination has answered. <paramref name="isAskedTwice"/> is false for entries of earlier versions,
+    /// which asked the nodes once.
     /// </summary>
-    /// <param name="state">The state before.</param>
-    /// <param name="entry">The entry that says so.</param>
-    /// <param name="resource">The resource.</param>
-    /// <param name="boot">Its owner.</param>
-    /// <param name="isAskedTwice">False for an entry of an earlier version, after which the nodes were asked once.</param>
-    public static ResourceRecord MovedAway(ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot, bool isAskedTwice) =>
-        Settle(state, Unwatched(state, ReleaseTo(resource, boot), entry.Index)) with { IsElsewhere = true, MayHaveMoved = true, IsAskedTwice = isAskedTwice };
+    public static ResourceRecord MovedAway(
+        ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot, bool isAskedTwice) =>
+        Settle(state, Unwatched(state, ReleaseTo(resource, boot), entry.Index))
+            with { IsElsewhere = true, MayHaveMoved = true, IsAskedTwice = isAskedTwice };
 
     /// <summary>
-    /// Its process ended on its owner, and nobody there knows why: it may have crashed, or live on where somebody has moved it. The nodes that
-    /// guests can be moved to are asked before it is started again. A node that was lost long before the end is not: it took in no guest, and its proof may take a person.
+    /// The guest's process has exited for an unknown reason: it crashed, or was migrated away manually. The possible
+    /// destinations are asked before a restart. A node that was lost long before is not asked: it cannot have received
+    /// the guest, and its proof may need an operator.
     /// </summary>
-    public static ResourceRecord Ended(ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot, ImmutableArray<Boot> lostLately = default) =>
+    public static ResourceRecord Ended(
+        ClusterState state,
+        LogEntry entry,
+        ResourceRecord resource,
+        Boot boot,
+        ImmutableArray<Boot> lostLately = default) =>
         AskAgain(state, entry, ReleaseTo(resource, boot), lostLately) with { IsAskedTwice = true };
 
-    /// <summary>Nothing is known to run it any more. Somebody may have moved it meanwhile, so the nodes that it can be moved to are asked anew.</summary>
-    public static ResourceRecord AskAgain(ClusterState state, LogEntry entry, ResourceRecord resource, ImmutableArray<Boot> lostLately = default)
+    /// <summary>
+    /// No node is known to run the guest. It may have been migrated meanwhile, so its possible destinations are asked
+    /// again.
+    /// </summary>
+    public static ResourceRecord AskAgain(
+        ClusterState state, LogEntry entry, ResourceRecord resource, ImmutableArray<Boot> lostLately = default)
     {
         var taking = LiveBoots.TakingIn(state.Nodes);
         if (!lostLately.IsDefaultOrEmpty)
             taking = taking.Union(lostLately.Where(b => IsLost(state, b) && state.Nodes[b.Node].TakesMovedGuests));
         var ended = resource with { IsAskedTwice = false, MayHaveMoved = resource.Owner is null };
         var asked = Ask(ended, ManualStarts.Suspects(state, resource, taking), entry.Index);
-        // With nobody to ask, no copy can hold the disks that it was started with.
+        // With no node to ask, no copy can hold the disks that it was started with.
         return Settle(state, asked.MayRun.IsEmpty ? asked with { StartedAs = null } : asked);
     }
 
-    /// <summary>A boot was taken out of may-run. Where that was the last one, all nodes are asked once more if one round is not enough.</summary>
-    /// <param name="state">The state before.</param>
-    /// <param name="entry">The entry that says so.</param>
-    /// <param name="before">The resource before.</param>
-    /// <param name="released">The resource without that boot.</param>
-    public static ResourceRecord Left(ClusterState state, LogEntry entry, ResourceRecord before, ResourceRecord released) =>
-        released is { IsAskedTwice: true, Owner: null, MayRun.IsEmpty: true } ? AskAgain(state, entry, released with { StartedAs = before.StartedAs }) : Settle(state, released);
+    /// <summary>
+    /// Follows a boot's removal from may-run. If it was the last one and a second round is required, the nodes are
+    /// asked again.
+    /// </summary>
+    public static ResourceRecord Left(
+        ClusterState state, LogEntry entry, ResourceRecord before, ResourceRecord released) =>
+        released is { IsAskedTwice: true, Owner: null, MayRun.IsEmpty: true }
+            ? AskAgain(state, entry, released with { StartedAs = before.StartedAs })
+            : Settle(state, released);
 
-    // Wherever it may live on, it has the disks that it was started with.
-    private static ResourceRecord ReleaseTo(ResourceRecord resource, Boot boot) => Release(resource, boot) with { StartedAs = resource.StartedAs };
+    // Wherever the guest may run now, it has the disks that it was started with.
+    private static ResourceRecord ReleaseTo(ResourceRecord resource, Boot boot) =>
+        Release(resource, boot) with { StartedAs = resource.StartedAs };
 
-    /// <summary>A boot runs the guest no more: where the resource stands now.</summary>
-    /// <param name="state">The state before.</param>
-    /// <param name="entry">The entry that says so.</param>
-    /// <param name="resource">The resource.</param>
-    /// <param name="boot">The boot.</param>
-    /// <param name="isWhole">For the source of a migration: whether it said that the destination has all of the guest.</param>
-    public static ResourceRecord Leave(ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot, bool isWhole)
+    /// <summary>
+    /// Removes a boot from may-run and updates the resource's state. <paramref name="isWhole"/> says that a migration's
+    /// source has reported a complete hand-over.
+    /// </summary>
+    public static ResourceRecord Leave(
+        ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot, bool isWhole)
     {
         if (resource.Migration is null)
             return Left(state, entry, resource, Release(resource, boot));
@@ -247,65 +279,91 @@ internal static class MayRunTransitions
     private static ResourceRecord Without(ResourceRecord resource, Boot boot)
     {
         var left = resource.MayRun.Remove(boot);
-        return resource with { MayRun = left, Unheard = resource.Unheard.Remove(boot), StartedAs = left.IsEmpty ? null : resource.StartedAs };
+        return resource with
+        {
+            MayRun = left,
+            Unheard = resource.Unheard.Remove(boot),
+            StartedAs = left.IsEmpty ? null : resource.StartedAs,
+        };
     }
 
-    /// <summary>Boots are proven dead: whatever they may have run, they run no more.</summary>
+    /// <summary>Removes boots that are proven dead from the may-run of every resource.</summary>
     public static ClusterState ReleaseBoots(ClusterState state, LogEntry entry, Func<Boot, bool> isDead)
     {
         foreach (var (_, resource) in state.Resources)
         {
-            // Nearly all have one boot at most; an enumerator for each would cost more than all the rest.
-            if (resource.MayRun.IsEmpty || (resource.MayRun.Count == 1 ? !isDead(resource.MayRun[0]) : !resource.MayRun.Any(isDead)))
+            // Nearly all resources have at most one boot, and an enumerator for each would dominate the cost.
+            var mayRun = resource.MayRun;
+            if (mayRun.IsEmpty || (mayRun.Count == 1 ? !isDead(mayRun[0]) : !mayRun.Any(isDead)))
                 continue;
-            state = Keep(state, resource.MayRun.Where(isDead).Aggregate(resource, (next, boot) => LeaveDead(state, entry, next, boot)));
+            var released = mayRun.Where(isDead).Aggregate(resource, (next, boot) => LeaveDead(state, entry, next, boot));
+            state = Keep(state, released);
         }
 
         return state;
     }
 
-    // A source that did not answer may have run on by itself, and written, after its guest had arrived: what arrived is older than its disk then.
-    private static ResourceRecord LeaveDead(ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot) =>
-        Leave(state, entry, UnseenEnds.WithBoot(IsUnanswered(resource, boot) ? resource with { AwaitedHosts = resource.AwaitedHosts.Add(boot) } : resource, boot, entry), boot, isWhole: false);
+    private static ResourceRecord LeaveDead(ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot)
+    {
+        if (IsUnanswered(resource, boot))
+            resource = resource with { AwaitedHosts = resource.AwaitedHosts.Add(boot) };
+        // A migration source that never answered may have resumed and written after sending its memory. The target's
+        // memory would then be older than the disks.
+        return Leave(state, entry, UnseenEnds.WithBoot(resource, boot, entry), boot, isWhole: false);
+    }
 
-    // An operator has asked for it, and that node may never have heard of it. Then neither its lease nor its watchdog has ended a copy there.
-    private static bool IsUnanswered(ResourceRecord resource, Boot boot) => resource.IsNewlyWanted && resource.Unheard.Contains(boot);
+    // The node may never have learned of a newly requested guest, so neither its lease nor its watchdog has killed a
+    // copy there.
+    private static bool IsUnanswered(ResourceRecord resource, Boot boot) =>
+        resource.IsNewlyWanted && resource.Unheard.Contains(boot);
 
-    /// <summary>A boot is lost: what it may run waits for a proof.</summary>
-    /// <param name="state">The state before.</param>
-    /// <param name="entry">The entry that says so.</param>
-    /// <param name="boot">The boot.</param>
-    /// <param name="since">Since when its guests are taken for gone.</param>
-    /// <param name="now">The time of the loss; null where no clock tells.</param>
-    public static ClusterState AwaitProof(ClusterState state, LogEntry entry, Boot boot, DateTimeOffset? since, DateTimeOffset? now)
+    /// <summary>
+    /// A boot is lost, so the guests that it may run wait for a proof. They count as down from
+    /// <paramref name="since"/>. <paramref name="now"/> is the time of the loss, or null if unknown.
+    /// </summary>
+    public static ClusterState AwaitProof(
+        ClusterState state, LogEntry entry, Boot boot, DateTimeOffset? since, DateTimeOffset? now)
     {
         foreach (var (_, resource) in state.Resources)
         {
             if (resource.Actual is ActualState.Error || !resource.MayRun.Contains(boot))
                 continue;
 
-            // Of a guest that another node runs, or is ordered to, the lost boot only has not answered yet.
+            // Another node owns the guest, and the lost boot has merely not answered yet.
             if (resource.Owner is { } owner && owner.Boot != boot && resource.Unheard.Contains(boot))
                 continue;
-            state = state.With(resource.Migration is not null
-                ? MoveTransitions.Lost(state, entry, UnseenEnds.IsMovedThrough(resource, boot) ? resource with { UnseenSince = resource.UnseenSince ?? since } : resource, boot.Node)
-                : resource.Gone(since) with { Actual = ActualState.Fence, WaitsSince = null });
+            if (resource.Migration is null)
+            {
+                state = state.With(resource.Gone(since) with { Actual = ActualState.Fence, WaitsSince = null });
+                continue;
+            }
+
+            var migrating = UnseenEnds.IsMovedThrough(resource, boot)
+                ? resource with { UnseenSince = resource.UnseenSince ?? since }
+                : resource;
+            state = state.With(MoveTransitions.Lost(state, entry, migrating, boot.Node));
         }
 
         return state.Nodes[boot.Node].HoldsStrangers ? FallSilent(state, boot, entry.Index, now) : state;
     }
 
     /// <summary>
-    /// A new session's full report: what it runs is taken into may-run and adopted where that is safe; what it does not run, it runs no more,
-    /// since orders to its older sessions are refused.
+    /// Applies a new session's full report. Reported guests join may-run, and are adopted if that is safe. All others
+    /// are released from the boot, since it refuses orders to its older sessions.
     /// </summary>
     public static ClusterState TakeReport(ClusterState state, LogEntry entry, NodeReport report)
     {
         var session = report.Session;
-        // Nobody knows when a guest ended while its daemon was away: it may have been moved to any node that is lost by now.
-        ImmutableArray<Boot> lost = [.. from node in state.Nodes.Values where node is { Condition: NodeCondition.Lost, Admitted: not null } select node.Admitted!.Value];
-        // That is where they were moved to. What the node that they have left finds may be the paused source.
-        foreach (var id in report.KilledUnjoined.Concat(report.Guests.Values.Where(guest => !guest.IsReleased).Select(guest => guest.Id)))
+        // A guest may have exited at any time while the daemon was down, so it may have migrated to any lost node.
+        ImmutableArray<Boot> lost =
+        [
+            .. from node in state.Nodes.Values
+               where node is { Condition: NodeCondition.Lost, Admitted: not null }
+               select node.Admitted!.Value,
+        ];
+        // A manually migrated guest is found, unless this is the node that it left: that may be the paused source.
+        var present = report.Guests.Values.Where(guest => !guest.IsReleased).Select(guest => guest.Id);
+        foreach (var id in report.KilledUnjoined.Concat(present))
         {
             if (state.Resources.GetValueOrDefault(id) is { IsMovedByHand: true } moved && moved.LastNode != session.Node)
                 state = state.With(moved with { IsMovedByHand = false });
@@ -320,16 +378,29 @@ internal static class MayRunTransitions
                 && resource is { Requested: RequestedState.Stopped, Owner: null };
             if (guest is null || guest.IsReleased || isBackup)
             {
-                // A look that is older than the question is no answer to it.
+                // A report that is older than the question does not answer it.
                 var isOld = report.AsOf < resource.UnheardSince && resource.Unheard.Contains(session.Boot);
-                if (guest?.State == GuestState.Departed && resource.Migration is null && resource.Owner?.Boot == session.Boot)
-                    state = state.With(MovedAway(state, entry, resource with { IsMovedByHand = resource.IsMovedByHand || guest.IsMovedByHand }, session.Boot, report.FindsCopies));
-                else if (report.FindsCopies && resource is { Actual: ActualState.Started, Migration: null } && resource.Owner?.Boot == session.Boot)
+                var isOwner = resource.Migration is null && resource.Owner?.Boot == session.Boot;
+                var hasMigrated = guest?.State == GuestState.Departed;
+                if (hasMigrated && isOwner)
+                {
+                    var away = resource with { IsMovedByHand = resource.IsMovedByHand || guest!.IsMovedByHand };
+                    state = state.With(MovedAway(state, entry, away, session.Boot, report.FindsCopies));
+                }
+                else if (report.FindsCopies && resource.Actual == ActualState.Started && isOwner)
+                {
                     state = state.With(Ended(state, entry, resource.LongUnseen(), session.Boot, lost));
+                }
                 else if (report.FindsCopies && !isOld && IsLastUnheard(state, resource, session.Boot))
+                {
                     state = state.With(Ended(state, entry, resource, session.Boot, lost));
+                }
                 else if (resource.MayRun.Contains(session.Boot) && !isOld)
-                    state = Keep(state, Leave(state, entry, UnseenEnds.WithReport(resource, report), session.Boot, guest?.State == GuestState.Departed));
+                {
+                    var exited = UnseenEnds.WithReport(resource, report);
+                    state = Keep(state, Leave(state, entry, exited, session.Boot, hasMigrated));
+                }
+
                 continue;
             }
 
@@ -339,16 +410,20 @@ internal static class MayRunTransitions
                 continue;
             }
 
-            // No order of this session is open, so its first word about the guest stands without a token of its own.
-            var held = resource with { MayRun = resource.MayRun.Add(session.Boot), Unheard = resource.Unheard.Remove(session.Boot) };
+            // This session has no open order, so its first report of the guest counts without a token.
+            var held = resource with
+            {
+                MayRun = resource.MayRun.Add(session.Boot),
+                Unheard = resource.Unheard.Remove(session.Boot),
+            };
             if (held.MayRun.Count > 1)
             {
-                // No order of the older session reaches this one; and the others can be asked, or told to stop, with a token alone.
+                // Orders to the older session do not reach this one, and querying or stopping the others needs a token.
                 if (held.Owner?.Boot == session.Boot)
                     held = held with { Owner = session, Token = new Token(entry.Epoch, entry.Index) };
                 else if (held.Token == Token.None)
                     held = held with { Token = new Token(entry.Epoch, entry.Index) };
-                // Those that only have not answered yet do not speak against it.
+                // Boots that have merely not answered yet are no conflict.
                 if (held.MayRun.All(b => b == session.Boot || held.Unheard.Contains(b)))
                 {
                     state = state.With(Settle(state, held));
@@ -362,12 +437,13 @@ internal static class MayRunTransitions
 
             state = state.With(resource.Actual switch
             {
-                ActualState.Stopping or ActualState.Relocating => held with { Owner = session, Token = new Token(entry.Epoch, entry.Index) },
+                ActualState.Stopping or ActualState.Relocating =>
+                    held with { Owner = session, Token = new Token(entry.Epoch, entry.Index) },
                 ActualState.Error => held with { Owner = session, Token = guest.Token },
-                // It waits for a guest that nobody sends any more.
+                // The process waits for a migration that no longer exists.
                 _ when guest.State == GuestState.Incoming =>
                     held with { Actual = ActualState.Stopping, Owner = session, Token = new Token(entry.Epoch, entry.Index) },
-                // It stands still after a migration away that is settled: the new token has it run on.
+                // It is still paused for an outgoing migration that is over. The new token resumes it.
                 _ when guest.State == GuestState.AtSwitchOver => Adopt(held, session, new Token(entry.Epoch, entry.Index)),
                 _ => Adopt(held, session, guest.Token) with { IsMovedByHand = held.IsMovedByHand },
             });
@@ -376,27 +452,37 @@ internal static class MayRunTransitions
         return state;
     }
 
-    // An earlier session of the boot has seen them leave, and no CRM has heard of it.
-    private static ClusterState NoteEarlierMoves(ClusterState state, NodeReport report) => report.MovedByHand.Aggregate(state, (next, id) =>
-        next.Resources.GetValueOrDefault(id) is { Migration: null } resource && resource.Owner?.Boot == report.Session.Boot ? next.With(resource with { IsMovedByHand = true }) : next);
+    // An earlier session of the boot saw these guests migrate away, and no CRM has learned of it.
+    private static ClusterState NoteEarlierMoves(ClusterState state, NodeReport report) =>
+        report.MovedByHand.Aggregate(state, (next, id) =>
+            next.Resources.GetValueOrDefault(id) is { Migration: null } resource
+            && resource.Owner?.Boot == report.Session.Boot
+                ? next.With(resource with { IsMovedByHand = true })
+                : next);
 
-    /// <summary>The last report of a session: what somebody has migrated away from there is not taken for ended.</summary>
+    /// <summary>Applies a session's last report, so that manually migrated guests do not count as stopped.</summary>
     public static ClusterState TakeMoves(ClusterState state, LogEntry entry, NodeReport report)
     {
         state = NoteEarlierMoves(state, report);
         foreach (var guest in report.Guests.Values.Where(guest => guest.IsMovedByHand))
         {
-            if (state.Resources.GetValueOrDefault(guest.Id) is { Migration: null } resource && resource.Owner == report.Session)
-                state = Keep(state, MovedAway(state, entry, resource with { IsMovedByHand = true }, report.Session.Boot, isAskedTwice: true));
+            if (state.Resources.GetValueOrDefault(guest.Id) is not { Migration: null } resource
+                || resource.Owner != report.Session)
+                continue;
+            var away = resource with { IsMovedByHand = true };
+            state = Keep(state, MovedAway(state, entry, away, report.Session.Boot, isAskedTwice: true));
         }
 
         return state;
     }
 
-    /// <summary>A boot has a copy that nobody has ordered: it counts until that boot says that it has ended, or is proven off.</summary>
+    /// <summary>Adds a boot with an unordered copy, until it reports that copy gone or is proven off.</summary>
     public static ResourceRecord Reported(ResourceRecord resource, Boot boot, long index) => Ask(resource, [boot], index);
 
-    /// <summary>A boot that is not admitted says what lives there: each guest that the log does not place there waits for its answer, or a proof.</summary>
+    /// <summary>
+    /// Applies the report of an unadmitted boot. Each reported guest that the log does not place there waits for that
+    /// boot's answer or a proof.
+    /// </summary>
     public static ClusterState LivesOn(ClusterState state, LogEntry entry, NodeReport report)
     {
         var boot = report.Session.Boot;
@@ -409,12 +495,12 @@ internal static class MayRunTransitions
         return state;
     }
 
-    // The others answered while a copy was alive here; since then it may have been moved to one of them.
+    // The others answered while a copy was alive here, and it may have migrated to one of them since.
     private static bool IsLastUnheard(ClusterState state, ResourceRecord resource, Boot boot) =>
         resource is { Owner: null, Migration: null, MayRun.Count: 1 } && resource.Unheard.Contains(boot)
         && !ManualStarts.Suspects(state, resource, LiveBoots.TakingIn(state.Nodes)).IsSubsetOf(resource.MayRun);
 
-    /// <summary>The denial of a boot was lifted before anything was done about it: what waited for a proof of its death waits no more.</summary>
+    /// <summary>A boot's denial was lifted before fencing began, so its guests no longer wait for a proof.</summary>
     public static ClusterState LiftDenial(ClusterState state, Boot boot)
     {
         foreach (var (_, resource) in state.Resources)
@@ -426,20 +512,20 @@ internal static class MayRunTransitions
         return state;
     }
 
-    /// <summary>Where a resource stands once its may-run, or what is known of the boots in it, has changed.</summary>
+    /// <summary>Updates the actual state after a change to may-run or to the boots in it.</summary>
     public static ResourceRecord Settle(ClusterState state, ResourceRecord resource)
     {
         if (resource.Actual is ActualState.Error or ActualState.Frozen || resource.Migration is not null)
             return resource;
         if (resource.Owner is null)
             return resource with { Actual = Standing(state, resource) };
-        // Its owner is heard again, or waited only for another boot's proof: the answer to the newest order tells whether it runs.
+        // The owner is back, or another boot's proof has arrived. The reply to the latest order shows whether it runs.
         return resource.Actual == ActualState.Fence && !resource.MayRun.Any(boot => IsLost(state, boot))
             ? resource with { AwaySince = null, Actual = ActualState.Started }
             : resource;
     }
 
-    /// <summary>Where a resource stands that nothing is ordered for.</summary>
+    /// <summary>The actual state of a resource without an order.</summary>
     public static ActualState Standing(ClusterState state, ResourceRecord resource)
     {
         if (resource.MayRun.Any(boot => IsLost(state, boot)))
@@ -451,9 +537,10 @@ internal static class MayRunTransitions
     public static bool IsLost(ClusterState state, Boot boot) =>
         state.Nodes.TryGetValue(boot.Node, out var node) && node.Admitted == boot && node.Condition == NodeCondition.Lost;
 
-    /// <summary>Puts the resource back, or drops a tombstone of which no copy can be alive.</summary>
+    /// <summary>Stores the resource, or drops a tombstone of which no copy can be alive.</summary>
     public static ClusterState Keep(ClusterState state, ResourceRecord resource) =>
-        resource.IsSplit && resource.MayRun.All(boot => boot == resource.Owner?.Boot) ? Keep(state, resource with { IsSplit = false })
+        resource.IsSplit && resource.MayRun.All(boot => boot == resource.Owner?.Boot)
+            ? Keep(state, resource with { IsSplit = false })
         : resource is { Removed: true, MayRun.IsEmpty: true }
             ? state with { Resources = state.Resources.Remove(resource.Id) }
             : state.With(resource);

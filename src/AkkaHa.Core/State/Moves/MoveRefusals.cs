@@ -2,10 +2,10 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>Why a resource cannot be moved, as far as the committed state tells; what is feasible now is placement's to say.</summary>
+/// <summary>Why the committed state forbids a move. Placement decides whether it is feasible now.</summary>
 internal static class MoveRefusals
 {
-    /// <summary>The reason against; null where the move can begin.</summary>
+    /// <summary>Why the move is refused; null if it can begin.</summary>
     public static string? Of(ClusterState state, MoveResource command)
     {
         var id = command.Id;
@@ -35,23 +35,28 @@ internal static class MoveRefusals
     }
 
     /// <summary>
-    /// Why HA does not let go of a resource now; null where it may. What runs is to run on, and what is stopped on one node to be started on another would stay off.
+    /// Why HA cannot release a resource now; null if it can. Releasing must not stop a guest, but one that is stopped
+    /// for a start elsewhere would stay off.
     /// </summary>
     public static string? OfLettingGo(ClusterState state, ResourceId id) =>
-        state.Resources.TryGetValue(id, out var resource) && resource.IsWanted && (resource.PreferredNode ?? RecoversOn(resource)) is { } target
+        state.Resources.TryGetValue(id, out var resource) && resource.IsWanted
+        && (resource.PreferredNode ?? RecoversOn(resource)) is { } target
             && resource.Actual is ActualState.Relocating or ActualState.Recovery or ActualState.Starting
             ? $"{id}: it is moving to {target} and would stay off if HA released it now. Wait until it runs there, "
                 + $"or run 'akkaha set {id} --state stopped' first to leave it off."
             : null;
 
-    // A start that is called back ends the guest, though it has just begun to run again. One that has never run before may be called back.
-    private static NodeName? RecoversOn(ResourceRecord resource) => resource is { Actual: ActualState.Starting, AwaySince: not null } ? resource.Owner?.Node : null;
+    // Cancelling a start kills a guest that has just recovered. Only a guest that has never run may be cancelled.
+    private static NodeName? RecoversOn(ResourceRecord resource) =>
+        resource is { Actual: ActualState.Starting, AwaySince: not null } ? resource.Owner?.Node : null;
 
-    /// <summary>Whether nothing of it is alive and nothing is ordered: moving it only says where it is started next.</summary>
-    public static bool RunsNowhere(ResourceRecord resource) => resource is { Owner: null, MayRun.IsEmpty: true, Actual: ActualState.Stopped };
+    /// <summary>Whether it has no live copy and no order. A move then only sets the node of its next start.</summary>
+    public static bool RunsNowhere(ResourceRecord resource) =>
+        resource is { Owner: null, MayRun.IsEmpty: true, Actual: ActualState.Stopped };
 
     /// <summary>
-    /// How the resource would really move: a container, a guest between nodes that cannot migrate, and one whose node keeps what it wrote is relocated.
+    /// How the resource would really move. Containers, guests with temporary disks and guests between nodes without
+    /// live migration are relocated.
     /// </summary>
     public static MoveKind KindOf(ClusterState state, MoveResource command)
     {
@@ -59,7 +64,9 @@ internal static class MoveRefusals
             return MoveKind.Relocate;
         if (state.Resources[command.Id].Definition.Disks.Any(disk => disk.IsTemporary))
             return MoveKind.Relocate;
-        return state.Resources[command.Id].Owner is { } owner && state.Nodes[owner.Node].MigratesLive && state.Nodes[command.Target].MigratesLive ? MoveKind.Migrate : MoveKind.Relocate;
+        var migratesLive = state.Resources[command.Id].Owner is { } owner
+            && state.Nodes[owner.Node].MigratesLive && state.Nodes[command.Target].MigratesLive;
+        return migratesLive ? MoveKind.Migrate : MoveKind.Relocate;
     }
 
     private static string? TargetRefusal(ClusterState state, MoveResource command) =>

@@ -7,7 +7,7 @@ namespace AkkaHa.Core.State;
 /// <summary>Names one version of the shared configuration files. The default value precedes the first one.</summary>
 /// <param name="Generation">The generation of the votes, so that the side that an operator kept wins.</param>
 /// <param name="Number">Counts the changes.</param>
-/// <param name="Id">Tells concurrent proposals apart. It is random, because a hash would reveal weak secrets.</param>
+/// <param name="Id">Distinguishes concurrent proposals. Random, because a hash would reveal weak secrets.</param>
 public readonly record struct ConfigRevision(long Generation, long Number, Guid Id)
 {
     /// <summary>Whether it replaces the other one.</summary>

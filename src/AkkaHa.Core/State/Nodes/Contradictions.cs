@@ -5,15 +5,16 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.State;
 
 /// <summary>
-/// Strict rules and restricted groups that no placement can meet, whatever node is up. Nodes that are merely down are no contradiction: they
-/// come back.
+/// Finds strict rules and restricted groups that no placement can satisfy. Nodes that are down count as available,
+/// since they come back.
 /// </summary>
 internal static class Contradictions
 {
-    /// <summary>Every contradiction as a sentence without its end, in a fixed order.</summary>
-    public static ImmutableSortedSet<string> Of(ClusterState state) => Of(state, state.Affinity.SelectMany(r => r.Resources).Distinct());
+    /// <summary>All contradictions, as sentences without a period, in a fixed order.</summary>
+    public static ImmutableSortedSet<string> Of(ClusterState state) =>
+        Of(state, state.Affinity.SelectMany(r => r.Resources).Distinct());
 
-    /// <summary>The contradictions that some resources have a part in, directly or by what they are tied to.</summary>
+    /// <summary>The contradictions that involve these resources, directly or through their units.</summary>
     public static ImmutableSortedSet<string> Of(ClusterState state, IEnumerable<ResourceId> touched)
     {
         var found = ImmutableSortedSet.CreateBuilder<string>(StringComparer.Ordinal);
@@ -29,7 +30,8 @@ internal static class Contradictions
                     + "have no node in common");
             foreach (var rule in (unit.Length > 0 ? unit : [id]).SelectMany(member => state.Affinity.Of(member)))
             {
-                if (rule is { Kind: AffinityKind.Apart, Strict: true } && seen.Add(rule.Name) && WhyNot(state, rule, nodes) is { } why)
+                var isNewApartRule = rule is { Kind: AffinityKind.Apart, Strict: true } && seen.Add(rule.Name);
+                if (isNewApartRule && WhyNot(state, rule, nodes) is { } why)
                     found.Add(why);
             }
         }
@@ -53,18 +55,20 @@ internal static class Contradictions
                 + $"have too few nodes");
     }
 
-    private static ImmutableSortedSet<NodeName> Allowed(ClusterState state, IEnumerable<ResourceId> unit, ImmutableSortedSet<NodeName> nodes)
+    private static ImmutableSortedSet<NodeName> Allowed(
+        ClusterState state, IEnumerable<ResourceId> unit, ImmutableSortedSet<NodeName> nodes)
     {
         foreach (var id in unit)
         {
-            if (state.Resources.TryGetValue(id, out var resource) && state.GroupOf(resource.Definition) is { Restricted: true } group)
+            if (state.Resources.TryGetValue(id, out var resource)
+                && state.GroupOf(resource.Definition) is { Restricted: true } group)
                 nodes = nodes.Intersect(group.Nodes.Keys);
         }
 
         return nodes;
     }
 
-    /// <summary>Whether every resource of the rule can have a node of its own: a matching of resources and allowed nodes.</summary>
+    /// <summary>Whether each resource of the rule can have its own node, found by bipartite matching.</summary>
     private static bool HaveNodesOfTheirOwn(ClusterState state, AffinityRule rule, ImmutableSortedSet<NodeName> nodes)
     {
         if (rule.Resources.Count > nodes.Count)

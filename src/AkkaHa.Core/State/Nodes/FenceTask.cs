@@ -8,15 +8,21 @@ namespace AkkaHa.Core.State;
 /// <param name="DenialIndex">The denial that a proof must name.</param>
 internal sealed record FenceTask(FenceAttempt Attempt, long DenialIndex)
 {
-    /// <summary>The nodes that were online when the attempt began, or came since. One that falls silent meanwhile may be what a device has switched off.</summary>
+    /// <summary>
+    /// The nodes that were online when the attempt began, or joined since. If one stops responding, a device may have
+    /// powered off the wrong host.
+    /// </summary>
     public ImmutableSortedSet<NodeName> Witnesses { get; init; } = [];
 
-    /// <summary>The other nodes that are lost and not proven off: what a device has switched off may be one of them, too.</summary>
+    /// <summary>The other lost nodes without a proof. A device may have powered off one of them instead.</summary>
     public ImmutableSortedSet<NodeName> Lost { get; init; } = [];
 
-    /// <summary>The nodes that are offline: what a device reads as off may be one of them.</summary>
+    /// <summary>The offline nodes. A device that reads off may be reading one of them.</summary>
     public ImmutableSortedSet<NodeName> Offline { get; init; } = [];
 
-    /// <summary>Whether devices may have been switched for it before, as by an earlier CRM. Who answered before that is not known any more.</summary>
+    /// <summary>
+    /// Whether devices may already have been switched, for example by an earlier CRM. It is then unknown which nodes
+    /// responded before.
+    /// </summary>
     public bool IsResumed { get; init; }
 }

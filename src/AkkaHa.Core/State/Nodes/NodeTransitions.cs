@@ -4,7 +4,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>What the node commands make of the committed state.</summary>
+/// <summary>Applies the node commands.</summary>
 internal static class NodeTransitions
 {
     public static Applied Apply(ClusterState state, LogEntry entry, AdmitBoot command)
@@ -17,8 +17,14 @@ internal static class NodeTransitions
         var sameBoot = known?.Admitted == boot;
         if (sameBoot && known!.Session == report.Session)
         {
-            // It never went: taken for lost by a CRM that did not hear it, and nothing was done yet. All its orders and answers still hold.
-            var heard = state.With(known with { Condition = NodeCondition.Online, DenialIndex = null, Reason = null, LeaseFreeSince = LeaseFree(state, entry, known, report) });
+            // The CRM lost contact with a live session, and nothing was done yet. Its orders and answers still hold.
+            var heard = state.With(known with
+            {
+                Condition = NodeCondition.Online,
+                DenialIndex = null,
+                Reason = null,
+                LeaseFreeSince = LeaseFree(state, entry, known, report),
+            });
             return MayRunTransitions.LiftDenial(heard, boot);
         }
 
@@ -49,7 +55,7 @@ internal static class NodeTransitions
             Fence = known?.Fence is { } fence ? fence with { Open = false } : null,
             DoubtedDevices = known?.DoubtedDevices ?? [],
         };
-        // Before a node is let in it has on disk who votes now.
+        // A node records the current voters on disk before it is admitted.
         var admitted = state.With(node) with { LeftOut = state.LeftOut.Remove(boot.Node) };
         admitted = MayRunTransitions.ReleaseBoots(admitted, entry, b => b.Node == boot.Node && b != boot);
         return MayRunTransitions.TakeReport(admitted, entry, report);
@@ -65,8 +71,17 @@ internal static class NodeTransitions
         if (node.Session is { } current && !report.Session.IsNewerThan(current))
             return new Applied(state, $"{report.Session.Node}: the same or a newer session is already open.");
         if (report.Terms != node.Terms)
-            return new Applied(state, $"{report.Session.Node}: its self-fence has changed to {report.Terms.Describe()}; that needs a new admission.");
-        var next = state.With(node with { Session = report.Session, MemoryMib = report.MemoryMib, Cpus = report.Cpus, MigratesLive = report.MigratesLive, TakesMovedGuests = report.TakesMovedGuests });
+            return new Applied(
+                state,
+                $"{report.Session.Node}: its self-fence has changed to {report.Terms.Describe()}; that needs a new admission.");
+        var next = state.With(node with
+        {
+            Session = report.Session,
+            MemoryMib = report.MemoryMib,
+            Cpus = report.Cpus,
+            MigratesLive = report.MigratesLive,
+            TakesMovedGuests = report.TakesMovedGuests,
+        });
         return MayRunTransitions.TakeReport(next, entry, report);
     }
 
@@ -76,18 +91,32 @@ internal static class NodeTransitions
             return new Applied(state, $"{command.Boot}: it is not the admitted boot of the node.");
         if (node.Condition != NodeCondition.Online)
             return new Applied(state, $"{command.Boot}: it is lost or offline already.");
-        // What a drill does on purpose says nothing against the node.
+        // A loss that a drill causes does not count against the node.
         var isDrill = state.OpenDrill is { TakesNodeDown: true, StruckAt: not null } drill && drill.Node == node.Name;
         var losses = node.Leaving is null && !isDrill ? Quarantine.With(node.Losses, command.At) : node.Losses;
-        var lost = Lose(state, entry, node with { HoldsStrangers = command.HoldsStrangers, IsQuarantined = node.IsQuarantined || (command.Quarantines && !isDrill) }, command.Reason, losses, command.Fences, command.GoneSince, command.At);
+        var marked = node with
+        {
+            HoldsStrangers = command.HoldsStrangers,
+            IsQuarantined = node.IsQuarantined || (command.Quarantines && !isDrill),
+        };
+        var lost = Lose(state, entry, marked, command.Reason, losses, command.Fences, command.GoneSince, command.At);
         return command.IsUntimed ? UnseenEnds.WithLoss(state, lost, command.Boot) : lost;
     }
 
-    /// <summary>Gives an online node up and denies its boot.</summary>
-    public static ClusterState Lose(ClusterState state, LogEntry entry, NodeRecord node, string reason, ImmutableList<DateTimeOffset> losses, bool fences, DateTimeOffset? since = null, DateTimeOffset? now = null)
+    /// <summary>Declares an online node lost and denies its boot.</summary>
+    public static ClusterState Lose(
+        ClusterState state,
+        LogEntry entry,
+        NodeRecord node,
+        string reason,
+        ImmutableList<DateTimeOffset> losses,
+        bool fences,
+        DateTimeOffset? since = null,
+        DateTimeOffset? now = null)
     {
         var boot = node.Admitted!.Value;
-        var next = state.With(Denied(node, entry.Index, reason) with { Losses = losses, Fence = fences ? new FenceAttempt(boot, entry.Index, Open: true) : null });
+        var fence = fences ? new FenceAttempt(boot, entry.Index, Open: true) : null;
+        var next = state.With(Denied(node, entry.Index, reason) with { Losses = losses, Fence = fence });
         return MayRunTransitions.AwaitProof(next, entry, boot, since, now);
     }
 
@@ -106,11 +135,12 @@ internal static class NodeTransitions
     public static Applied Apply(ClusterState state, LogEntry entry, LeaveNode command)
     {
         var session = command.Report.Session;
-        if (!state.Nodes.TryGetValue(session.Node, out var node) || node.Session != session || node.Condition != NodeCondition.Online)
+        if (!state.Nodes.TryGetValue(session.Node, out var node) || node.Session != session
+            || node.Condition != NodeCondition.Online)
             return new Applied(state, $"{session.Node}: only the open session of an online node can leave.");
         if (!command.Report.IsLeaving || command.Report.Guests.Values.Any(g => !g.IsReleased))
             return new Applied(state, $"{session.Node}: it leaves cleanly only when nothing runs there.");
-        // An order that was committed meanwhile is refused by the session for ever, whatever its token.
+        // The session refuses any order that was committed meanwhile, whatever its token.
         var next = state.With(node with
         {
             Condition = NodeCondition.Offline,
@@ -120,14 +150,18 @@ internal static class NodeTransitions
             Fence = null,
             Reason = "its daemon was stopped with no running guests",
         });
-        var released = MayRunTransitions.ReleaseBoots(MayRunTransitions.TakeMoves(next, entry, command.Report), entry, b => b == session.Boot);
-        // Of one that is rebooted in order the guests were just stopped, and move on.
-        return command.At is { } now && node.Leaving is null && released.Nodes[node.Name].HostMayBeOn ? MayRunTransitions.FallSilent(released, session.Boot, entry.Index, now) : released;
+        next = MayRunTransitions.TakeMoves(next, entry, command.Report);
+        var released = MayRunTransitions.ReleaseBoots(next, entry, b => b == session.Boot);
+        // After an announced reboot, the guests have only just been stopped, and start elsewhere without waiting.
+        return command.At is { } now && node.Leaving is null && released.Nodes[node.Name].HostMayBeOn
+            ? MayRunTransitions.FallSilent(released, session.Boot, entry.Index, now)
+            : released;
     }
 
     public static Applied Apply(ClusterState state, LogEntry entry, StartFence command)
     {
-        if (!state.Nodes.TryGetValue(command.Boot.Node, out var node) || node.Admitted != command.Boot || node.Condition != NodeCondition.Lost)
+        if (!state.Nodes.TryGetValue(command.Boot.Node, out var node) || node.Admitted != command.Boot
+            || node.Condition != NodeCondition.Lost)
             return new Applied(state, $"{command.Boot}: only a lost boot is fenced.");
         return state.With(node with { Fence = new FenceAttempt(command.Boot, entry.Index, Open: true) });
     }
@@ -135,7 +169,8 @@ internal static class NodeTransitions
     public static Applied Apply(ClusterState state, LogEntry entry, ProveBoot command)
     {
         var proof = command.Proof;
-        if (!state.Nodes.TryGetValue(proof.Boot.Node, out var node) || node.Admitted != proof.Boot || (node.Condition != NodeCondition.Lost && (!node.HostMayBeOn || proof.Kind is not (ProofKind.Device or ProofKind.Operator))))
+        if (!state.Nodes.TryGetValue(proof.Boot.Node, out var node) || node.Admitted != proof.Boot
+            || !NeedsProof(node, proof.Kind))
             return new Applied(state, $"{proof.Boot}: the proof is void, this boot is not lost.");
         if (node.ProvableIndex != proof.DenialIndex)
             return new Applied(state, $"{proof.Boot}: the proof is void, it belongs to an earlier denial.");
@@ -150,13 +185,19 @@ internal static class NodeTransitions
         return command.AsksHosts ? MayRunTransitions.AskHosts(state, released, entry.Index) : released;
     }
 
+    // An offline host that may be on can still be proven off, but only by a device or an operator.
+    private static bool NeedsProof(NodeRecord node, ProofKind kind) =>
+        node.Condition == NodeCondition.Lost || (node.HostMayBeOn && kind is ProofKind.Device or ProofKind.Operator);
+
     public static Applied Apply(ClusterState state, ApproveFencing command)
     {
         if (!state.Nodes.TryGetValue(command.Node, out var node))
             return new Applied(state, state.NoSuchHost(command.Node));
         return node.Condition == NodeCondition.Lost
             ? state.With(node with { IsFencingApproved = true })
-            : new Applied(state, $"{command.Node}: it is {node.Condition.Word()}; only the fencing of a lost node can be approved.");
+            : new Applied(
+                state,
+                $"{command.Node}: it is {node.Condition.Word()}; only the fencing of a lost node can be approved.");
     }
 
     public static Applied Apply(ClusterState state, JudgeDevice command)
@@ -170,7 +211,9 @@ internal static class NodeTransitions
                 + $"{(command.IsBelieved ? "trusted" : "distrusted")}.");
         return state.With(node with
         {
-            DoubtedDevices = command.IsBelieved ? node.DoubtedDevices.Remove(command.Device) : node.DoubtedDevices.Add(command.Device),
+            DoubtedDevices = command.IsBelieved
+                ? node.DoubtedDevices.Remove(command.Device)
+                : node.DoubtedDevices.Add(command.Device),
         });
     }
 
@@ -184,7 +227,8 @@ internal static class NodeTransitions
                 $"{command.Session.Node}: fencing is already pending because {node.Condemned.Id} "
                 + "cannot be stopped there.");
         if (!state.Resources.TryGetValue(command.Id, out var resource) || resource.Owner != command.Session
-            || resource.Actual is not (ActualState.Stopping or ActualState.Relocating) || resource.Definition.OnStopFailure != StopFailurePolicy.Fence)
+            || resource.Actual is not (ActualState.Stopping or ActualState.Relocating)
+            || resource.Definition.OnStopFailure != StopFailurePolicy.Fence)
             return new Applied(state, $"{command.Id}: no node is fenced for it.");
         return state.With(node with { Condemned = new Condemnation(command.Id, command.At, command.Reason) });
     }
@@ -201,22 +245,26 @@ internal static class NodeTransitions
         if (!state.IsArmed || node.LeaseFreeSince is not { } since || command.ArmedAt <= since)
             return new Applied(
                 state, $"{command.Session.Node}: it has not been armed since the cluster was last disarmed.");
-        // As with new terms: each voter counts from its append of this entry on, since the boot may have been without a lease until it answered.
+        // As with new terms, each voter counts the bound from this entry, since the boot may have had no lease until it
+        // answered.
         return state.With(node with { LeaseFreeSince = null, TermsIndex = entry.Index });
     }
 
-    /// <summary>The log may lack what became of the node before this entry: it may have come back, and run guests without a lease.</summary>
+    /// <summary>
+    /// The log may lack entries about the node: it may have returned, and run guests without a lease.
+    /// </summary>
     public static NodeRecord Doubt(NodeRecord node, long index)
     {
         if (node.Condition != NodeCondition.Offline)
             return node with { LeaseFreeSince = index };
         var lost = Denied(
             node, index, "it was offline before the restore or forced quorum, and may have come back since");
-        // Whom an operator had switched off stays off; no order is under way any more.
-        return lost with { LeaseFreeSince = index, Power = node.Power is { IsOn: false } order ? order with { Open = false } : null };
+        // A node that an operator powered off stays off, but the request is no longer open.
+        var power = node.Power is { IsOn: false } order ? order with { Open = false } : null;
+        return lost with { LeaseFreeSince = index, Power = power };
     }
 
-    /// <summary>Why the boot of a report is not admitted; null where it is.</summary>
+    /// <summary>Why the reporting boot is not admitted; null if it is.</summary>
     private static string? Refusal(ClusterState state, NodeRecord? known, NodeReport report)
     {
         var boot = report.Session.Boot;
@@ -228,7 +276,7 @@ internal static class NodeTransitions
             return $"{boot.Node}: it booted on a different machine, and the previous machine is not proven off.";
         if (known.EarlierBoots.Contains(boot.Id))
             return $"{boot}: a later boot of the node was admitted since; the report is late.";
-        // The other way round the report would prove a boot dead that is younger than itself.
+        // Otherwise a late report could prove a newer boot dead.
         if (known.Admitted is { } newest && newest != boot && report.AsOf < known.AdmittedIndex)
             return $"{boot}: it may be older than {newest}; waiting for it to report to a CRM that knows that boot.";
         if (state.IsArmed && known.Power is { IsOn: false, Open: true })
@@ -239,9 +287,10 @@ internal static class NodeTransitions
         if (known is { Condition: NodeCondition.Lost, Condemned: not null } && runsSomething)
             return $"{boot.Node}: this boot was denied because {known.Condemned.Id} could not be stopped there; "
                 + "it is admitted again only when it runs no guests.";
-        if (known is { Condition: NodeCondition.Lost, Fence: null, Condemned: null, OutlivesProof: false } && known.Session == report.Session)
+        var isOnlyDenied = known is { Condition: NodeCondition.Lost, Fence: null, Condemned: null, OutlivesProof: false };
+        if (isOnlyDenied && known.Session == report.Session)
             return null;
-        // A report of the last session could be from before its newest order; only a new session's report tells all.
+        // A report from the last session may predate its latest order. Only a new session's report is complete.
         if (known.Session is { } last && !report.Session.IsNewerThan(last))
             return $"{boot.Node}: this boot is admitted again only with a new session of its daemon.";
         if (known.Fence is { Open: true })
@@ -252,23 +301,27 @@ internal static class NodeTransitions
     }
 
     /// <summary>
-    /// A boot that cannot be admitted says that guests live there of which the log does not know: nothing starts them elsewhere before they have ended
-    /// there, or the boot is proven dead, once more if it was. Null where it says nothing new.
+    /// A boot that cannot be admitted reports guests that the log does not place there. They start nowhere else until
+    /// they have stopped there or the boot is proven dead, again if it already was. Returns null if the report adds
+    /// nothing.
     /// </summary>
     private static ClusterState? Survive(ClusterState state, LogEntry entry, NodeRecord known, NodeReport report)
     {
-        if (known.Admitted != report.Session.Boot || !known.IsMachine(report.Identity) || known.Condition == NodeCondition.Online || !IsLaterThanItsEnd(known, report))
+        if (known.Admitted != report.Session.Boot || !known.IsMachine(report.Identity)
+            || known.Condition == NodeCondition.Online || !IsLaterThanItsEnd(known, report))
             return null;
         var lost = known.Condition == NodeCondition.Lost ? known : known with
         {
             Condition = NodeCondition.Lost,
             DenialIndex = entry.Index,
-            // It was without a lease when somebody's hand started them, so no time proves it dead.
+            // The guests were started manually without a lease, so time cannot prove the boot dead.
             LeaseFreeSince = entry.Index,
             ProvenIndex = 0,
             IsFencingApproved = known.Power is { IsOn: false, Open: true },
-            // An order to switch it off has to prove something now.
-            Fence = known.Power is { IsOn: false, Open: true } ? new FenceAttempt(report.Session.Boot, entry.Index, Open: true) : null,
+            // A pending power-off must now yield a proof.
+            Fence = known.Power is { IsOn: false, Open: true }
+                ? new FenceAttempt(report.Session.Boot, entry.Index, Open: true)
+                : null,
             Power = known.Power is { IsOn: false } off ? off with { Open = false } : null,
             Reason = "it was considered off but runs guests; it is admitted again when they have stopped",
         };
@@ -283,10 +336,13 @@ internal static class NodeTransitions
         _ => report.AsOf >= node.ProvenIndex,
     };
 
-    // A boot that is admitted while the cluster is disarmed may be told so; one that was told stays so until it has answered.
-    // And one that says so itself is believed, though a log that was restored may know nothing of it: it is told that the cluster is armed.
+    // A boot that is admitted while the cluster is disarmed may be released from its lease, and stays marked until it
+    // answers. A boot that reports itself lease-free is believed, since a restored log may not know. It is then
+    // notified that the cluster is armed.
     private static long? LeaseFree(ClusterState state, LogEntry entry, NodeRecord? known, NodeReport report) =>
-        state.DisarmedSince ?? (known?.Admitted == report.Session.Boot ? known.LeaseFreeSince : null) ?? (report.LeaseFreeSince is null ? null : entry.Index - 1);
+        state.DisarmedSince
+        ?? (known?.Admitted == report.Session.Boot ? known.LeaseFreeSince : null)
+        ?? (report.LeaseFreeSince is null ? null : entry.Index - 1);
 
     private static ImmutableList<BootId> EarlierBoots(NodeRecord? known, Boot boot)
     {
@@ -296,7 +352,7 @@ internal static class NodeTransitions
         return earlier.Count > NodeRecord.MaxEarlierBoots ? earlier.RemoveAt(0) : earlier;
     }
 
-    // One that said itself that it ran nothing, and took no order since, has only what somebody's hand brought there.
+    // A boot that itself reported no guests, and accepted no order since, can only have guests from manual actions.
     private static bool WasGivenUp(NodeRecord node) => node.Proof is { } proof && proof.Boot == node.Admitted
         ? proof.Kind is not (ProofKind.CleanLeave or ProofKind.EmptyBoot)
         : node.Fence is not null;

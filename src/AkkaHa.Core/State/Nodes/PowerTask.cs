@@ -2,12 +2,12 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>A request to switch a node's power that its devices have not carried out yet.</summary>
+/// <summary>A power request that the node's devices have not completed yet.</summary>
 /// <param name="Node">The node; nothing runs there.</param>
 /// <param name="Request">The committed request.</param>
 public sealed record PowerTask(NodeName Node, PowerRequest Request);
 
-/// <summary>How the devices ended a <see cref="PowerTask"/>.</summary>
+/// <summary>The result of a <see cref="PowerTask"/>.</summary>
 /// <param name="Task">The task.</param>
-/// <param name="Result">What they said, as a sentence.</param>
+/// <param name="Result">The devices' result, as a sentence.</param>
 public sealed record PowerResult(PowerTask Task, string Result);

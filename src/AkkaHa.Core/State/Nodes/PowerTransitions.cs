@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>What the commands that switch power make of the committed state. Each can be given again without another effect.</summary>
+/// <summary>Applies the power commands. All are idempotent.</summary>
 internal static class PowerTransitions
 {
     public static Applied Apply(ClusterState state, LogEntry entry, SwitchPower command)
@@ -15,7 +15,7 @@ internal static class PowerTransitions
                 state,
                 $"{command.Node}: the cluster is disarmed and does not power nodes on or off. "
                 + "Run 'akkaha arm' first.");
-        // Devices may carry out late what was withdrawn: the two would overtake each other.
+        // A device may execute a withdrawn request late, so the two could be reordered.
         if (node.Power is { Open: true } open && open.IsOn != command.On)
             return new Applied(
                 state,
@@ -25,12 +25,14 @@ internal static class PowerTransitions
     }
 
     public static Applied Apply(ClusterState state, EndPower command) =>
-        state.Nodes.TryGetValue(command.Node, out var node) && node.Power is { Open: true } power && power.Index == command.OrderIndex
+        state.Nodes.TryGetValue(command.Node, out var node) && node.Power is { Open: true } power
+        && power.Index == command.OrderIndex
             ? state.With(node with { Power = power with { Open = false } })
             : new Applied(state, $"{command.Node}: no such power request is pending.");
 
     public static Applied Apply(ClusterState state, LogEntry entry, NoticePower command) =>
-        state.Nodes.GetValueOrDefault(command.Node) is { IsTakenForOff: true, Power: null or { Open: false } } node && command.AsOf >= node.OffIndex
+        state.Nodes.GetValueOrDefault(command.Node) is { IsTakenForOff: true, Power: null or { Open: false } } node
+        && command.AsOf >= node.OffIndex
             ? state.With(node with { HoldsStrangers = true, Power = new PowerRequest(IsOn: true, entry.Index, Open: false) })
             : new Applied(
                 state,
@@ -40,7 +42,7 @@ internal static class PowerTransitions
     private static Applied On(ClusterState state, LogEntry entry, NodeRecord node) => node.Condition switch
     {
         NodeCondition.Online => state,
-        // With two outlets, one that comes on again while the other goes off would make each look off in its turn, and the node never was.
+        // With two outlets, one could come on while the other goes off. Both would read off, yet the node never was.
         NodeCondition.Lost =>
             new Applied(state, $"{node.Name}: it is being fenced and cannot be powered on until it is proven off."),
         NodeCondition.Offline when node.Power is { IsOn: true, Open: true } => state,
@@ -50,12 +52,14 @@ internal static class PowerTransitions
 
     private static Applied Off(ClusterState state, LogEntry entry, NodeRecord node, SwitchPower command)
     {
-        // Who has a node switched off wants it to stay so: the policy for fenced nodes does not apply.
+        // An explicit power-off is meant to last, so the policy for fenced nodes does not apply.
         var staysOff = new PowerRequest(IsOn: false, entry.Index, Open: false);
         switch (node.Condition)
         {
             case NodeCondition.Online:
-                var lost = NodeTransitions.Lose(state, entry, node with { HoldsStrangers = node.HoldsStrangers || command.At is not null }, command.Why, node.Losses, fences: true, command.At, command.At);
+                var marked = node with { HoldsStrangers = node.HoldsStrangers || command.At is not null };
+                var lost = NodeTransitions.Lose(
+                    state, entry, marked, command.Why, node.Losses, fences: true, command.At, command.At);
                 return lost.With(lost.Nodes[node.Name] with { Power = staysOff });
             case NodeCondition.Lost:
                 return state.With(node with
@@ -67,7 +71,8 @@ internal static class PowerTransitions
             case NodeCondition.Offline when node.Power is { IsOn: false, Open: true }:
                 return state;
             case NodeCondition.Offline:
-                return state.With(node with { Power = staysOff with { Open = true, WasOn = command.At is not null && node.IsOnAgain } });
+                var wasOn = command.At is not null && node.IsOnAgain;
+                return state.With(node with { Power = staysOff with { Open = true, WasOn = wasOn } });
             default:
                 throw new InvariantViolation($"{node.Name} is in the unknown condition {node.Condition}");
         }

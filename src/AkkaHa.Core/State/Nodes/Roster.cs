@@ -13,7 +13,7 @@ public sealed record Roster(
     ImmutableSortedSet<NodeName> Removed,
     ImmutableSortedDictionary<NodeName, int> ReservedSlots)
 {
-    /// <summary>Of a cluster that has its original nodes.</summary>
+    /// <summary>The roster of a cluster with its original nodes.</summary>
     public static Roster Empty { get; } = new([], [], ImmutableSortedDictionary<NodeName, int>.Empty);
 
     internal int SlotFor(NodeName node, IEnumerable<NodeRecord> nodes) =>

@@ -2,10 +2,10 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>What a resource's definition must keep to, in itself and in the cluster it is put into.</summary>
+/// <summary>Validates a resource definition, by itself and against the cluster.</summary>
 internal static class Definitions
 {
-    /// <summary>Why the definition cannot be taken; null where it can.</summary>
+    /// <summary>Why the definition is invalid; null if it is valid.</summary>
     public static string? Refusal(ClusterState state, ResourceDefinition definition)
     {
         var id = definition.Id;
@@ -15,7 +15,8 @@ internal static class Definitions
             return FormattableString.Invariant($"{id}: it has {definition.Cpus} CPUs; expected more than 0.");
         if (definition.MaxRestart < 0 || definition.MaxRelocate < 0)
             return $"{id}: max-restart and max-relocate must be 0 or more.";
-        if (definition.StartDelay < TimeSpan.Zero || definition.ReadinessTimeout < TimeSpan.Zero || definition.Rto <= TimeSpan.Zero)
+        if (definition.StartDelay < TimeSpan.Zero || definition.ReadinessTimeout < TimeSpan.Zero
+            || definition.Rto <= TimeSpan.Zero)
             return $"{id}: the start delay and readiness timeout must not be negative, and the rto must be above 0.";
         if (IsOutOfRange(definition.StartTimeout) || IsOutOfRange(definition.StopTimeout))
             return $"{id}: the start and stop timeouts must be between 1 s and 24 h.";
@@ -24,7 +25,7 @@ internal static class Definitions
         return RuleTransitions.GroupRefusal(state, definition) ?? AfterRefusal(state, definition);
     }
 
-    /// <summary>Whether two definitions ask for the same, whatever UUID each was given.</summary>
+    /// <summary>Whether two definitions are equal apart from their UUIDs.</summary>
     public static bool AreSame(ResourceDefinition one, ResourceDefinition other) =>
         one with { Uuid = other.Uuid, Disks = other.Disks, After = other.After } == other
         && one.Disks.SequenceEqual(other.Disks) && one.After.SetEquals(other.After);
@@ -42,7 +43,7 @@ internal static class Definitions
                 return $"{definition.Id}: it cannot be started after {id}: there is no such resource.";
         }
 
-        // Depth first along the dependencies: only a way back to this resource can be new.
+        // Depth-first search: any new cycle must pass through this resource.
         var ways = new Stack<ResourceId>(definition.After);
         var seen = new HashSet<ResourceId>();
         while (ways.TryPop(out var id))

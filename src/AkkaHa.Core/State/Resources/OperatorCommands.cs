@@ -4,49 +4,47 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.State;
 
 /// <summary>
-/// Makes a guest highly available. Until every boot without a proof has answered afresh, it may run there: HA did not know of it before.
+/// Makes a guest highly available. HA did not know it before, so it may run on every unproven boot until that boot has
+/// answered.
 /// </summary>
-/// <param name="Definition">What it is.</param>
-/// <param name="Requested">What the operator wants of it.</param>
 public sealed record AddResource(ResourceDefinition Definition, RequestedState Requested) : LogCommand
 {
-    /// <summary>The node that it is configured on; null where the rules alone choose.</summary>
+    /// <summary>The node that it is configured on; null to leave the choice to the rules.</summary>
     public NodeName? Node { get; init; }
 
-    /// <summary>Whether the nodes are asked twice (<see cref="ResourceRecord.IsAskedTwice"/>). False in entries of earlier versions.</summary>
+    /// <summary>Sets <see cref="ResourceRecord.IsAskedTwice"/>. False in entries of earlier versions.</summary>
     public bool AsksTwice { get; init; }
 
     internal override int Weight() => Definition.Driver?.LogWeight ?? 1;
 }
 
-/// <summary>Takes a resource out of HA's care. While a copy may be alive it stays as a tombstone.</summary>
-/// <param name="Id">The resource.</param>
+/// <summary>Removes a resource from HA. It stays as a tombstone while a copy may be alive.</summary>
 public sealed record RemoveResource(ResourceId Id) : LogCommand
 {
-    /// <summary>Whether rules and other resources that name it are rid of it; else they keep it from being removed.</summary>
+    /// <summary>Whether to remove it from rules and dependencies, which otherwise block the removal.</summary>
     public bool Purge { get; init; }
 }
 
-/// <summary>Sets what the operator wants of a resource.</summary>
-/// <param name="Id">The resource.</param>
-/// <param name="Requested">The new request.</param>
+/// <summary>Sets a resource's requested state.</summary>
 public sealed record SetRequested(ResourceId Id, RequestedState Requested) : LogCommand
 {
-    /// <summary>When the request ends by itself and the one before it returns; only for <see cref="RequestedState.Ignored"/>.</summary>
+    /// <summary>When the previous request returns; only for <see cref="RequestedState.Ignored"/>.</summary>
     public DateTimeOffset? Until { get; init; }
 
     /// <summary>How long the guest may take to shut down; null for the configured time, zero to kill it.</summary>
     public TimeSpan? StopWithin { get; init; }
 
-    /// <summary>The change that the operator has seen last: a newer one refuses the command. Null to set it whatever it is.</summary>
+    /// <summary>
+    /// The last change that the operator saw. The command is refused after a newer one; null skips this check.
+    /// </summary>
     public long? Digest { get; init; }
 }
 
-/// <summary>Changes what a resource is, and with it, where given, what is wanted of it.</summary>
+/// <summary>Changes a resource's definition, and optionally its requested state.</summary>
 /// <param name="Definition">The whole new definition; its UUID stays that of the resource.</param>
 public sealed record SetResource(ResourceDefinition Definition) : LogCommand
 {
-    /// <summary>The new request; null where it stays.</summary>
+    /// <summary>The new requested state; null to keep it.</summary>
     public RequestedState? Requested { get; init; }
 
     /// <inheritdoc cref="SetRequested.Until" />
@@ -61,6 +59,5 @@ public sealed record SetResource(ResourceDefinition Definition) : LogCommand
     internal override int Weight() => Definition.Driver?.LogWeight ?? 1;
 }
 
-/// <summary>Ends the error of a resource: an operator's <c>clear</c>.</summary>
-/// <param name="Id">The resource.</param>
+/// <summary>Clears a resource's error (<c>akkaha clear</c>).</summary>
 public sealed record ClearError(ResourceId Id) : LogCommand;

@@ -4,7 +4,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>What operators' commands about resources make of the committed state. Each can be given again without another effect.</summary>
+/// <summary>Applies the operator's resource commands. All are idempotent.</summary>
 internal static class OperatorTransitions
 {
     public static Applied Apply(ClusterState state, LogEntry entry, AddResource command)
@@ -19,8 +19,10 @@ internal static class OperatorTransitions
         if (state.Resources.TryGetValue(id, out var known) && !known.Removed)
         {
             return Definitions.AreSame(known.Definition, definition) && known.Requested == command.Requested
-                // What runs nowhere may have been given another home meanwhile.
-                ? command.Node is { } home && MoveRefusals.RunsNowhere(known) ? state.With(known with { LastNode = home }) : state
+                // A guest that runs nowhere may have been configured on another node meanwhile.
+                ? command.Node is { } home && MoveRefusals.RunsNowhere(known)
+                    ? state.With(known with { LastNode = home })
+                    : state
                 : new Applied(
                     state,
                     $"{id}: it already exists with different settings. Run 'akkaha resource set' to change it.");
@@ -30,8 +32,9 @@ internal static class OperatorTransitions
             return new Applied(state, $"{id}: its UUID {definition.Uuid} belongs to {twin.Id}.");
         var added = known is null
             ? new ResourceRecord(definition, command.Requested, ActualState.Stopped)
-            // Its tombstone knows where a copy may be alive, and by which UUID it goes.
-            : MayRunTransitions.Redefine(Fresh(known), definition with { Uuid = known.Definition.Uuid }) with { Requested = command.Requested, Removed = false };
+            // The tombstone keeps the may-run and the UUID of a copy that may be alive.
+            : MayRunTransitions.Redefine(Fresh(known), definition with { Uuid = known.Definition.Uuid })
+                with { Requested = command.Requested, Removed = false };
         added = MayRunTransitions.Unwatched(state, added, entry.Index) with
         {
             LastNode = command.Node ?? known?.LastNode,
@@ -61,13 +64,17 @@ internal static class OperatorTransitions
         foreach (var rule in rules)
         {
             var rest = rule with { Resources = rule.Resources.Remove(command.Id) };
-            state = state with { Affinity = rest.Resources.Count < 2 ? state.Affinity.Without(rule.Name) : state.Affinity.With(rest) };
+            var affinity = rest.Resources.Count < 2 ? state.Affinity.Without(rule.Name) : state.Affinity.With(rest);
+            state = state with { Affinity = affinity };
         }
 
         foreach (var follower in followers)
-            state = state.With(follower with { Definition = follower.Definition with { After = follower.Definition.After.Remove(command.Id) } });
+            state = state.With(follower with
+            {
+                Definition = follower.Definition with { After = follower.Definition.After.Remove(command.Id) },
+            });
         var removed = resource with { Removed = true, Requested = RequestedState.Ignored, RequestEnd = null };
-        // Nobody can clear the error of what is removed; its tombstone waits for the answer that ends it.
+        // A removed resource's error cannot be cleared, so the tombstone goes back to waiting for its last answer.
         return MayRunTransitions.Keep(state, removed.Actual == ActualState.Error ? Recall(state, removed) : removed);
     }
 
@@ -103,15 +110,26 @@ internal static class OperatorTransitions
     {
         if (Find(state, command.Id, out var resource) is { } refusal)
             return new Applied(state, refusal);
-        // The operator has looked where nodes cannot: their word is enough from here on.
-        return resource.Actual == ActualState.Error ? state.With(Recall(state, Fresh(resource), entry) with { IsElsewhere = false, IsMovedByHand = false })
-            : resource.IsElsewhere || resource.LastAway is not null ? state.With(resource with { IsElsewhere = false, IsMovedByHand = false, LastAway = null })
+        // The operator has checked where the nodes cannot, and that confirmation is sufficient.
+        if (resource.Actual == ActualState.Error)
+        {
+            var cleared = Recall(state, Fresh(resource), entry);
+            return state.With(cleared with { IsElsewhere = false, IsMovedByHand = false });
+        }
+
+        return resource.IsElsewhere || resource.LastAway is not null
+            ? state.With(resource with { IsElsewhere = false, IsMovedByHand = false, LastAway = null })
             : state;
     }
 
-    /// <summary>Another request, from an operator or because the one before it has ended.</summary>
+    /// <summary>Changes the requested state, for an operator or because the previous request has expired.</summary>
     public static Applied Request(
-        ClusterState state, LogEntry entry, ResourceRecord resource, RequestedState requested, DateTimeOffset? until, TimeSpan? stopWithin)
+        ClusterState state,
+        LogEntry entry,
+        ResourceRecord resource,
+        RequestedState requested,
+        DateTimeOffset? until,
+        TimeSpan? stopWithin)
     {
         if (until is not null && requested != RequestedState.Ignored)
             return new Applied(state, $"{resource.Id}: --for applies only to 'ignored', not to '{requested.Word()}'.");
@@ -121,6 +139,7 @@ internal static class OperatorTransitions
             return new Applied(state, $"{resource.Id}: the shutdown timeout is negative; expected 0 or more.");
         var before = resource.Requested;
         var wasWatched = before is RequestedState.Started or RequestedState.Stopped;
+        var afterwards = before == RequestedState.Ignored ? resource.RequestEnd?.Then ?? RequestedState.Started : before;
         var next = Fresh(resource) with
         {
             Requested = requested,
@@ -128,33 +147,40 @@ internal static class OperatorTransitions
             UnhealthySince = requested == RequestedState.Started ? resource.UnhealthySince : null,
             StopWithin = stopWithin,
             ChangedIndex = entry.Index,
-            RequestEnd = until is { } end ? new RequestEnd(end, before == RequestedState.Ignored ? resource.RequestEnd?.Then ?? RequestedState.Started : before) : null,
+            RequestEnd = until is { } end ? new RequestEnd(end, afterwards) : null,
         };
         if (before != RequestedState.Started && requested == RequestedState.Started)
             next = next with { IsNewlyWanted = next.Owner is null };
         if (!wasWatched && requested is RequestedState.Started or RequestedState.Stopped)
-            // Nodes of an earlier version do not say whether they take moved guests, and were asked once.
-            next = MayRunTransitions.Unwatched(state, next, entry.Index) with { IsAskedTwice = state.Nodes.Values.Any(node => node.TakesMovedGuests) };
+            // Nodes of earlier versions do not report whether they accept manual migrations, and were asked once.
+            next = MayRunTransitions.Unwatched(state, next, entry.Index)
+                with { IsAskedTwice = state.Nodes.Values.Any(node => node.TakesMovedGuests) };
         else if (before == RequestedState.Stopped && requested == RequestedState.Started)
             next = MayRunTransitions.WantedAgain(state, next, resource.Token.Index, entry.Index);
         return state.With(next.Actual switch
         {
             ActualState.Error => Recall(state, next, entry),
-            ActualState.Stopped or ActualState.Recovery or ActualState.Fence when next.Owner is null => next with { Actual = MayRunTransitions.Standing(state, next) },
+            ActualState.Stopped or ActualState.Recovery or ActualState.Fence when next.Owner is null =>
+                next with { Actual = MayRunTransitions.Standing(state, next) },
             _ => next,
         });
     }
 
-    /// <summary>Out of error: to where its owner still holds it, else to where it waits.</summary>
-    /// <param name="state">The state before.</param>
-    /// <param name="resource">The resource.</param>
-    /// <param name="entry">The entry whose token makes its owner look anew; the answer of before would bring the same error back. Null where its answer is only waited for.</param>
+    /// <summary>
+    /// Takes a resource out of error: to started if its owner is online, otherwise to waiting. The token of
+    /// <paramref name="entry"/> makes the owner check again, since its old answer would cause the same error. Without
+    /// an entry, its answer is only awaited.
+    /// </summary>
     public static ResourceRecord Recall(ClusterState state, ResourceRecord resource, LogEntry? entry = null) =>
         resource.Owner is not { } owner || !state.Nodes[owner.Node].IsOnline
             ? resource with { Actual = MayRunTransitions.Standing(state, resource), AwaitsEveryAnswer = true }
-            : resource with { AwaySince = null, Actual = ActualState.Started, Token = entry is null || !resource.IsWanted ? resource.Token : new Token(entry.Epoch, entry.Index) };
+            : resource with
+            {
+                AwaySince = null,
+                Actual = ActualState.Started,
+                Token = entry is null || !resource.IsWanted ? resource.Token : new Token(entry.Epoch, entry.Index),
+            };
 
-    /// <summary>The resource with its failures forgotten.</summary>
     public static ResourceRecord Fresh(ResourceRecord resource) => resource with
     {
         FailedStarts = 0,

@@ -4,22 +4,22 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>Chooses a session to run a resource: adds its boot to may-run and orders the start with this entry's token.</summary>
+/// <summary>Adds a session's boot to a resource's may-run, and orders the start with this entry's token.</summary>
 /// <param name="Id">The resource.</param>
-/// <param name="Session">Where it shall run.</param>
-/// <param name="Why">Why this node, for people.</param>
+/// <param name="Session">The chosen session.</param>
+/// <param name="Why">Why this node was chosen, for operators.</param>
 public sealed record PlaceStart(ResourceId Id, Session Session, string Why) : LogCommand;
 
-/// <summary>Records the node's word that the guest runs.</summary>
+/// <summary>Records the node's report that the guest runs.</summary>
 /// <param name="Id">The resource.</param>
-/// <param name="Session">The session that said so.</param>
+/// <param name="Session">The session that reported it.</param>
 /// <param name="Token">The token it was started with.</param>
 public sealed record ConfirmStart(ResourceId Id, Session Session, Token Token) : LogCommand
 {
     /// <summary>Whether its recovery time runs on until a <see cref="ConfirmHealthy"/>.</summary>
     public bool AwaitsHealth { get; init; }
 
-    /// <summary>When the CRM heard it, on its wall clock; null where that does not matter.</summary>
+    /// <summary>When the CRM received the report, on its wall clock; null if irrelevant.</summary>
     public DateTimeOffset? At { get; init; }
 }
 
@@ -27,11 +27,11 @@ public sealed record ConfirmStart(ResourceId Id, Session Session, Token Token) :
 /// <param name="Id">The resource.</param>
 public sealed record OrderStop(ResourceId Id) : LogCommand
 {
-    /// <summary>Whether it was stopped by an order already, and somebody has started it there since.</summary>
+    /// <summary>Whether the guest was already stopped by an order, and has been started there since.</summary>
     public bool IsAgain { get; init; }
 }
 
-/// <summary>What ended a guest on a node.</summary>
+/// <summary>Why a guest no longer runs on a node.</summary>
 public enum ReleaseCause
 {
     /// <summary>It was stopped as ordered.</summary>
@@ -40,60 +40,65 @@ public enum ReleaseCause
     /// <summary>Its start failed.</summary>
     StartFailed,
 
-    /// <summary>It ended although it should run.</summary>
+    /// <summary>It exited although it should run.</summary>
     Died,
 
-    /// <summary>It was handed over whole: to the destination of its migration, or by somebody else's hand.</summary>
+    /// <summary>It migrated away completely, by order or manually.</summary>
     Departed,
 }
 
 /// <summary>
-/// Records a node's answer "not running, and I refuse every token up to <paramref name="UpTo"/>": takes its boot out of may-run.
+/// Removes a boot from may-run after its answer "not running, and I refuse every token up to <paramref name="UpTo"/>".
 /// </summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Session">The session that answered; it must be the node's newest committed one.</param>
 /// <param name="UpTo">The highest token that it refuses; not below the newest committed order.</param>
-/// <param name="Cause">What ended the guest there.</param>
-/// <param name="Reason">The node's words; null where there are none.</param>
-public sealed record ReleaseGuest(ResourceId Id, Session Session, Token UpTo, ReleaseCause Cause, string? Reason) : LogCommand
+/// <param name="Cause">Why the guest no longer runs there.</param>
+/// <param name="Reason">The reason that the node reported, if any.</param>
+public sealed record ReleaseGuest(ResourceId Id, Session Session, Token UpTo, ReleaseCause Cause, string? Reason)
+    : LogCommand
 {
-    /// <summary>What made its start fail, where it did.</summary>
+    /// <summary>The cause of a failed start.</summary>
     public FailureCause Failure { get; init; }
 
-    /// <summary>Whether nobody saw what ended it, so that it may live on where somebody has moved it: all online nodes are asked before it is started again.</summary>
+    /// <summary>
+    /// Whether the cause of its exit is unknown, so it may have been migrated manually. All online nodes are then asked
+    /// before a restart.
+    /// </summary>
     public bool MayLiveOn { get; init; }
 
-    /// <summary>Whether it ended so soon after its start that the start counts as failed.</summary>
+    /// <summary>Whether it exited so soon after its start that the start counts as failed.</summary>
     public bool IsEarly { get; init; }
 
-    /// <summary>Whether it had ended before HA looked again, as while it stood in error. It counts as long down then.</summary>
+    /// <summary>
+    /// Whether it exited at an unknown earlier time, for example while in error. It then counts as long down.
+    /// </summary>
     public bool IsUntimed { get; init; }
 
-    /// <summary>Whether it has left by a migration that HA did not order.</summary>
+    /// <summary>Whether it was migrated away manually.</summary>
     public bool IsMovedByHand { get; init; }
 
-    /// <summary>Boots that were lost just before: somebody may have moved it there while they could still be reached.</summary>
+    /// <summary>The recently lost boots. It may have been migrated to one while that was still reachable.</summary>
     public ImmutableArray<Boot> LostLately { get; init; } = [];
 
-    /// <summary>When the CRM heard it, on its wall clock; null where no pause is counted from it.</summary>
+    /// <summary>When the CRM received the answer, on its wall clock; null if no delay is counted from it.</summary>
     public DateTimeOffset? At { get; init; }
 }
 
-/// <summary>
-/// Records that boots of which nothing was ever ordered have answered afresh that the guest does not run there: takes them out of may-run.
-/// </summary>
+/// <summary>Removes unheard boots from may-run, after they have answered that the guest does not run there.</summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Sessions">The sessions that answered; each must be its node's newest committed one.</param>
 /// <param name="AsOf">The log index that all the answers are newer than.</param>
 public sealed record ReleaseUnheard(ResourceId Id, ImmutableArray<Session> Sessions, long AsOf) : LogCommand
 {
     /// <summary>
-    /// Whether other nodes had answered before these: a copy that was found here may have been moved there since, so all online nodes are asked again.
+    /// Whether all online nodes are asked again. Other nodes answered earlier, and a copy that was found here may have
+    /// migrated there since.
     /// </summary>
     public bool MayLiveOn { get; init; }
 }
 
-/// <summary>Takes a guest into HA's care that a node says it runs, where no other copy can be alive.</summary>
+/// <summary>Adopts a guest that a node reports as running, if no other copy can be alive.</summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Session">The session that runs it.</param>
 /// <param name="Token">The token that the session knows for it.</param>
@@ -104,14 +109,14 @@ public sealed record AdoptGuest(ResourceId Id, Session Session, Token Token) : L
 /// <param name="Reason">Why, as a sentence.</param>
 public sealed record ParkResource(ResourceId Id, string Reason) : LogCommand;
 
-/// <summary>Tries a resource again whose error can have passed.</summary>
+/// <summary>Retries a resource whose error may have been transient.</summary>
 /// <param name="Id">The resource.</param>
-/// <param name="Due">The time of the retry that is due: names the error that it ends.</param>
+/// <param name="Due">The scheduled time of the retry, which identifies the error.</param>
 public sealed record RetryError(ResourceId Id, DateTimeOffset Due) : LogCommand;
 
-/// <summary>Ends a request whose time has come.</summary>
+/// <summary>Ends an expired request.</summary>
 /// <param name="Id">The resource.</param>
-/// <param name="Until">The time that has come: names the request that it ends.</param>
+/// <param name="Until">The expiry time, which identifies the request.</param>
 public sealed record EndRequest(ResourceId Id, DateTimeOffset Until) : LogCommand;
 
 /// <summary>Records that a resource begins to wait for others to be ready, or for its start delay.</summary>
@@ -119,35 +124,44 @@ public sealed record EndRequest(ResourceId Id, DateTimeOffset Until) : LogComman
 /// <param name="At">The CRM's wall clock.</param>
 public sealed record BeginWait(ResourceId Id, DateTimeOffset At) : LogCommand;
 
-/// <summary>The resource is due for a start, and was away for so long that somebody may have started it by hand: hosts that may be on and answer nobody must say first that it is not there.</summary>
-/// <param name="Id">The resource.</param>
+/// <summary>
+/// Before a late start, makes the resource wait until the silent hosts that may be on confirm that it was not started
+/// there manually.
+/// </summary>
 public sealed record SeekGuest(ResourceId Id) : LogCommand
 {
-    /// <summary>Whether its <see cref="ResourceRecord.AwaitedHosts"/> are asked, too; false in an entry of an earlier version.</summary>
+    /// <summary>
+    /// Whether its <see cref="ResourceRecord.AwaitedHosts"/> are asked too. False in entries of earlier versions.
+    /// </summary>
     public bool AsksAwaited { get; init; } = true;
 }
 
-/// <summary>A process that is no guest of HA writes a disk of a resource that waits for its start.</summary>
-/// <param name="Id">The resource.</param>
-/// <param name="Session">The node that has said so.</param>
+/// <summary>
+/// Records a node's report that an unmanaged process writes a disk of a resource that waits to start.
+/// </summary>
 public sealed record NoteDiskWriter(ResourceId Id, Session Session) : LogCommand;
 
-/// <summary>A migration by hand has paused the owner's copy, or that copy runs again. While it is paused the guest may run elsewhere, and the owner's death says nothing of that.</summary>
+/// <summary>
+/// Records that a manual migration has paused the owner's copy, or that the copy runs again. While it is paused, the
+/// guest may run elsewhere, and the owner's death does not rule that out.
+/// </summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Session">Its owner.</param>
 /// <param name="IsPaused">Whether it is paused from now on.</param>
 public sealed record MarkPausedSource(ResourceId Id, Session Session, bool IsPaused) : LogCommand;
 
-/// <summary>A node reports a copy beside the owner's, as during a migration by hand. It joins may-run, so that the log still knows of it when that node is lost.</summary>
-/// <param name="Id">The resource.</param>
-/// <param name="Session">Who reports it.</param>
+/// <summary>
+/// Adds a session that reports a copy besides the owner's, as during a manual migration, to may-run. The log then still
+/// knows of the copy if that node is lost.
+/// </summary>
 public sealed record NoteCopy(ResourceId Id, Session Session) : LogCommand
 {
     /// <summary>Whether the node's start guard has asked before the copy exists. The guest may have no owner.</summary>
     public bool IsPermit { get; init; }
 }
 
-/// <summary>A node says that somebody has migrated a guest away that the log does not place there, as one that was started by hand while HA left it alone.</summary>
-/// <param name="Id">The resource.</param>
-/// <param name="Session">Who says so.</param>
+/// <summary>
+/// Records a node's report that a guest was manually migrated away although the log does not place it there, for
+/// example after a manual start while HA ignored it.
+/// </summary>
 public sealed record NoteDeparture(ResourceId Id, Session Session) : LogCommand;

@@ -3,69 +3,75 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>A request that ends by itself.</summary>
-/// <param name="Until">When, on the wall clock: operators mean that one.</param>
-/// <param name="Then">What is wanted from then on.</param>
+/// <summary>The expiry of a request.</summary>
+/// <param name="Until">When it expires, on the wall clock, since that is what operators mean.</param>
+/// <param name="Then">The requested state afterwards.</param>
 public sealed record RequestEnd(DateTimeOffset Until, RequestedState Then);
 
 /// <summary>The committed state of one resource.</summary>
-/// <param name="Definition">What it is.</param>
-/// <param name="Requested">What the operator wants.</param>
-/// <param name="Actual">Where it stands.</param>
 public sealed record ResourceRecord(ResourceDefinition Definition, RequestedState Requested, ActualState Actual)
 {
-    /// <summary>What a person needs to see that a guest is down, and to start it.</summary>
+    /// <summary>The time that an administrator needs to notice that a guest is down and start it.</summary>
     public static readonly TimeSpan TimeToAct = TimeSpan.FromSeconds(10);
 
-    /// <summary>The session that was last ordered to run it; null where none holds it.</summary>
+    /// <summary>The session that was last ordered to run it; null if none holds it.</summary>
     public Session? Owner { get; init; }
 
     /// <summary>The token of the newest committed order for it.</summary>
     public Token Token { get; init; }
 
-    /// <summary>Where a copy may be alive: only a node's own answer or a proof takes a boot out.</summary>
+    /// <summary>The boots on which a copy may be alive. Only a node's own answer or a proof removes one.</summary>
     public ImmutableSortedSet<Boot> MayRun { get; init; } = [];
 
     /// <summary>
-    /// The boots in <see cref="MayRun"/> that nothing was ever ordered of: HA did not know, or did not watch, what ran there. Each answers, is
-    /// proven dead, or keeps the resource from being started elsewhere.
+    /// The boots in <see cref="MayRun"/> that never got an order: HA did not know or monitor what ran there. Each
+    /// blocks a start elsewhere until it answers or is proven dead.
     /// </summary>
     public ImmutableSortedSet<Boot> Unheard { get; init; } = [];
 
-    /// <summary>The log index from which on a report counts as an answer for <see cref="Unheard"/>.</summary>
+    /// <summary>The log index from which a report counts as an answer for <see cref="Unheard"/>.</summary>
     public long UnheardSince { get; init; } = -1;
 
     /// <summary>
-    /// Whether its owner has handed it over to a place that HA did not choose: it lives on there. That a node does not run it counts only from one that
-    /// finds every copy.
+    /// Whether it has migrated from its owner to a host that HA did not choose, and runs there. Only a node that finds
+    /// every copy can then rule itself out.
     /// </summary>
     public bool IsElsewhere { get; init; }
 
     /// <summary>
-    /// Whether its hypervisor has said that somebody migrated it or paused it for that, and no node has run it since. It may live on a host that is no node, so HA starts it only on an operator's
-    /// word. No entry is refused for it.
+    /// Whether its hypervisor reported a manual migration or a pause for one, and no node has run it since. It may run
+    /// outside the cluster, so HA starts it only after an operator's confirmation. No entry is refused because of this
+    /// flag.
     /// </summary>
     public bool IsMovedByHand { get; init; }
 
-    /// <summary>Whether the copy that may be alive may have been started by entries that this log lacks: with disks, or on a node, that it does not know. No entry is refused for it.</summary>
+    /// <summary>
+    /// Whether a live copy may have been started by entries that this log lacks, with unknown disks or on an unknown
+    /// node. No entry is refused because of this flag.
+    /// </summary>
     public bool IsStartInDoubt { get; init; }
 
-    /// <summary>Whether its node has told of its end, so that it may have been moved, and it has not run since. It only decides who is asked before a start, so no entry is refused for it.</summary>
+    /// <summary>
+    /// Whether its node has reported that it exited, so it may have migrated, and it has not run since. This only
+    /// decides who is asked before a start; no entry is refused because of it.
+    /// </summary>
     public bool MayHaveMoved { get; init; }
 
     /// <summary>
-    /// Whether all nodes are asked once more after each has said that it is not there. Somebody who moves it on and on can have it pass by a single round: one node answers
-    /// before it comes, and another one, which stood still, after it has left.
+    /// Whether all nodes are asked again after each has reported it absent. Repeated manual migrations can evade one
+    /// round: one node answers before the guest arrives, and another, which was hung, after it has left.
     /// </summary>
     public bool IsAskedTwice { get; init; }
 
-    /// <summary>The node that it ran on last, or is configured on: preferred where nothing else speaks for another. Null where it never had one.</summary>
+    /// <summary>
+    /// The node that it last ran on or is configured on, if any. Placement prefers it, all else being equal.
+    /// </summary>
     public NodeName? LastNode { get; init; }
 
-    /// <summary>The log index of the newest change by an operator: what <c>--digest</c> names.</summary>
+    /// <summary>The log index of the latest change by an operator, which <c>--digest</c> refers to.</summary>
     public long ChangedIndex { get; init; } = -1;
 
-    /// <summary>When the present request ends by itself; null where it stands until told otherwise.</summary>
+    /// <summary>When the current request expires; null if it does not.</summary>
     public RequestEnd? RequestEnd { get; init; }
 
     /// <summary>How long the operator gives the guest to shut down; null for the configured time.</summary>
@@ -74,92 +80,103 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     /// <summary>Failed starts in a row on the node of the newest attempt.</summary>
     public int FailedStarts { get; init; }
 
-    /// <summary>How often in a row it has ended right after a start that seemed to succeed.</summary>
+    /// <summary>How often in a row it has exited right after an apparently successful start.</summary>
     public int EarlyEnds { get; init; }
 
-    /// <summary>How often another node was to be tried in this series of failures.</summary>
+    /// <summary>How often another node was due in this series of failures.</summary>
     public int Relocations { get; init; }
 
-    /// <summary>Nodes that it would not start on: taken only when there is no other, as long as the memory of it lasts.</summary>
+    /// <summary>The nodes on which it failed to start. Until that expires, they are a last resort.</summary>
     public ImmutableSortedSet<NodeName> FailedNodes { get; init; } = [];
 
-    /// <summary>When the newest of those failures was, on the CRM's wall clock; null where there is none.</summary>
+    /// <summary>The time of the latest of those failures, on the CRM's wall clock; null if there is none.</summary>
     public DateTimeOffset? FailedAt { get; init; }
 
-    /// <summary>How often an error was tried again by itself since all was well.</summary>
+    /// <summary>The automatic retries from error since it was last healthy.</summary>
     public int Retries { get; init; }
 
-    /// <summary>When the error is tried again by itself; null where only an operator ends it.</summary>
+    /// <summary>When the error is retried automatically; null if only an operator can clear it.</summary>
     public DateTimeOffset? RetryAt { get; init; }
 
-    /// <summary>Since when it waits for others to be ready, or for its start delay; null where it does not.</summary>
+    /// <summary>Since when it has waited for its dependencies or start delay; null if it is not waiting.</summary>
     public DateTimeOffset? WaitsSince { get; init; }
 
-    /// <summary>When its node confirmed the newest start, on the CRM's wall clock; null where that is not known.</summary>
+    /// <summary>When its node confirmed the latest start, on the CRM's wall clock; null if unknown.</summary>
     public DateTimeOffset? StartedAt { get; init; }
 
-    /// <summary>Since when it has not run though it should, on the CRM's wall clock; null where that is not known. Means nothing while it is started.</summary>
+    /// <summary>
+    /// Since when it has been down although it should run, on the CRM's wall clock; null if unknown. Meaningless while
+    /// it is started.
+    /// </summary>
     public DateTimeOffset? AwaySince { get; init; }
 
     /// <summary>
-    /// Since when somebody may have started it by hand, where that is no outage that <see cref="AwaySince"/> counts: HA has stopped it, or did not watch it. Null while it
-    /// runs. It only decides who is asked before a start, so no entry is refused for it.
+    /// Since when it may have been started manually outside an outage (see <see cref="AwaySince"/>), because HA stopped
+    /// it or did not monitor it; null while it runs. This only decides who is asked before a start; no entry is refused
+    /// because of it.
     /// </summary>
     public DateTimeOffset? UnseenSince { get; init; }
 
-    /// <summary>Whether it has been in error or frozen since it last ran. That is when people start a guest by hand. It only decides whose answers a start waits for.</summary>
+    /// <summary>
+    /// Whether it has been in error or <c>Frozen</c> since it last ran, when manual starts are likely. This only
+    /// decides whose answers a start waits for.
+    /// </summary>
     public bool AwaitsEveryAnswer { get; init; }
 
-    /// <summary>Whether an operator has added it, or wants it again, and no start was ordered since. No entry is refused for it.</summary>
+    /// <summary>
+    /// Whether an operator has added it or requested its start, and no start was ordered since. No entry is refused
+    /// because of this flag.
+    /// </summary>
     public bool IsNewlyWanted { get; init; }
 
     /// <summary>
-    /// The boots of which time and a clean leave prove nothing for it: a process that is no guest of HA has written a disk of it there, or the node fell silent before it had
-    /// answered for a guest that <see cref="IsNewlyWanted"/>. Each answers before a start, or is proven to be off. Empty once it runs.
+    /// The boots for which time and a clean leave are no proof for this guest: an unmanaged process wrote one of its
+    /// disks there, or the node went silent before answering for a guest that <see cref="IsNewlyWanted"/>. Each must
+    /// answer or be proven off before a start. Empty once it runs.
     /// </summary>
     public ImmutableSortedSet<Boot> AwaitedHosts { get; init; } = [];
 
-    /// <summary>How long it was away when it was recovered last; null where it never was, or an operator has taken note of it.</summary>
+    /// <summary>The downtime of its last recovery; null if there was none, or an operator has cleared it.</summary>
     public TimeSpan? LastAway { get; init; }
 
-    /// <summary>When the outage began, while a recovered guest has yet to pass its health check; otherwise null.</summary>
+    /// <summary>When the outage began, while a recovered guest has yet to pass its health check; else null.</summary>
     public DateTimeOffset? UnhealthySince { get; init; }
 
-    /// <summary>Why it is in <see cref="ActualState.Error"/>, or why the newest attempt failed; null where all is well.</summary>
+    /// <summary>Why it is in <see cref="ActualState.Error"/> or its last attempt failed; otherwise null.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>Whether the resource was removed by the operator while a copy might still be alive: a tombstone that keeps its may-run.</summary>
+    /// <summary>Whether it is a tombstone: removed while a copy might be alive, and kept for its may-run.</summary>
     public bool Removed { get; init; }
 
     /// <summary>Its live migration, while it is <see cref="ActualState.Migrating"/>.</summary>
     public Migration? Migration { get; init; }
 
-    /// <summary>Where it shall be started next if that node can run it; null where placement is free.</summary>
+    /// <summary>The node for its next start, if that can run it; null to leave the choice to placement.</summary>
     public NodeName? PreferredNode { get; init; }
 
-    /// <summary>The node that a maintenance or a shutdown has taken it from, and to which it returns unless failback is off.</summary>
+    /// <summary>The node that it left for a maintenance or shutdown. It returns there unless failback is off.</summary>
     public NodeName? ReturnTo { get; init; }
 
-    /// <summary>Whether two nodes ran it at once: every copy but the owner's is ordered to stop until none is left.</summary>
+    /// <summary>Whether two nodes ran it at once. All copies but the owner's are then ordered to stop.</summary>
     public bool IsSplit { get; init; }
 
-    /// <summary>The storage for the loss of which it is being killed on its node; null where it is not.</summary>
+    /// <summary>The storage whose loss it is being killed for; otherwise null.</summary>
     public string? LostStorage { get; init; }
 
-    /// <summary>Migrations in a row that were given up.</summary>
+    /// <summary>Consecutive aborted migrations.</summary>
     public int FailedMoves { get; init; }
 
-    /// <summary>The node that the last of them was to; null where none was given up. The next one prefers another node.</summary>
+    /// <summary>The target of the last aborted migration, if any. The next one prefers another node.</summary>
     public NodeName? FailedTarget { get; init; }
 
     /// <summary>
-    /// What the copies that may be alive were started as, where the definition has changed since: they keep their disks and hardware until they end, and
-    /// so does the order that stands. Null where that is the definition.
+    /// The definition that live copies were started with, if it has changed since; otherwise null. They keep their
+    /// disks and hardware until they exit, and so does the current order.
     /// </summary>
-    /// <remarks>A followed definition already describes the running guest. An older one would name stale disks.</remarks>
+    /// <remarks>A followed definition describes the running guest. An older one would name stale disks.</remarks>
     public ResourceDefinition? StartedAs { get => Definition.Driver is { IsFollowed: true } ? null : field; init; }
 
-    /// <summary>What is ordered to run: the definition, with the disks and the hardware that living copies were started with.</summary>
+    /// <summary>The definition for orders, with the disks and hardware that live copies were started with.</summary>
     public ResourceDefinition Running => StartedAs is not { } started ? Definition : Definition with
     {
         MemoryMib = started.MemoryMib,
@@ -175,35 +192,40 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     public bool IsWanted => Requested == RequestedState.Started && !Removed;
 
     /// <summary>
-    /// Whether somebody may have started it by hand: it should run and does not, and has been away for longer than a person needs. Where the log does not tell since when, or a clock
-    /// was set back, it may have been for long.
+    /// Whether it may have been started manually: it should run, and has been down for <see cref="TimeToAct"/>. An
+    /// unknown time, or a clock that was set back, counts as long enough.
     /// </summary>
-    /// <param name="now">The time; null where no clock tells.</param>
-    public bool MayRunByHand(DateTimeOffset? now) => IsWanted && Owner is null && (AwaySince is not { } since || now is not { } clock || clock - since >= TimeToAct || clock < since);
+    /// <param name="now">The time; null if unknown.</param>
+    public bool MayRunByHand(DateTimeOffset? now) => IsWanted && Owner is null
+        && (AwaySince is not { } since || now is not { } clock || clock - since >= TimeToAct || clock < since);
 
     /// <summary>
-    /// By what nodes recognize it. A copy that lives has the disks that it was started with. New ones count once it is to be started with them: until then a guest that
-    /// writes them is not this one.
+    /// The definition by which nodes recognize it. A live copy has the disks that it was started with. New disks count
+    /// only once it is due to start with them; until then, a process that writes them is another guest.
     /// </summary>
     public ResourceDefinition Recognized =>
         StartedAs is not { } started ? Definition
         : Owner is not null && Actual != ActualState.Fence ? started
         : started with { Disks = [.. started.Disks.Union(Definition.Disks)] };
 
-    /// <summary>Whether it stands on its owner, though it may not run there any more. A copy on another node is not adopted then, and only the log remembers it when that node is lost.</summary>
-    internal bool IsHeldByOwner => Actual == ActualState.Started || (Owner is not null && Actual is ActualState.Fence or ActualState.Relocating or ActualState.Error);
+    /// <summary>
+    /// Whether the log places it on its owner, although it may no longer run there. A copy on another node is then not
+    /// adopted, and only the log remembers that copy if its node is lost.
+    /// </summary>
+    internal bool IsHeldByOwner => Actual == ActualState.Started
+        || (Owner is not null && Actual is ActualState.Fence or ActualState.Relocating or ActualState.Error);
 
-    /// <summary>Whether it is in error because it was started, or ended by itself, too often.</summary>
+    /// <summary>Whether it is in error because it failed to start, or exited, too often.</summary>
     public bool IsGivenUp => Actual == ActualState.Error && !IsSplit && Relocations > Definition.MaxRelocate;
 
-    /// <summary>Whether it belongs to whoever turns out to run it.</summary>
+    /// <summary>Whether any node that turns out to run it can become its owner.</summary>
     public bool IsAdoptable => Owner is null && (Actual is ActualState.Stopped or ActualState.Recovery || IsGivenUp);
 
-    /// <summary>The resource as it stands once its guest is gone from that moment on. One that was away already has been since then.</summary>
+    /// <summary>Marks the guest as down from that time. A guest that was already down keeps its earlier time.</summary>
     public ResourceRecord Gone(DateTimeOffset? at) => this with
     {
         AwaySince = Actual == ActualState.Started ? at : AwaySince ?? at,
-        // It ran until now, and all other nodes had answered: what was in doubt when the cluster was armed is settled.
+        // It ran until now and all other nodes have answered, so the doubt from a disarming is resolved.
         UnseenSince = Actual == ActualState.Started && Unheard.IsEmpty && at is not null ? null : UnseenSince,
     };
 
@@ -213,7 +235,7 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     /// <summary>Whether a start on this boot keeps S1: no copy may be alive on another one.</summary>
     public bool MayStartOn(Boot boot) => MayRun.IsEmpty || (MayRun.Count == 1 && MayRun[0] == boot);
 
-    /// <summary>Whether it is bound to a node: held by it, or perhaps alive there by HA's own orders.</summary>
+    /// <summary>Whether the node owns it, or may run it because of an order.</summary>
     public bool Occupies(NodeName node)
     {
         if (Owner is { } owner && owner.Node == node)

@@ -4,8 +4,8 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.State;
 
 /// <summary>
-/// What the CRM's own commands about resources make of the committed state. Each says first why it would be refused, which costs no new state:
-/// the manager asks that of everything it is about to propose.
+/// Applies the CRM's own resource commands. The frequent ones have a separate refusal check that builds no new state,
+/// because the manager checks everything that it is about to propose.
 /// </summary>
 internal static class ResourceTransitions
 {
@@ -29,16 +29,17 @@ internal static class ResourceTransitions
 
     public static string? Refusal(ClusterState state, ConfirmStart command)
     {
-        // A removed one, too: it may be arriving from another node.
+        // This includes a removed resource, which may be arriving from another node.
         if (!state.Resources.TryGetValue(command.Id, out var resource))
             return $"{command.Id}: there is no such resource.";
-        var isOrdered = resource is { Actual: ActualState.Starting, Removed: false } or { Migration.Phase: MigrationPhase.Arriving };
+        var isOrdered = resource is { Actual: ActualState.Starting, Removed: false }
+            or { Migration.Phase: MigrationPhase.Arriving };
         return !isOrdered || resource.Owner != command.Session || resource.Token != command.Token
             ? $"{command.Id}: the confirmed order is not the current one."
             : null;
     }
 
-    // Where it would not start is remembered for a while: what belongs with it follows it, and does not draw it back.
+    // FailedNodes is kept for a while, so that guests tied to this one follow it rather than pull it back.
     public static Applied Apply(ClusterState state, ConfirmStart command) =>
         Refusal(state, command) is { } refusal
             ? new Applied(state, refusal)
@@ -58,16 +59,20 @@ internal static class ResourceTransitions
                 PreferredNode = null,
                 FailedMoves = 0,
                 FailedTarget = null,
-                ReturnTo = state.Resources[command.Id].ReturnTo == command.Session.Node ? null : state.Resources[command.Id].ReturnTo,
+                ReturnTo = state.Resources[command.Id].ReturnTo == command.Session.Node
+                    ? null
+                    : state.Resources[command.Id].ReturnTo,
                 LastNode = command.Session.Node,
             });
 
     public static string? Refusal(ClusterState state, OrderStop command)
     {
-        // A removed one, too: its start may have to be called back.
+        // This includes a removed resource, whose start may have to be cancelled.
         if (!state.Resources.TryGetValue(command.Id, out var resource))
             return $"{command.Id}: there is no such resource.";
-        return !(resource.Actual is ActualState.Started or ActualState.Starting || (command.IsAgain && resource.Actual == ActualState.Stopping)) || resource.Owner is null
+        var isStoppable = resource.Actual is ActualState.Started or ActualState.Starting
+            || (command.IsAgain && resource.Actual == ActualState.Stopping);
+        return !isStoppable || resource.Owner is null
             ? $"{command.Id}: it is {resource.Actual.Word()} and cannot be stopped."
             : null;
     }
@@ -75,7 +80,12 @@ internal static class ResourceTransitions
     public static Applied Apply(ClusterState state, LogEntry entry, OrderStop command) =>
         Refusal(state, command) is { } refusal
             ? new Applied(state, refusal)
-            : state.With(state.Resources[command.Id] with { Actual = ActualState.Stopping, AwaySince = null, Token = new Token(entry.Epoch, entry.Index) });
+            : state.With(state.Resources[command.Id] with
+            {
+                Actual = ActualState.Stopping,
+                AwaySince = null,
+                Token = new Token(entry.Epoch, entry.Index),
+            });
 
     public static string? Refusal(ClusterState state, ReleaseGuest command)
     {
@@ -95,23 +105,33 @@ internal static class ResourceTransitions
         if (Refusal(state, command) is { } refusal)
             return new Applied(state, refusal);
         var resource = command.IsUntimed ? state.Resources[command.Id].LongUnseen() : state.Resources[command.Id];
+        var isMovedByHand = resource.IsMovedByHand || command.IsMovedByHand;
         if (resource.Migration is not null)
         {
-            var released = MayRunTransitions.Leave(state, entry, resource with { Reason = resource.Reason ?? command.Reason, IsMovedByHand = resource.IsMovedByHand || command.IsMovedByHand }, command.Session.Boot, command.Cause == ReleaseCause.Departed);
-            return MayRunTransitions.Keep(state, command.MayLiveOn ? MayRunTransitions.AskAgain(state, entry, released with { StartedAs = resource.StartedAs }, command.LostLately) : released);
+            var noted = resource with { Reason = resource.Reason ?? command.Reason, IsMovedByHand = isMovedByHand };
+            var released = MayRunTransitions.Leave(
+                state, entry, noted, command.Session.Boot, command.Cause == ReleaseCause.Departed);
+            if (command.MayLiveOn)
+                released = MayRunTransitions.AskAgain(
+                    state, entry, released with { StartedAs = resource.StartedAs }, command.LostLately);
+            return MayRunTransitions.Keep(state, released);
         }
 
         var wasOwner = resource.Owner?.Boot == command.Session.Boot;
         if (wasOwner && (command.Cause == ReleaseCause.Departed || command.IsMovedByHand))
-            return state.With(MayRunTransitions.MovedAway(state, entry, resource with { IsMovedByHand = resource.IsMovedByHand || command.IsMovedByHand }, command.Session.Boot, command.MayLiveOn));
+            return state.With(MayRunTransitions.MovedAway(
+                state, entry, resource with { IsMovedByHand = isMovedByHand }, command.Session.Boot, command.MayLiveOn));
         var next = command.MayLiveOn && (wasOwner || resource.Owner is null)
             ? MayRunTransitions.Ended(state, entry, resource, command.Session.Boot, command.LostLately)
             : MayRunTransitions.Settle(state, MayRunTransitions.Release(resource, command.Session.Boot));
         if (wasOwner && command.Cause != ReleaseCause.Stopped)
             next = StartFailures.Count(next with { AwaySince = resource.Gone(command.At).AwaySince }, command);
         else if (wasOwner)
-            next = MaintenanceTransitions.Stopped(state, StorageTransitions.Stopped(next with { UnseenSince = next.UnseenSince ?? command.At }), command.Session.Node);
-        // How it ended is worth knowing as long as it does not run again.
+            next = MaintenanceTransitions.Stopped(
+                state,
+                StorageTransitions.Stopped(next with { UnseenSince = next.UnseenSince ?? command.At }),
+                command.Session.Node);
+        // Keep how it stopped until it runs again.
         if (command is { Cause: ReleaseCause.Stopped, Reason: not null } && next.Actual == ActualState.Stopped)
             next = next with { Reason = command.Reason };
         return MayRunTransitions.Keep(state, next);
@@ -123,7 +143,7 @@ internal static class ResourceTransitions
             return $"{command.Id}: there is no such resource.";
         if (command.AsOf < resource.UnheardSince)
             return $"{command.Id}: the answers are older than the question.";
-        // Both are in the order of the boots where the manager made the command, so each is gone through once.
+        // The manager lists the sessions in boot order, like the set, so one pass over each suffices.
         using var unheard = resource.Unheard.GetEnumerator();
         foreach (var session in command.Sessions)
         {
@@ -145,7 +165,10 @@ internal static class ResourceTransitions
             return new Applied(state, refusal);
         var resource = state.Resources[command.Id];
         var next = command.Sessions.Aggregate(resource, (r, session) => MayRunTransitions.Release(r, session.Boot));
-        return MayRunTransitions.Keep(state, command.MayLiveOn ? MayRunTransitions.AskAgain(state, entry, next) : MayRunTransitions.Left(state, entry, resource, next));
+        next = command.MayLiveOn
+            ? MayRunTransitions.AskAgain(state, entry, next)
+            : MayRunTransitions.Left(state, entry, resource, next);
+        return MayRunTransitions.Keep(state, next);
     }
 
     public static string? Refusal(ClusterState state, AdoptGuest command)
@@ -165,9 +188,9 @@ internal static class ResourceTransitions
         if (Refusal(state, command) is { } refusal)
             return new Applied(state, refusal);
         var resource = state.Resources[command.Id];
-        // Started by hand, it knows no order of the newest: it is ordered to take this entry's token, and orders of before are void there.
+        // After a manual start the node lacks the latest token. It gets this entry's, which voids earlier orders.
         var token = command.Token >= resource.Token ? command.Token : new Token(entry.Epoch, entry.Index);
-        // What ended it on the node before was no failure of the guest's.
+        // Its exit on the previous node was not a failure of the guest.
         return state.With(MayRunTransitions.Adopt(OperatorTransitions.Fresh(resource), command.Session, token));
     }
 
@@ -183,7 +206,14 @@ internal static class ResourceTransitions
         if (resource.Actual != ActualState.Error || resource.RetryAt != command.Due)
             return new Applied(state, $"{command.Id}: it does not wait for that retry.");
         // Nodes that were not tried come first now.
-        var next = OperatorTransitions.Fresh(resource) with { FailedNodes = resource.FailedNodes, FailedAt = resource.FailedAt, Retries = resource.Retries, EarlyEnds = resource.EarlyEnds, Reason = resource.Reason };
+        var next = OperatorTransitions.Fresh(resource) with
+        {
+            FailedNodes = resource.FailedNodes,
+            FailedAt = resource.FailedAt,
+            Retries = resource.Retries,
+            EarlyEnds = resource.EarlyEnds,
+            Reason = resource.Reason,
+        };
         return state.With(OperatorTransitions.Recall(state, next));
     }
 
@@ -211,7 +241,8 @@ internal static class ResourceTransitions
     {
         if (Find(state, command.Id, out var resource) is { } refusal)
             return new Applied(state, refusal);
-        return resource is { IsWanted: true, Owner: null } && !resource.AwaitedHosts.Contains(command.Session.Boot) && IsOpen(state, command.Session)
+        var isNew = resource is { IsWanted: true, Owner: null } && !resource.AwaitedHosts.Contains(command.Session.Boot);
+        return isNew && IsOpen(state, command.Session)
             ? state.With(resource with { AwaitedHosts = resource.AwaitedHosts.Add(command.Session.Boot) })
             : new Applied(
                 state, $"{command.Id}: a writer of its disks on {command.Session.Node} needs no state change.");
@@ -241,8 +272,11 @@ internal static class ResourceTransitions
     {
         if (Find(state, command.Id, out var resource) is { } refusal)
             return new Applied(state, refusal);
-        return resource is { IsMovedByHand: false, Migration: null, Actual: not ActualState.Starting } && resource.Owner != command.Session && IsOpen(state, command.Session)
-            ? state.With(resource with { IsMovedByHand = true, LastNode = resource.Owner is null ? command.Session.Node : resource.LastNode })
+        var isNew = resource is { IsMovedByHand: false, Migration: null, Actual: not ActualState.Starting }
+            && resource.Owner != command.Session;
+        var lastNode = resource.Owner is null ? command.Session.Node : resource.LastNode;
+        return isNew && IsOpen(state, command.Session)
+            ? state.With(resource with { IsMovedByHand = true, LastNode = lastNode })
             : new Applied(state, $"{command.Id}: its departure from {command.Session.Node} needs no state change.");
     }
 
@@ -265,7 +299,10 @@ internal static class ResourceTransitions
         return $"{id}: there is no such resource.";
     }
 
-    /// <summary>A start is committed. If the resource had another home, that one is missed from here on, or awaited if it only makes way.</summary>
+    /// <summary>
+    /// Records a start. If the resource's previous node is offline, that node is marked as missed. If it is in
+    /// maintenance, the resource returns there later.
+    /// </summary>
     private static ClusterState Place(ClusterState state, ResourceRecord resource, Session session, Token token)
     {
         var placed = MayRunTransitions.Order(resource, session, token);

@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>What the loss of a storage makes of the committed state.</summary>
+/// <summary>Applies the loss of a storage.</summary>
 internal static class StorageTransitions
 {
     public static Applied Apply(ClusterState state, LogEntry entry, LeaveStorage command)
@@ -12,7 +12,8 @@ internal static class StorageTransitions
             return new Applied(state, $"{command.Id}: there is no such resource.");
         if (resource is not { Actual: ActualState.Started, IsWanted: true, Owner: { } owner })
             return new Applied(state, $"{command.Id}: it is {resource.Actual.Word()} and need not leave its node.");
-        if (command.Target is { } target && (target == owner.Node || !state.Nodes.TryGetValue(target, out var node) || !node.IsOnline))
+        if (command.Target is { } target
+            && (target == owner.Node || !state.Nodes.TryGetValue(target, out var node) || !node.IsOnline))
             return new Applied(state, $"{command.Id}: {target} is not another online node.");
         return state.With(resource with
         {
@@ -24,7 +25,7 @@ internal static class StorageTransitions
         });
     }
 
-    /// <summary>A guest was stopped as ordered: where the resource stands if that was for the sake of a storage.</summary>
+    /// <summary>After an ordered stop: applies the resource's policy if a lost storage was the reason.</summary>
     public static ResourceRecord Stopped(ResourceRecord resource)
     {
         if (resource.LostStorage is not { } storage)

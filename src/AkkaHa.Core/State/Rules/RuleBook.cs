@@ -4,9 +4,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>
-/// All affinity rules, and for each resource those that name it. The index is made when it is first asked for and is the same for the same rules.
-/// </summary>
+/// <summary>All affinity rules, with a lazily built, deterministic index by resource.</summary>
 public sealed class RuleBook : IReadOnlyCollection<AffinityRule>
 {
     private readonly ImmutableSortedDictionary<RuleName, AffinityRule> _rules;
@@ -20,32 +18,33 @@ public sealed class RuleBook : IReadOnlyCollection<AffinityRule>
     /// <inheritdoc />
     public int Count => _rules.Count;
 
-    // Two readers at once make the same index; either may stay.
+    // Concurrent readers build the same index, so either may win.
     private RuleIndex Index => _index ??= RuleIndex.Of(_rules.Values);
 
     /// <summary>The book with these rules.</summary>
     public static RuleBook Of(IEnumerable<AffinityRule> rules) => new(rules.ToImmutableSortedDictionary(r => r.Name, r => r));
 
-    /// <summary>The rule of that name; null where there is none.</summary>
+    /// <summary>The rule with this name; null if there is none.</summary>
     public AffinityRule? Find(RuleName name) => _rules.GetValueOrDefault(name);
 
-    /// <summary>The book with a rule put in, in the place of one of the same name.</summary>
+    /// <summary>Adds a rule, replacing one with the same name.</summary>
     public RuleBook With(AffinityRule rule) => new(_rules.SetItem(rule.Name, rule));
 
     /// <summary>The book without a rule.</summary>
     public RuleBook Without(RuleName name) => new(_rules.Remove(name));
 
-    /// <summary>The rules that name a resource, by the rule's name.</summary>
+    /// <summary>The rules that name a resource, sorted by name.</summary>
     public ImmutableArray<AffinityRule> Of(ResourceId id) => Index.Rules.TryGetValue(id, out var rules) ? rules : [];
 
     /// <summary>
-    /// The resources that strict together-rules tie to this one, itself included: rules that share a resource tie all of theirs. Empty where
-    /// nothing is tied.
+    /// The resources that strict together-rules tie to this one, transitively and including itself. Empty if there are
+    /// none.
     /// </summary>
     public ImmutableArray<ResourceId> UnitOf(ResourceId id) => Index.Units.TryGetValue(id, out var unit) ? unit : [];
 
-    /// <summary>Every unit of resources that strict together-rules tie, once.</summary>
-    public IEnumerable<ImmutableArray<ResourceId>> Units => Index.Units.Where(u => u.Value[0] == u.Key).OrderBy(u => u.Key).Select(u => u.Value);
+    /// <summary>Each unit of tied resources, once.</summary>
+    public IEnumerable<ImmutableArray<ResourceId>> Units =>
+        Index.Units.Where(u => u.Value[0] == u.Key).OrderBy(u => u.Key).Select(u => u.Value);
 
     /// <inheritdoc />
     public IEnumerator<AffinityRule> GetEnumerator() => _rules.Values.GetEnumerator();

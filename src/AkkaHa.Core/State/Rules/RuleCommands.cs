@@ -3,14 +3,13 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>Puts a group in, or in the place of the one of the same name.</summary>
-/// <param name="Group">The group.</param>
+/// <summary>Adds a group, or replaces the one with the same name.</summary>
 public sealed record PutGroup(ResourceGroup Group) : LogCommand
 {
-    /// <summary>Whether it must be new: another one of the same name is not replaced.</summary>
+    /// <summary>Whether to refuse replacing a different group with the same name.</summary>
     public bool MustBeNew { get; init; }
 
-    /// <summary>Whether a group none of whose nodes is online is taken all the same.</summary>
+    /// <summary>Whether to accept a group with no online node.</summary>
     public bool AllowOffline { get; init; }
 }
 
@@ -18,8 +17,7 @@ public sealed record PutGroup(ResourceGroup Group) : LogCommand
 /// <param name="Name">The group.</param>
 public sealed record RemoveGroup(GroupName Name) : LogCommand;
 
-/// <summary>Puts an affinity rule in; one of the same name that says something else is not replaced.</summary>
-/// <param name="Rule">The rule.</param>
+/// <summary>Adds an affinity rule. It is refused if a different rule has the same name.</summary>
 public sealed record PutAffinity(AffinityRule Rule) : LogCommand;
 
 /// <summary>Removes an affinity rule.</summary>

@@ -2,7 +2,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
-/// <summary>What the commands about groups and rules make of the committed state. What contradicts itself is refused with the reason.</summary>
+/// <summary>Applies the group and rule commands, and refuses contradictions with a reason.</summary>
 internal static class RuleTransitions
 {
     public static Applied Apply(ClusterState state, PutGroup command)
@@ -28,7 +28,8 @@ internal static class RuleTransitions
                     state, $"{group.Name}: {node} is not a cluster node; expected one or more of {NodesOf(state)}.");
         }
 
-        if (!command.AllowOffline && !group.Nodes.Keys.Any(n => state.Nodes.TryGetValue(n, out var record) && record.IsOnline))
+        if (!command.AllowOffline
+            && !group.Nodes.Keys.Any(n => state.Nodes.TryGetValue(n, out var record) && record.IsOnline))
             return new Applied(
                 state,
                 $"{group.Name}: none of its nodes ({string.Join(", ", group.Nodes.Keys)}) is online. "
@@ -41,7 +42,8 @@ internal static class RuleTransitions
     {
         if (!state.Groups.ContainsKey(command.Name))
             return new Applied(state, Unknown(state, command.Name));
-        var members = state.Resources.Values.Where(r => !r.Removed && r.Definition.Group == command.Name).Select(r => r.Id).ToList();
+        var members = state.Resources.Values.Where(r => !r.Removed && r.Definition.Group == command.Name)
+            .Select(r => r.Id).ToList();
         return members.Count > 0
             ? new Applied(
                 state,
@@ -76,13 +78,13 @@ internal static class RuleTransitions
             ? new Applied(state, $"{command.Name}: there is no such affinity rule; {AnyOf(state.Affinity.Select(r => r.Name))}.")
             : state with { Affinity = state.Affinity.Without(command.Name) };
 
-    /// <summary>Why a resource's definition does not fit the groups that there are; null where it does.</summary>
+    /// <summary>The refusal of a definition that names an unknown group; otherwise null.</summary>
     public static string? GroupRefusal(ClusterState state, ResourceDefinition definition) =>
         definition.Group is { } group && !state.Groups.ContainsKey(group)
             ? $"{definition.Id}: {Unknown(state, group)} To create it, run: akkaha group add {group} NODE"
             : null;
 
-    /// <summary>The new state, unless it holds rules that cannot be met together which the old one did not hold.</summary>
+    /// <summary>The new state, or a refusal if it adds a contradiction between rules.</summary>
     public static Applied Checked(ClusterState before, ClusterState after, IEnumerable<ResourceId> touched, string subject)
     {
         if (after.Affinity.Count == 0)
