@@ -15,7 +15,7 @@ internal sealed record AreaHistory(HeartbeatImage Image, TimeSpan ReadAt, TimeSp
     // Allows for one write that is a second late.
     private static readonly TimeSpan Recent = 3.5 * Interval;
 
-    /// <summary>A write that happened between two moments.</summary>
+    /// <summary>A write that happened between two points in time.</summary>
     private sealed record Beat(Pulse Pulse, TimeSpan After, TimeSpan Before);
 
     private ImmutableDictionary<NodeName, Beat> Beats { get; init; } = ImmutableDictionary<NodeName, Beat>.Empty;

@@ -5,10 +5,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Leases;
 
-/// <summary>A denied boot whose death the passing of time can prove.</summary>
-/// <param name="Boot">The boot.</param>
-/// <param name="DenialIndex">The committed denial.</param>
-/// <param name="Terms">The terms that it was admitted on.</param>
+/// <summary>A boot with a committed denial, which elapsed time can prove dead by its admission's terms.</summary>
 internal sealed record BoundCase(Boot Boot, long DenialIndex, LeaseTerms Terms)
 {
     /// <summary>Whether the boot checks heartbeat areas for its denial.</summary>
@@ -16,17 +13,18 @@ internal sealed record BoundCase(Boot Boot, long DenialIndex, LeaseTerms Terms)
 }
 
 /// <summary>
-/// Collects the self-fence bound as a proof: a majority of the voters under the newest configuration say that they hold the committed denial
-/// and that the bound has passed on their own clocks. Majorities share a voter, so one of them gave or refused the boot's last lease.
+/// Collects the proof by self-fence bound: a majority of the newest configuration attests that it holds the committed
+/// denial, and that the bound has passed on its own clocks. Majorities overlap, so one of these voters took part in the
+/// boot's last lease.
 /// </summary>
 /// <param name="Case">The boot.</param>
 /// <param name="Configuration">The newest configuration in the CRM's log.</param>
-/// <param name="Epoch">The epoch of the CRM: answers to an earlier one of its epochs count for nothing.</param>
+/// <param name="Epoch">The CRM's epoch. Answers to an earlier epoch do not count.</param>
 internal sealed record BoundProof(BoundCase Case, Configuration Configuration, Epoch Epoch)
 {
-    private ImmutableSortedDictionary<NodeName, BoundAnswer> Answers { get; init; } = ImmutableSortedDictionary<NodeName, BoundAnswer>.Empty;
+    private ImmutableSortedDictionary<NodeName, BoundAnswer> Answers { get; init; } =
+        ImmutableSortedDictionary<NodeName, BoundAnswer>.Empty;
 
-    /// <summary>What to ask every voter.</summary>
     public BoundQuestion Question =>
         new(Case.Boot, Case.DenialIndex, Configuration.Version, Epoch) { CountsStorage = Case.HasAreas };
 
@@ -41,15 +39,15 @@ internal sealed record BoundProof(BoundCase Case, Configuration Configuration, E
 
     private bool HasEnded => Answers.Values.Any(a => a.HasEnded);
 
-    /// <summary>A voter answered.</summary>
     public BoundProof Hear(BoundAnswer answer) =>
-        answer.Question == Question && answer.From.VotesIn(Configuration) ? this with { Answers = Answers.SetItem(answer.From.Node, answer) } : this;
+        answer.Question == Question && answer.From.VotesIn(Configuration)
+            ? this with { Answers = Answers.SetItem(answer.From.Node, answer) }
+            : this;
 
-    /// <summary>The proof for the log.</summary>
     public Proof Proof =>
         new(Case.Boot, ProofKind.Bound, HasEnded ? "its storage heartbeat" : "the self-fence bound", Case.DenialIndex);
 
-    /// <summary>What is waited for, for people.</summary>
+    /// <summary>What the proof is waiting for, as a text for operators.</summary>
     public string Describe()
     {
         // Without a watchdog there is no deadline to report.

@@ -5,7 +5,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Leases;
 
-/// <summary>What is done next for boots whose self-fence bound is waited for.</summary>
+/// <summary>An action of <see cref="BoundPursuit"/>.</summary>
 internal abstract record BoundStep
 {
     private BoundStep()
@@ -15,7 +15,7 @@ internal abstract record BoundStep
     /// <summary>Ask all voters of the configuration.</summary>
     public sealed record Ask(Configuration Configuration, BoundQuestion Question) : BoundStep;
 
-    /// <summary>Tell people how it stands with a node; empty where nothing is waited for any more.</summary>
+    /// <summary>Report a node's progress to operators. The text is empty once the wait is over.</summary>
     public sealed record Tell(NodeName Node, string Text) : BoundStep;
 
     /// <summary>The boot is dead.</summary>
@@ -23,8 +23,8 @@ internal abstract record BoundStep
 }
 
 /// <summary>
-/// Waits for the self-fence bound of denied boots (<see cref="BoundProof"/>), beside all devices and from the denial on. What it knows can be lost: the clocks that count are
-/// the voters'.
+/// Waits for the self-fence bound of denied boots (<see cref="BoundProof"/>), from the denial on and in parallel to the
+/// fence devices. Its state may be lost safely, since the voters keep the time.
 /// </summary>
 internal sealed record BoundPursuit
 {
@@ -34,33 +34,37 @@ internal sealed record BoundPursuit
 
     private TimeSpan AskedAt { get; init; }
 
-    /// <summary>The CRM tells what it waits for, as it does again and again.</summary>
-    /// <param name="cases">The denied boots.</param>
-    /// <param name="configuration">The newest configuration in the CRM's log; null where it leads no more.</param>
-    /// <param name="epoch">The CRM's epoch.</param>
-    /// <param name="now">The monotonic time.</param>
-    public (BoundPursuit Next, ImmutableList<BoundStep> Steps) Pursue(ImmutableList<BoundCase> cases, Configuration? configuration, Epoch epoch, TimeSpan now)
+    /// <summary>
+    /// Updates the boots to wait for. The CRM calls this repeatedly, with a null configuration once it no longer leads.
+    /// </summary>
+    public (BoundPursuit Next, ImmutableList<BoundStep> Steps) Pursue(
+        ImmutableList<BoundCase> cases, Configuration? configuration, Epoch epoch, TimeSpan now)
     {
-        ImmutableList<BoundStep> steps = [.. Open.Keys.Where(boot => !cases.Exists(c => c.Boot == boot)).Select(boot => new BoundStep.Tell(boot.Node, ""))];
-        // What was collected under another configuration or epoch counts no more.
-        var open = Open.RemoveRange(Open.Where(o => o.Value.Configuration != configuration || o.Value.Epoch != epoch || !cases.Contains(o.Value.Case)).Select(o => o.Key));
+        ImmutableList<BoundStep> steps =
+            [.. Open.Keys.Where(boot => !cases.Exists(c => c.Boot == boot)).Select(boot => new BoundStep.Tell(boot.Node, ""))];
+        bool IsOutdated(BoundProof proof) =>
+            proof.Configuration != configuration || proof.Epoch != epoch || !cases.Contains(proof.Case);
+        var open = Open.RemoveRange(Open.Where(o => IsOutdated(o.Value)).Select(o => o.Key));
         if (configuration is null)
             return (this with { Open = open }, steps);
-        var added = cases.Where(c => !open.ContainsKey(c.Boot)).Select(c => KeyValuePair.Create(c.Boot, new BoundProof(c, configuration, epoch))).ToList();
+        var added = cases.Where(c => !open.ContainsKey(c.Boot))
+            .Select(c => KeyValuePair.Create(c.Boot, new BoundProof(c, configuration, epoch))).ToList();
         open = open.AddRange(added);
         if (open.Values.All(bound => bound.IsProven) || (added.Count == 0 && now - AskedAt < _askInterval))
             return (this with { Open = open }, steps);
-        // A proof that the CRM has lost on its way is no less true.
-        return (this with { Open = open, AskedAt = now }, steps.AddRange(open.Values.SelectMany(bound => StepsOf(bound).Append(new BoundStep.Ask(configuration, bound.Question)))));
+        // Completed proofs are repeated too, in case the CRM has missed one.
+        var repeated = open.Values
+            .SelectMany(bound => StepsOf(bound).Append(new BoundStep.Ask(configuration, bound.Question)));
+        return (this with { Open = open, AskedAt = now }, steps.AddRange(repeated));
     }
 
-    /// <summary>A voter answered.</summary>
     public (BoundPursuit Next, ImmutableList<BoundStep> Steps) Hear(BoundAnswer answer)
     {
         if (!Open.TryGetValue(answer.Question.Boot, out var before))
             return (this, []);
         var bound = before.Hear(answer);
-        return (this with { Open = Open.SetItem(answer.Question.Boot, bound) }, bound.IsProven && !before.IsProven ? [.. StepsOf(bound)] : []);
+        var isNewlyProven = bound.IsProven && !before.IsProven;
+        return (this with { Open = Open.SetItem(answer.Question.Boot, bound) }, isNewlyProven ? [.. StepsOf(bound)] : []);
     }
 
     private static IEnumerable<BoundStep> StepsOf(BoundProof bound)

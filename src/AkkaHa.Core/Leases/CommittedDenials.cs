@@ -5,7 +5,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Leases;
 
 /// <summary>One committed denial.</summary>
-/// <param name="Index">Its log entry; null if the node left cleanly or was left out by an operator.</param>
+/// <param name="Index">Its log entry; null if the node left cleanly or an operator excluded it.</param>
 /// <param name="KnownSince">The first position at which this voter saw it.</param>
 /// <param name="IsFinal">Whether the boot can no longer be admitted with its guests.</param>
 internal sealed record Denial(long? Index, LogPosition KnownSince, bool IsFinal);
@@ -19,7 +19,7 @@ internal sealed record CommittedDenials(
 
     public CommittedDenials Follow(ClusterState committed, LogPosition position)
     {
-        // A restarted replica knows less than before until it hears the leader.
+        // A restarted replica knows less than before until the leader contacts it.
         if (committed.ClusterId == Guid.Empty || (committed.ClusterId == Cluster && !position.IsAfter(AsOf)))
             return this;
 

@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Leases;
 
-/// <summary>What decides whether a boot's guests outlive its lease. It survives a restart of the daemon.</summary>
+/// <summary>Decides whether a boot's guests outlive its lease. It survives a restart of the daemon.</summary>
 /// <param name="Proposed">The newest terms that the node has proposed.</param>
 public sealed record FreezeState(FreezeTerms Proposed)
 {
@@ -13,7 +13,7 @@ public sealed record FreezeState(FreezeTerms Proposed)
     /// <summary>The latest position after the permit at which the node is known to be denied.</summary>
     public LogPosition? DeniedAsOf { get; init; }
 
-    /// <summary>Whether the guests run on whatever happens to the storage.</summary>
+    /// <summary>Whether the guests keep running regardless of the storage.</summary>
     public bool IsUnconditional => IsPermitted && !Proposed.NeedsStorage && !Permit!.Terms.NeedsStorage;
 
     /// <summary>Whether the guests can outlive the lease.</summary>
@@ -41,7 +41,7 @@ public sealed record FreezeState(FreezeTerms Proposed)
         return isOpen || isSame ? this : this with { Proposed = terms with { Revision = Proposed.Revision + 1 } };
     }
 
-    /// <summary>Takes a permit, unless it is outdated. One that is later than the denial lifts it.</summary>
+    /// <summary>Accepts a permit, unless it is outdated. A permit later than the denial lifts the denial.</summary>
     public FreezeState Accept(FreezePermit permit)
     {
         var hasKnownTerms = permit.Terms == Proposed || permit.Terms == Permit?.Terms;
@@ -53,11 +53,11 @@ public sealed record FreezeState(FreezeTerms Proposed)
             : this with { Permit = permit, DeniedAsOf = null };
     }
 
-    /// <summary>The node was denied at that position.</summary>
+    /// <summary>Records that the node was denied at a position.</summary>
     public FreezeState Deny(LogPosition asOf) =>
         Permit is not null && asOf.IsAfter(DeniedAsOf ?? Permit.AsOf) ? this with { DeniedAsOf = asOf } : this;
 
-    /// <summary>Takes in the denials that an area holds.</summary>
+    /// <summary>Applies the denials that an area holds.</summary>
     public FreezeState Read(HeartbeatImage area) => area.Records.Values
         .Where(record => Permit is not null && record.Denied.Contains(Permit.Session.Node))
         .Aggregate(this, (state, record) => state.Deny(record.AsOf));

@@ -4,17 +4,16 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.Leases;
 
 /// <summary>
-/// What a voter remembers of its grants, in memory alone: it waits for no disk, and after a restart its own start stands for every grant that
-/// it may have given before. Times are CLOCK_BOOTTIME of the voter's host.
+/// A voter's record of its lease grants. It is kept only in memory, so a grant waits for no disk. After a restart, the
+/// start time stands in for all earlier grants. Times are CLOCK_BOOTTIME of the voter's host.
 /// </summary>
 /// <param name="Node">The voter's node.</param>
-/// <param name="StartedAt">When it started to remember.</param>
+/// <param name="StartedAt">When the record began.</param>
 internal sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
 {
-    /// <summary>The longest time to live that a lease can have.</summary>
     public static TimeSpan LongestLease { get; } = TimeSpan.FromMinutes(10);
 
-    // Longer than any bound, so that a grant that is forgotten cannot matter to a proof any more.
+    // Longer than any bound, so that a pruned grant can no longer matter to a proof.
     private static readonly TimeSpan _rememberedFor = TimeSpan.FromHours(2);
     private const int PruneAbove = 256;
 
@@ -24,13 +23,15 @@ internal sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
 
     private TimeSpan ConfigurationSince { get; init; } = StartedAt;
 
-    private ImmutableSortedDictionary<Boot, (long Index, TimeSpan Since)> TermsSince { get; init; } = ImmutableSortedDictionary<Boot, (long, TimeSpan)>.Empty;
+    private ImmutableSortedDictionary<Boot, (long Index, TimeSpan Since)> TermsSince { get; init; } =
+        ImmutableSortedDictionary<Boot, (long, TimeSpan)>.Empty;
 
     private ImmutableSortedDictionary<Boot, Grant> Grants { get; init; } = ImmutableSortedDictionary<Boot, Grant>.Empty;
 
-    /// <summary>The voter's log changed; told before it acknowledges the change.</summary>
-    /// <param name="roll">What the log says now; null if the voter has no vote.</param>
-    /// <param name="now">The time.</param>
+    /// <summary>
+    /// Applies a change of the voter's log, which must happen before the change is acknowledged. The roster is null if
+    /// the voter has no vote.
+    /// </summary>
     public GrantLedger Follow(LeaseRoll? roll, TimeSpan now)
     {
         if (roll is null)
@@ -39,8 +40,13 @@ internal sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
         {
             Roll = roll,
             ConfigurationSince = Roll?.Configuration.Version == roll.Configuration.Version ? ConfigurationSince : now,
-            TermsSince = ReferenceEquals(Roll?.Nodes, roll.Nodes) ? TermsSince : roll.Nodes.Values.ToImmutableSortedDictionary(
-                e => e.Boot, e => TermsSince.TryGetValue(e.Boot, out var known) && known.Index == e.TermsIndex ? known : (e.TermsIndex, now)),
+            TermsSince = ReferenceEquals(Roll?.Nodes, roll.Nodes)
+                ? TermsSince
+                : roll.Nodes.Values.ToImmutableSortedDictionary(
+                    e => e.Boot,
+                    e => TermsSince.TryGetValue(e.Boot, out var known) && known.Index == e.TermsIndex
+                        ? known
+                        : (e.TermsIndex, now)),
         };
     }
 
@@ -68,13 +74,14 @@ internal sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
         if (DoesNotKnow(question) is { } ignorance)
             return new BoundAnswer(self, question, null, ignorance);
         var terms = Roll!.Nodes[question.Boot.Node].Terms;
-        var lease = Remaining(question.Boot, (terms.NodeTtl > settings.NodeTtl ? terms.NodeTtl : settings.NodeTtl) * (1 + settings.Drift), now);
+        var longestTtl = terms.NodeTtl > settings.NodeTtl ? terms.NodeTtl : settings.NodeTtl;
+        var lease = Remaining(question.Boot, longestTtl * (1 + settings.Drift), now);
         return CannotCount(question, terms, settings) is { } reason
             ? new BoundAnswer(self, question, null, reason) { LeaseLeft = lease }
             : new BoundAnswer(self, question, Remaining(question.Boot, settings.Bound(terms), now), null) { LeaseLeft = lease };
     }
 
-    /// <summary>What the voter's log says of the boot in question; null if it cannot answer for that denial.</summary>
+    /// <summary>The roster entry of the boot in question; null if the voter cannot attest that denial.</summary>
     internal RollEntry? EntryOf(BoundQuestion question) =>
         DoesNotKnow(question) is null ? Roll!.Nodes[question.Boot.Node] : null;
 
@@ -91,9 +98,12 @@ internal sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
             ? $"{Node} has promised epoch {roll.Promised}, but the request is from epoch {question.Epoch}"
         : roll.Configuration.Version != question.Configuration
             ? $"{Node} uses configuration {roll.Configuration.Version}, not {question.Configuration}"
-        : !roll.Nodes.TryGetValue(question.Boot.Node, out var entry) || entry.Boot != question.Boot ? $"the log of {Node} does not admit {question.Boot}"
-        : entry.DenialIndex != question.DenialIndex ? FormattableString.Invariant($"the log of {Node} does not hold the denial of {question.Boot} at entry {question.DenialIndex}")
-        // By its index alone it could be another denial, in the tail of a deposed CRM, that is cut off again.
+        : !roll.Nodes.TryGetValue(question.Boot.Node, out var entry) || entry.Boot != question.Boot
+            ? $"the log of {Node} does not admit {question.Boot}"
+        : entry.DenialIndex != question.DenialIndex
+            ? FormattableString.Invariant(
+                $"the log of {Node} does not hold the denial of {question.Boot} at entry {question.DenialIndex}")
+        // The same index could hold another denial, in a deposed CRM's tail that will be truncated.
         : question.DenialIndex > roll.CommitIndex
             ? FormattableString.Invariant($"{Node} has not seen entry {question.DenialIndex} committed yet")
         : null;
@@ -107,15 +117,17 @@ internal sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
 
     private TimeSpan Remaining(Boot boot, TimeSpan span, TimeSpan now)
     {
-        // The configuration and the terms as well: majorities that granted under an older one need not share a voter with this one's,
-        // but all of them had granted before this voter came to know the newer one.
+        // The configuration and the terms count too. A majority that granted under older ones need not overlap the
+        // current majority, but it granted before this voter learned of the newer ones.
         var since = Latest(StartedAt, ConfigurationSince, TermsSince[boot].Since, Grants.GetValueOrDefault(boot)?.At ?? StartedAt);
         var remaining = since + span - now;
         return remaining > TimeSpan.Zero ? remaining : TimeSpan.Zero;
     }
 
     private GrantLedger Pruned(TimeSpan now) =>
-        Grants.Count < PruneAbove ? this : this with { Grants = Grants.RemoveRange(Grants.Where(g => now - g.Value.At > _rememberedFor).Select(g => g.Key)) };
+        Grants.Count < PruneAbove
+            ? this
+            : this with { Grants = Grants.RemoveRange(Grants.Where(g => now - g.Value.At > _rememberedFor).Select(g => g.Key)) };
 
     private static TimeSpan Latest(params ReadOnlySpan<TimeSpan> times)
     {

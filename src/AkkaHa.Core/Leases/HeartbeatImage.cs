@@ -3,10 +3,10 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Leases;
 
-/// <summary>What the storage heartbeat shows of a node.</summary>
+/// <summary>A node's status according to the storage heartbeat.</summary>
 public enum Pulse
 {
-    /// <summary>Nothing: this node does not read an area that it writes, or not for long enough.</summary>
+    /// <summary>This node reads no area that the other writes, or has not read it for long enough.</summary>
     Unknown,
 
     /// <summary>It writes, and renews its lease.</summary>
@@ -18,7 +18,7 @@ public enum Pulse
     /// <summary>Its watchdog feeder writes in place of its daemon.</summary>
     DaemonDown,
 
-    /// <summary>Its extension has expired: it says so, or has not written for that long.</summary>
+    /// <summary>Its extension has expired: it reports that, or has not written for that long.</summary>
     Stopped,
 }
 
@@ -34,7 +34,7 @@ public sealed record HeartbeatRecord(Boot Boot, long Counter, Pulse Pulse)
     /// <summary>The nodes that the committed state denies.</summary>
     public ImmutableSortedSet<NodeName> Denied { get; init; } = [];
 
-    /// <summary>The writer runs nothing, and takes no lease unless it is admitted after this position.</summary>
+    /// <summary>The writer runs nothing, and accepts no lease unless it is admitted after this position.</summary>
     public LogPosition? EndedAsOf { get; init; }
 }
 

@@ -6,19 +6,19 @@ namespace AkkaHa.Core.Leases;
 
 /// <summary>A node asks a voter for a lease.</summary>
 /// <param name="Boot">The boot that asks.</param>
-/// <param name="Number">Names the round: never used for another one in this boot.</param>
+/// <param name="Number">Identifies the round, uniquely within the boot.</param>
 public sealed record LeaseRequest(Boot Boot, long Number);
 
-/// <summary>Why a voter does not grant.</summary>
+/// <summary>Why a voter refuses a lease.</summary>
 public enum LeaseRefusal
 {
-    /// <summary>It grants.</summary>
+    /// <summary>It grants the lease.</summary>
     None,
 
-    /// <summary>It has not recovered its log yet, or has no vote by it.</summary>
+    /// <summary>It has not recovered its log yet, or has no vote according to it.</summary>
     NoVote,
 
-    /// <summary>Its log knows of no admission of this boot, or admits another boot of the node.</summary>
+    /// <summary>Its log has no admission of this boot, or admits another boot of the node.</summary>
     NotAdmitted,
 
     /// <summary>Its log denies the boot.</summary>
@@ -28,36 +28,36 @@ public enum LeaseRefusal
     Late,
 }
 
-/// <summary>Who a voter is, as an answer says it: only one that a configuration names this way counts.</summary>
+/// <summary>The identity of an answering voter. The answer counts only if it matches the configuration.</summary>
 /// <param name="Node">Its node.</param>
 /// <param name="Replica">The UUID of its replica.</param>
-/// <param name="StartCounter">How often that was started.</param>
+/// <param name="StartCounter">How often the replica has been started.</param>
 public readonly record struct VoterIdentity(NodeName Node, Guid Replica, long StartCounter)
 {
-    /// <summary>Whether the configuration counts on this very replica.</summary>
+    /// <summary>Whether this replica holds a vote in the configuration.</summary>
     public bool VotesIn(Configuration configuration) => configuration.Names(Node, Replica, StartCounter);
 }
 
 /// <summary>A voter's answer to a <see cref="LeaseRequest"/>.</summary>
-/// <param name="From">Who answers.</param>
+/// <param name="From">The voter.</param>
 /// <param name="Boot">The boot that asked.</param>
 /// <param name="Number">The request that is answered.</param>
-/// <param name="Refusal">Why it does not grant; <see cref="LeaseRefusal.None"/> if it grants.</param>
+/// <param name="Refusal">Why it refuses; <see cref="LeaseRefusal.None"/> if it grants the lease.</param>
 /// <param name="Configuration">The newest configuration that it knows; null if it has no vote.</param>
-/// <param name="Promised">The highest epoch that it promised: an order of an older one is void.</param>
+/// <param name="Promised">The highest epoch that it has promised. Orders of lower epochs are void.</param>
 public sealed record LeaseAnswer(
     VoterIdentity From, Boot Boot, long Number, LeaseRefusal Refusal, Configuration? Configuration, Epoch Promised)
 {
     /// <summary>
-    /// The configurations before that one, oldest first, back to the newest that it knows as committed: any of them may be in force, should the
-    /// later ones be cut again.
+    /// The earlier configurations, oldest first, from the last one known to be committed. Any of them may be in force
+    /// if the later ones are truncated.
     /// </summary>
     public ImmutableArray<Configuration> Earlier { get; init; } = [];
 
-    /// <summary>How long a lease is by the boot's admission: what runs longer than that, the voters count for nobody.</summary>
+    /// <summary>The TTL in the boot's admission. The voters' bound does not cover a longer lease.</summary>
     public TimeSpan NodeTtl { get; init; }
 
-    /// <summary>The restart of the daemon that so long a lease is for; null where it is for none.</summary>
+    /// <summary>Identifies the daemon restart that this TTL is for; null for a normal lease.</summary>
     public TimeSpan? RestartsAt { get; init; }
 
     /// <summary>Whether the voter's version can read freeze terms in the log.</summary>
@@ -66,7 +66,7 @@ public sealed record LeaseAnswer(
     /// <summary>A committed position at which the node could no longer be admitted with its guests.</summary>
     public LogPosition? DeniedAsOf { get; init; }
 
-    /// <summary>Whether it grants.</summary>
+    /// <summary>Whether the voter grants the lease.</summary>
     public bool IsGranted => Refusal == LeaseRefusal.None;
 }
 
@@ -75,7 +75,8 @@ public sealed record LeaseAnswer(
 /// <param name="DenialIndex">The committed denial that the proof would name.</param>
 /// <param name="Configuration">The newest configuration in the CRM's log.</param>
 /// <param name="Epoch">
-/// The CRM's epoch. Only a voter that has promised it may answer: another one may still take a re-admission from a deposed CRM afterwards, and grant.
+/// The CRM's epoch. Only a voter that has promised it may answer. Any other could still accept a readmission from a
+/// deposed CRM, and grant a lease.
 /// </param>
 public sealed record BoundQuestion(Boot Boot, long DenialIndex, ConfigurationVersion Configuration, Epoch Epoch)
 {
@@ -84,15 +85,17 @@ public sealed record BoundQuestion(Boot Boot, long DenialIndex, ConfigurationVer
 }
 
 /// <summary>A voter's answer to a <see cref="BoundQuestion"/>.</summary>
-/// <param name="From">Who answers.</param>
-/// <param name="Question">What it was asked.</param>
-/// <param name="Remaining">How long the bound still lasts on its own clock; zero once it has passed, null if it can tell nothing.</param>
-/// <param name="Reason">Why it can tell nothing; null where it can.</param>
+/// <param name="From">The voter.</param>
+/// <param name="Question">The question.</param>
+/// <param name="Remaining">
+/// What is left of the bound on the voter's clock: zero once it has passed, and null if the voter cannot attest it.
+/// </param>
+/// <param name="Reason">Why the voter cannot attest it; null if it can.</param>
 public sealed record BoundAnswer(VoterIdentity From, BoundQuestion Question, TimeSpan? Remaining, string? Reason)
 {
     /// <summary>
-    /// How long a lease that it may have granted to the boot still lasts; null if it cannot tell. Other than the bound it needs no watchdog: it
-    /// contradicts an operator who says that the node is off, and proves nothing by itself.
+    /// What is left of any lease that the voter may have granted to the boot; null if unknown. Unlike the bound, this
+    /// needs no watchdog. It can contradict an operator's confirmation, but proves nothing by itself.
     /// </summary>
     public TimeSpan? LeaseLeft { get; init; }
 

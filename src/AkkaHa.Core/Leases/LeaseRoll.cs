@@ -6,17 +6,20 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Leases;
 
-/// <summary>What a voter's log says of one node's lease.</summary>
-/// <param name="Boot">The boot that it admits: no other one gets a lease.</param>
+/// <summary>One node's lease status according to a voter's log.</summary>
+/// <param name="Boot">The admitted boot. No other boot gets a lease.</param>
 /// <param name="DenialIndex">The denial of that boot; null while none is in force.</param>
 /// <param name="Terms">The terms of its newest admission.</param>
 /// <param name="TermsIndex">The entry that set them.</param>
 public sealed record RollEntry(Boot Boot, long? DenialIndex, LeaseTerms Terms, long TermsIndex)
 {
-    /// <summary>How long a lease may be: longer ones only by what is committed. Once the rest is cut again, the bound is counted by the shorter ones.</summary>
+    /// <summary>
+    /// The longest lease to grant. A longer TTL applies only once it is committed: after a truncation, the bound would
+    /// be timed by the shorter one.
+    /// </summary>
     public TimeSpan Ttl { get; init; } = Terms.NodeTtl;
 
-    /// <summary>The restart that such a lease is for; null for a daemon that runs, and as long as the terms of the restart are not known as committed.</summary>
+    /// <summary>The restart that this TTL is for; null unless a restart's terms are known to be committed.</summary>
     public TimeSpan? RestartsAt { get; init; } = Terms.RestartsAt;
 
     /// <inheritdoc cref="NodeRecord.Freeze" />
@@ -24,31 +27,39 @@ public sealed record RollEntry(Boot Boot, long? DenialIndex, LeaseTerms Terms, l
 }
 
 /// <summary>
-/// All that grants depend on, computed from a voter's present log, the uncommitted tail included: a denial counts from its append on, and a
-/// truncation lifts it.
+/// Everything that grants depend on, computed from a voter's current log, including the uncommitted tail. A denial
+/// counts as soon as it is appended, and a truncation lifts it.
 /// </summary>
 /// <param name="Self">The voter.</param>
 /// <param name="Configuration">The newest configuration in the log.</param>
 /// <param name="Promised">The highest epoch that the voter promised.</param>
-/// <param name="CommitIndex">Up to where the voter knows entries as committed: those are the same in every log.</param>
+/// <param name="CommitIndex">The voter's commit index. Entries up to it are the same in every log.</param>
 /// <param name="Nodes">The nodes that were ever admitted.</param>
 internal sealed record LeaseRoll(
-    VoterIdentity Self, Configuration Configuration, Epoch Promised, long CommitIndex, ImmutableSortedDictionary<NodeName, RollEntry> Nodes)
+    VoterIdentity Self, Configuration Configuration, Epoch Promised, long CommitIndex,
+    ImmutableSortedDictionary<NodeName, RollEntry> Nodes)
 {
-    /// <summary>The configurations before that one, oldest first, back to the newest that is known as committed.</summary>
+    /// <summary>The earlier configurations, oldest first, from the last one known to be committed.</summary>
     public ImmutableArray<Configuration> Earlier { get; init; } = [];
 
-    private (ImmutableSortedDictionary<NodeName, NodeRecord> Tail, ImmutableSortedDictionary<NodeName, NodeRecord> Committed)? Source { get; init; }
+    private (
+        ImmutableSortedDictionary<NodeName, NodeRecord> Tail,
+        ImmutableSortedDictionary<NodeName, NodeRecord> Committed)? Source { get; init; }
 
-    /// <summary>The roll of a replica; null while it has no vote, and so grants nothing.</summary>
-    /// <param name="replica">The replica, its recovery complete.</param>
-    /// <param name="log">The states that the entries of its log make.</param>
-    /// <param name="before">The roll before, if there is one: most entries of the log change nothing about nodes.</param>
+    /// <summary>The roster of a replica; null while it has no vote, and so grants nothing.</summary>
+    /// <param name="replica">The recovered replica.</param>
+    /// <param name="log">The states that result from its log.</param>
+    /// <param name="before">The previous roster, for reuse: most log entries change no node.</param>
     public static LeaseRoll? Of(Replica replica, TailState log, LeaseRoll? before = null) =>
         replica is { IsStarted: true, Learns: null, Configuration: { } configuration }
             ? new LeaseRoll(
-                new VoterIdentity(replica.Node, replica.Id, replica.StartCounter), configuration, replica.PromisedEpoch, replica.CommitIndex,
-                before?.Source is { } source && ReferenceEquals(source.Tail, log.Tail.Nodes) && ReferenceEquals(source.Committed, log.Committed.Nodes)
+                new VoterIdentity(replica.Node, replica.Id, replica.StartCounter),
+                configuration,
+                replica.PromisedEpoch,
+                replica.CommitIndex,
+                before?.Source is { } source
+                    && ReferenceEquals(source.Tail, log.Tail.Nodes)
+                    && ReferenceEquals(source.Committed, log.Committed.Nodes)
                     ? before.Nodes
                     : Entries(log))
             {
@@ -58,8 +69,8 @@ internal sealed record LeaseRoll(
             : null;
 
     /// <summary>
-    /// Whether a step of a replica may change its roll. The grants must follow the new one before the answers of the step go out: whoever hears of a denial or a promise
-    /// takes it that it counts.
+    /// Whether a replica's step may change its roster. Grants must use the new roster before the step's replies are
+    /// sent, since the receiver assumes that an acknowledged denial or promise is in force.
     /// </summary>
     public static bool MayChange(Replica before, ReplicaStep step) =>
         !step.Persist.IsEmpty || !ReferenceEquals(before.Log, step.Next.Log) || before.CommitIndex != step.Next.CommitIndex;
@@ -67,7 +78,9 @@ internal sealed record LeaseRoll(
     private static ImmutableSortedDictionary<NodeName, RollEntry> Entries(TailState log) =>
         (from node in log.Tail.Nodes.Values
          where node.Admitted is not null
-         let known = log.Committed.Nodes.GetValueOrDefault(node.Name) is { } record && record.Admitted == node.Admitted ? record.Terms : null
+         let known = log.Committed.Nodes.GetValueOrDefault(node.Name) is { } record && record.Admitted == node.Admitted
+             ? record.Terms
+             : null
          select KeyValuePair.Create(node.Name, new RollEntry(node.Admitted!.Value, DenialOf(node), TermsOf(node), node.TermsIndex)
          {
              Ttl = known?.NodeTtl < node.Terms.NodeTtl ? known.NodeTtl : node.Terms.NodeTtl,
@@ -76,9 +89,11 @@ internal sealed record LeaseRoll(
          }))
         .ToImmutableSortedDictionary();
 
-    // What may run without a lease is not dead when no lease can be left.
-    private static LeaseTerms TermsOf(NodeRecord node) => node.LeaseFreeSince is null ? node.Terms : node.Terms with { IsArmed = false };
+    // A boot that may run without a lease is not dead when its lease has expired.
+    private static LeaseTerms TermsOf(NodeRecord node) =>
+        node.LeaseFreeSince is null ? node.Terms : node.Terms with { IsArmed = false };
 
-    // An offline boot keeps its denial; one that left cleanly has none of its own and must not run again without an admission either.
-    private static long? DenialOf(NodeRecord node) => node.Condition == NodeCondition.Online ? null : node.ProvableIndex ?? node.Proof?.DenialIndex ?? node.TermsIndex;
+    // An offline boot keeps its denial. One that left cleanly has none, but also needs a new admission to run again.
+    private static long? DenialOf(NodeRecord node) =>
+        node.Condition == NodeCondition.Online ? null : node.ProvableIndex ?? node.Proof?.DenialIndex ?? node.TermsIndex;
 }

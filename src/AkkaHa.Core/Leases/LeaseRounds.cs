@@ -3,17 +3,17 @@ using System.Collections.Immutable;
 namespace AkkaHa.Core.Leases;
 
 /// <summary>
-/// When a boot begins its rounds with the voters, and who waits for one. Who is about to start a guest needs a round that is sent after it asked: an earlier one
-/// tells nothing of what the voters have promised since.
+/// Schedules a boot's lease rounds, and tracks the requests that wait for one. A guest start needs a round that is sent
+/// after its request, since an earlier round misses what the voters have promised since.
 /// </summary>
-/// <typeparam name="T">Who asks, and for what.</typeparam>
-/// <param name="Patience">How long somebody waits for a majority.</param>
+/// <typeparam name="T">Identifies a request.</typeparam>
+/// <param name="Patience">How long a request waits for a majority.</param>
 public sealed record LeaseRounds<T>(TimeSpan Patience)
     where T : notnull
 {
     private sealed record Waiter(T Who, long FromRound, TimeSpan Until);
 
-    /// <summary>Whether a round is under way, so that none is to be begun.</summary>
+    /// <summary>Whether a round is in progress, so that no other may begin.</summary>
     public bool IsUnderWay { get; private init; }
 
     private long Newest { get; init; }
@@ -23,24 +23,26 @@ public sealed record LeaseRounds<T>(TimeSpan Patience)
     /// <summary>A round has begun.</summary>
     public LeaseRounds<T> Begin(long number) => this with { Newest = number, IsUnderWay = true };
 
-    /// <summary>Somebody asks for a fresh round; who asks again waits no longer for it.</summary>
-    /// <returns>Whether a round is to begin.</returns>
+    /// <summary>Requests a fresh round. Repeating a request does not extend its timeout.</summary>
+    /// <returns>Whether a round must begin.</returns>
     public (LeaseRounds<T> Next, bool Begins) Ask(T who, TimeSpan now) =>
-        Waiters.Exists(w => w.Who.Equals(who)) ? (this, false) : (this with { Waiters = Waiters.Add(new Waiter(who, Newest + 1, now + Patience)) }, !IsUnderWay);
+        Waiters.Exists(w => w.Who.Equals(who))
+            ? (this, false)
+            : (this with { Waiters = Waiters.Add(new Waiter(who, Newest + 1, now + Patience)) }, !IsUnderWay);
 
     /// <summary>A majority has granted a round.</summary>
-    /// <returns>Whether the next one is to begin at once: somebody waits for it.</returns>
+    /// <returns>Whether the next round must begin at once, because a request is waiting for it.</returns>
     public (LeaseRounds<T> Next, bool Begins) Grant(long number) =>
         number == Newest ? (this with { IsUnderWay = false }, Waiters.Exists(w => w.FromRound > Newest)) : (this, false);
 
     /// <summary>The lease of a round is in force.</summary>
-    /// <returns>Those who have waited for it.</returns>
+    /// <returns>The requests that were waiting for it.</returns>
     public (LeaseRounds<T> Next, ImmutableList<T> Answered) Hold(long number) => Answer(w => w.FromRound <= number);
 
-    /// <summary>The time for the answers to a round is over.</summary>
+    /// <summary>A round has timed out.</summary>
     /// <returns>
-    /// Those who have waited for too long, and whether the next round is to begin. Without a majority it does at once: voters that have just come back could grant it,
-    /// and the guests live on what is left of the lease.
+    /// The requests that have timed out, and whether the next round must begin. Without a majority it begins at once:
+    /// voters may just have come back, and the guests are running on what is left of the lease.
     /// </returns>
     public (LeaseRounds<T> Next, ImmutableList<T> GivenUp, bool Begins) End(long number, TimeSpan now)
     {

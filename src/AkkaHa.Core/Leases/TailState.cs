@@ -6,8 +6,8 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Leases;
 
 /// <summary>
-/// Follows a replica's log with the state that all of its entries make, committed or not. An entry's index and epoch name it and everything
-/// before it, so each entry is applied once, and a truncation takes back what it cut.
+/// Tracks the state that results from all of a replica's entries, committed or not. An entry's index and epoch identify
+/// it and all entries before it, so each is applied once, and a truncation undoes the removed ones.
 /// </summary>
 internal sealed record TailState
 {
@@ -15,19 +15,18 @@ internal sealed record TailState
     {
     }
 
-    /// <summary>Before anything was followed.</summary>
     public static TailState Empty { get; } = new();
 
-    /// <summary>The state that the committed entries make.</summary>
+    /// <summary>The state after the committed entries.</summary>
     public ClusterState Committed { get; private init; } = ClusterState.Empty;
 
-    /// <summary>The state that all entries make.</summary>
+    /// <summary>The state after all entries.</summary>
     public ClusterState Tail => Uncommitted.IsEmpty ? Committed : Uncommitted[^1].State;
 
-    // After each entry behind the committed ones.
+    // The state after each uncommitted entry.
     private ImmutableList<(Epoch Epoch, ClusterState State)> Uncommitted { get; init; } = [];
 
-    /// <summary>The states of a replica's present log.</summary>
+    /// <summary>Catches up with a replica's current log.</summary>
     public TailState Follow(EntryLog log, long commitIndex)
     {
         var (committed, behind) = (Committed, Uncommitted);
@@ -37,7 +36,7 @@ internal sealed record TailState
             committed = snapshot;
         }
 
-        // What was committed and is not in the log any more was of a replica that has been made anew.
+        // Committed entries vanish from the log only if the replica was reset.
         if (committed.AppliedIndex > log.LastIndex)
             (committed, behind) = (log.Snapshot?.State as ClusterState ?? ClusterState.Empty, []);
         while (!behind.IsEmpty && log.EpochAt(behind[^1].State.AppliedIndex) != behind[^1].Epoch)

@@ -3,13 +3,13 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Log;
 
-/// <summary>What a voter is known to have acknowledged.</summary>
-/// <param name="Replica">Its replica; another one of the same node owes nothing.</param>
-/// <param name="Epoch">The leader it acknowledged to.</param>
-/// <param name="Index">Up to where its log agreed with that leader's.</param>
+/// <summary>How much of the log a voter is known to have acknowledged.</summary>
+/// <param name="Replica">The voter's replica. Another replica on the same node is not bound by it.</param>
+/// <param name="Epoch">The epoch of the leader that received the acknowledgement.</param>
+/// <param name="Index">The last index at which the voter's log matched that leader's.</param>
 public readonly record struct Acknowledgement(Guid Replica, Epoch Epoch, long Index)
 {
-    /// <summary>Whether this one says more than the other about the same replica.</summary>
+    /// <summary>Whether this acknowledgement is later than the other, by epoch and then by index.</summary>
     public bool Exceeds(Acknowledgement other)
     {
         var byEpoch = Epoch.CompareTo(other.Epoch);
@@ -17,10 +17,9 @@ public readonly record struct Acknowledgement(Guid Replica, Epoch Epoch, long In
     }
 }
 
-/// <summary>What is remembered of several voters.</summary>
 internal static class Acknowledgements
 {
-    /// <summary>The most that either of them remembers of each voter; of another replica on the same node the newer word counts.</summary>
+    /// <summary>Keeps the later acknowledgement of each node, even if it is from another replica.</summary>
     public static ImmutableSortedDictionary<NodeName, Acknowledgement> MergedWith(
         this ImmutableSortedDictionary<NodeName, Acknowledgement> known,
         ImmutableSortedDictionary<NodeName, Acknowledgement> news)

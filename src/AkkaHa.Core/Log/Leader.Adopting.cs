@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Log;
 
-/// <content>The most recent log among the promises becomes the leader's, and its own no-op goes behind it.</content>
+/// <content>Fetches the most recent log among the promises, and appends the leader's no-op to it.</content>
 public sealed partial class Leader
 {
     private Promise? _source;
@@ -39,7 +39,7 @@ public sealed partial class Leader
             FetchNext();
             return;
         }
-        // The voter fell silent after its promise: its log is out of reach, so its promise cannot be among the majority's.
+        // The voter stopped responding after its promise. Without its log, the promise cannot count toward a majority.
         _promises = _promises.Remove(_source!.Header.From);
         _source = null;
         Log = EntryLog.Empty;
@@ -50,7 +50,9 @@ public sealed partial class Leader
 
     private void OnFetched(Fetched fetched)
     {
-        if (Phase != LeaderPhase.Adopting || fetched.Header.From != _source!.Header.From || fetched.FromIndex != Log.LastIndex + 1)
+        if (Phase != LeaderPhase.Adopting
+            || fetched.Header.From != _source!.Header.From
+            || fetched.FromIndex != Log.LastIndex + 1)
             return;
         var before = Log.LastIndex;
         if (fetched.Snapshot is { } snapshot)
@@ -70,7 +72,8 @@ public sealed partial class Leader
     private void Adopted()
     {
         if (Log.LastEpoch != _source!.LastEpoch)
-            throw new InvariantViolation(FormattableString.Invariant($"The log of {_source.Header.From} ends in epoch {Log.LastEpoch}, but its promise said {_source.LastEpoch}."));
+            throw new InvariantViolation(FormattableString.Invariant(
+                $"The log of {_source.Header.From} ends in epoch {Log.LastEpoch}, but its promise said {_source.LastEpoch}."));
         var furthest = SoundPromises().MaxBy(p => p.CommitIndex)!;
         if (furthest.CommitIndex > Log.LastIndex)
         {
@@ -86,7 +89,12 @@ public sealed partial class Leader
         if (_options.Forced is { } forced)
         {
             var voters = forced.Voters.ToImmutableSortedDictionary(n => n, n => _known!.VoterOn(n)!);
-            AppendOwn(new SetConfiguration(forced.Generation, voters) { Dead = forced.Dead, VoidsOrders = true, Disarms = forced.Disarms });
+            AppendOwn(new SetConfiguration(forced.Generation, voters)
+            {
+                Dead = forced.Dead,
+                VoidsOrders = true,
+                Disarms = forced.Disarms,
+            });
         }
         Confirm(last);
     }

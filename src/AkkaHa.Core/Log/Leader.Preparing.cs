@@ -4,7 +4,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Log;
 
-/// <content>Promises: who is asked, what they say, and when they are a majority.</content>
+/// <content>Collects promises until they form a majority.</content>
 public sealed partial class Leader
 {
     private ImmutableSortedDictionary<NodeName, Promise> _promises = ImmutableSortedDictionary<NodeName, Promise>.Empty;
@@ -14,22 +14,27 @@ public sealed partial class Leader
     private Configuration? _known;
     private bool _genesisForced;
 
-    // When a node was asked last, and how long to wait before asking again.
+    // When a node was last asked, and how long to wait before a retry.
     private readonly record struct Asked(TimeSpan At, TimeSpan RetryAfter);
 
-    // An operator's generation outranks what the voters know: their newest configuration is the one it replaces.
+    // A forced generation outranks the voters' newest configuration, which it replaces.
     private ConfigurationVersion CountedVersion =>
         Configuration is not { } configuration ? ConfigurationVersion.None
-        : _options.Forced is { } forced && forced.Generation > configuration.Generation ? new(forced.Generation, configuration.Index)
+        : _options.Forced is { } forced && forced.Generation > configuration.Generation
+            ? new(forced.Generation, configuration.Index)
         : configuration.Version;
 
-    // The newest configuration known may stand in a tail that will be cut; the one that counts is that of the log to be adopted. A voter of
-    // either is addressed as one, and whose promise counts is decided when the log is chosen.
+    // The newest known configuration may be in a tail that will be truncated; the one that counts is in the log to be
+    // adopted. A node that votes in either is addressed as a voter. Whose promise counts is decided with the log.
     private Voter? NamedOn(NodeName node) => Phase is not (LeaderPhase.Preparing or LeaderPhase.Adopting)
         ? Log.Configuration?.VoterOn(node)
         : MostRecent()?.Configuration?.VoterOn(node)
             ?? _known?.VoterOn(node)
-            ?? _heard.Values.Where(c => c.ClusterId == _known?.ClusterId).OrderByDescending(c => c.Version).Select(c => c.VoterOn(node)).FirstOrDefault(v => v is not null);
+            ?? _heard.Values
+                .Where(c => c.ClusterId == _known?.ClusterId)
+                .OrderByDescending(c => c.Version)
+                .Select(c => c.VoterOn(node))
+                .FirstOrDefault(v => v is not null);
 
     private IEnumerable<NodeName> NodesToAsk() =>
         _known is null ? _options.ConfiguredVoters
@@ -37,11 +42,11 @@ public sealed partial class Leader
         : MostRecent() is { Configuration: { } adopted } ? _known.Voters.Keys.Union(adopted.Voters.Keys)
         : _known.Voters.Keys;
 
-    /// <summary>Takes note of a configuration that a node knows; says whether the one to count under is another now.</summary>
+    /// <summary>Records a node's configuration, and returns whether the newest known one has changed.</summary>
     private bool Hear(NodeName node, Configuration configuration)
     {
         _heard = _heard.SetItem(node, configuration);
-        // Logs of two clusters can meet when a disk was moved or a genesis forced: the cluster that most voters know is ours.
+        // After a moved disk or a forced genesis, voters may hold logs of two clusters. The one with more voters wins.
         var newest = _heard.Values
             .GroupBy(c => c.ClusterId)
             .OrderByDescending(g => g.Count()).ThenBy(g => g.Key)
@@ -75,7 +80,8 @@ public sealed partial class Leader
         Send(node, new Prepare(HeaderFor(node)));
     }
 
-    private TimeSpan Longer(TimeSpan wait) => wait * 2 < _options.Settings.RetryAfterMax ? wait * 2 : _options.Settings.RetryAfterMax;
+    private TimeSpan Longer(TimeSpan wait) =>
+        wait * 2 < _options.Settings.RetryAfterMax ? wait * 2 : _options.Settings.RetryAfterMax;
 
     private void OnPromise(Promise promise)
     {
@@ -88,7 +94,7 @@ public sealed partial class Leader
         TryAdopt();
     }
 
-    // A voter whose log is below what another voter remembers of its acknowledgements has forgotten them: its promise is worth nothing.
+    // A voter with less in its log than another remembers it acknowledging was rolled back. Its promise does not count.
     private void FindRolledBack()
     {
         var remembered = Remembered();
@@ -96,7 +102,9 @@ public sealed partial class Leader
         {
             var header = promise.Header;
             var has = new Acknowledgement(header.Replica, promise.AcceptedEpoch, promise.LastIndex);
-            if (!remembered.TryGetValue(header.From, out var acknowledged) || acknowledged.Replica != header.Replica || !acknowledged.Exceeds(has))
+            if (!remembered.TryGetValue(header.From, out var acknowledged)
+                || acknowledged.Replica != header.Replica
+                || !acknowledged.Exceeds(has))
                 continue;
             MarkLearner(new LearnerFound(header.From, header.Replica, header.StartCounter, LearnerReason.RolledBack));
             Send(header.From, new RolledBackNotice(HeaderFor(header.From), acknowledged));
@@ -104,7 +112,8 @@ public sealed partial class Leader
     }
 
     private ImmutableSortedDictionary<NodeName, Acknowledgement> Remembered() =>
-        _promises.Values.Aggregate(ImmutableSortedDictionary<NodeName, Acknowledgement>.Empty, (all, p) => all.MergedWith(p.Remembered));
+        _promises.Values.Aggregate(
+            ImmutableSortedDictionary<NodeName, Acknowledgement>.Empty, (all, p) => all.MergedWith(p.Remembered));
 
     private IEnumerable<Promise> SoundPromises() =>
         _promises.Values.Where(p => p.Configuration is null || p.Configuration.ClusterId == _known?.ClusterId);
@@ -114,15 +123,18 @@ public sealed partial class Leader
         Promise? best = null;
         foreach (var promise in SoundPromises().Where(p => p.Configuration is not null))
         {
-            // Of equally recent logs the own node's is at hand.
-            if (best is null || promise.IsMoreRecentThan(best) || (!best.IsMoreRecentThan(promise) && promise.Header.From == Epoch.Node))
+            // Among equally recent logs, prefer the local one.
+            if (best is null
+                || promise.IsMoreRecentThan(best)
+                || (!best.IsMoreRecentThan(promise) && promise.Header.From == Epoch.Node))
                 best = promise;
         }
         return best;
     }
 
     private bool HasPromiseOf(Voter voter) =>
-        _promises.TryGetValue(voter.Node, out var p) && p.Header.Replica == voter.Replica && p.Header.StartCounter >= voter.StartCounter;
+        _promises.TryGetValue(voter.Node, out var p)
+        && p.Header.Replica == voter.Replica && p.Header.StartCounter >= voter.StartCounter;
 
     private void TryAdopt()
     {
@@ -134,12 +146,14 @@ public sealed partial class Leader
             Adopt(best);
     }
 
-    // The majority is that of the configuration in the log to be adopted; what other voters merely know only raises the generation asked for.
+    // The majority is counted under the configuration of the log to be adopted. What other voters know only raises the
+    // required generation.
     private bool IsEnough(Promise best)
     {
         var adopted = best.Configuration!;
         if (_options.Forced is { } forced)
-            return forced.Generation > _known!.Generation && forced.Voters.All(n => _known.VoterOn(n) is { } voter && HasPromiseOf(voter));
+            return forced.Generation > _known!.Generation
+                && forced.Voters.All(n => _known.VoterOn(n) is { } voter && HasPromiseOf(voter));
         return adopted.Generation >= _known!.Generation
             && best.LastIndex >= adopted.Index
             && SoundPromises().All(p => p.Committed is not { } committed || committed <= adopted.Version)
@@ -147,8 +161,8 @@ public sealed partial class Leader
             && HasPromisesOfReplaced(best);
     }
 
-    // Until a replacement is known as committed nobody has asked the old voters about it: with the new replica's promise another CRM's
-    // commits, which the one that is gone acknowledged, could be passed by.
+    // Until a replacement is known to be committed, the old voters must promise too. A majority that relies on the new
+    // replica could miss another CRM's commits, which the replaced replica acknowledged.
     private bool HasPromisesOfReplaced(Promise best)
     {
         var committed = SoundPromises().Max(p => p.CommitIndex);
@@ -168,11 +182,16 @@ public sealed partial class Leader
     {
         var empty = _options.ConfiguredVoters.Count(_promises.ContainsKey);
         var all = _options.ConfiguredVoters.Count;
-        if (_options.Forced is not null || all == 0 || (empty < all && !(_genesisForced && empty >= Majorities.Of(all))))
+        if (_options.Forced is not null || all == 0)
+            return;
+        var hasEnoughVoters = empty >= all || (_genesisForced && empty >= Majorities.Of(all));
+        if (!hasEnoughVoters)
             return;
         var voters = _options.ConfiguredVoters.ToImmutableSortedDictionary(
             n => n,
-            n => _promises.TryGetValue(n, out var p) ? new Voter(n, p.Header.Replica, p.Header.StartCounter) : new Voter(n, Guid.Empty, 0));
+            n => _promises.TryGetValue(n, out var p)
+                ? new Voter(n, p.Header.Replica, p.Header.StartCounter)
+                : new Voter(n, Guid.Empty, 0));
         if (ConfigurationChange.RefuseSet(voters) is not null)
             return;
         WriteGenesis(new Genesis(_options.NewClusterId, voters));

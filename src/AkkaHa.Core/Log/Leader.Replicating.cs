@@ -5,25 +5,27 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Log;
 
-/// <content>Entries go out, acknowledgements come in, the commit index moves.</content>
+/// <content>Sends entries, counts acknowledgements and advances the commit index.</content>
 public sealed partial class Leader
 {
     private ImmutableSortedDictionary<NodeName, VoterProgress> _progress = ImmutableSortedDictionary<NodeName, VoterProgress>.Empty;
-    private ImmutableSortedDictionary<NodeName, Acknowledgement> _acknowledged = ImmutableSortedDictionary<NodeName, Acknowledgement>.Empty;
+    private ImmutableSortedDictionary<NodeName, Acknowledgement> _acknowledged =
+        ImmutableSortedDictionary<NodeName, Acknowledgement>.Empty;
 
-    /// <summary>What is known of each voter of the newest configuration, once the log is adopted.</summary>
+    /// <summary>The progress of each voter in the newest configuration, once the log is adopted.</summary>
     public ImmutableSortedDictionary<NodeName, VoterProgress> Voters => _progress;
 
-    /// <summary>The voters whose replicas have answered nothing for so long; none before the log is adopted.</summary>
-    /// <param name="since">The nodes that can answer, each counted from then on at the earliest.</param>
+    /// <summary>The voters whose replicas have not responded in time; empty before the log is adopted.</summary>
+    /// <param name="since">The reachable nodes, and since when. Earlier silence does not count.</param>
     /// <param name="now">The monotonic time.</param>
-    /// <param name="limit">How long a replica may take.</param>
+    /// <param name="limit">How long a replica may take to respond.</param>
     public ImmutableSortedSet<NodeName> Silent(ImmutableSortedDictionary<NodeName, TimeSpan> since, TimeSpan now, TimeSpan limit) =>
         [.. from voter in _progress.Values
-            where voter.Learner is null && since.TryGetValue(voter.Voter.Node, out var reached) && new[] { reached, voter.Since, voter.HeardAt ?? reached }.Max() is var last && now - last >= limit
+            where voter.Learner is null && since.TryGetValue(voter.Voter.Node, out var reached)
+                && new[] { reached, voter.Since, voter.HeardAt ?? reached }.Max() is var last && now - last >= limit
             select voter.Voter.Node];
 
-    /// <summary>Why a change of the voters would not be taken in now; null if it would.</summary>
+    /// <summary>Why a voter change would be refused now; null if it would be accepted.</summary>
     public string? Refusal(SetConfiguration change, TimeSpan now)
     {
         var asked = (Leader)MemberwiseClone();
@@ -67,17 +69,19 @@ public sealed partial class Leader
             return null;
         var current = Log.Configuration!;
         return commands.Length > 1 ? "a voter change must be proposed alone"
-            : current.Index > CommitIndex ? FormattableString.Invariant($"the change of the voters at entry {current.Index} is not committed yet, and voters change one at a time")
+            : current.Index > CommitIndex ? FormattableString.Invariant(
+                $"the change of the voters at entry {current.Index} is not committed yet, and voters change one at a time")
             : change.Generation != current.Generation ? "a new generation is forced by an operator, not proposed"
-            : change.Voters.Values.FirstOrDefault(v => v.Replica == Guid.Empty && current.VoterOn(v.Node) != v) is { } unknown ? $"the replica of {unknown.Node} is not known"
+            : change.Voters.Values.FirstOrDefault(v => v.Replica == Guid.Empty && current.VoterOn(v.Node) != v) is { } unknown
+                ? $"the replica of {unknown.Node} is not known"
             : ConfigurationChange.Refuse(current, change.Voters) ?? RefuseWithoutSoundMajority(current, change);
     }
 
-    // A change that the sound voters cannot carry through would stop the log for good: the voter that comes anew is not counted on.
+    // A change that the healthy voters cannot commit would block the log for good. The new voter is not counted.
     private string? RefuseWithoutSoundMajority(Configuration current, SetConfiguration change)
     {
         var staying = change.Voters.Values.Count(v => current.VoterOn(v.Node)?.Replica == v.Replica && IsSound(v));
-        // The second voter of all can be had only by counting on it.
+        // Except when a sole voter adds a second one, which is impossible without counting it.
         var needed = current.Voters.Count == 1 ? 1 : Majorities.Of(change.Voters.Count);
         if (staying < needed)
             return FormattableString.Invariant(
@@ -99,14 +103,17 @@ public sealed partial class Leader
         var voters = Log.Configuration!.Voters.Values;
         _progress = voters.ToImmutableSortedDictionary(
             v => v.Node,
-            v => _progress.TryGetValue(v.Node, out var p) && p.Voter.Replica == v.Replica ? p with { Voter = v } : Track(v, Log.LastIndex));
+            v => _progress.TryGetValue(v.Node, out var p) && p.Voter.Replica == v.Replica
+                ? p with { Voter = v }
+                : Track(v, Log.LastIndex));
     }
 
     private VoterProgress Track(Voter voter, long next) => new(voter, next)
     {
         Since = _turn.Now,
         RetryAfter = _options.Settings.RetryAfter,
-        Learner = _learners.TryGetValue(voter.Node, out var found) && found.Replica == voter.Replica && found.Reason.NeedsReset() ? found : null,
+        Learner = _learners.TryGetValue(voter.Node, out var found)
+            && found.Replica == voter.Replica && found.Reason.NeedsReset() ? found : null,
     };
 
     private void SendEntriesToAll()
@@ -135,7 +142,7 @@ public sealed partial class Leader
         }
         else
         {
-            // Two full messages on the way keep the line busy; more would only have to be sent again when one is lost.
+            // Two full messages in flight keep the link busy. More would only have to be resent after a loss.
             while (next <= Log.LastIndex && next - 1 - voter.Match < 2L * max)
             {
                 var entries = Log.Batch(next, max);
@@ -154,7 +161,8 @@ public sealed partial class Leader
         if (Heard(appended.Header, appended.Round) is not { } voter)
             return;
         if (appended.MatchIndex > Log.LastIndex)
-            throw new InvariantViolation(FormattableString.Invariant($"{appended.Header.From} acknowledged entry {appended.MatchIndex} to epoch {Epoch}, which wrote none beyond {Log.LastIndex}."));
+            throw new InvariantViolation(FormattableString.Invariant(
+                $"{appended.Header.From} acknowledged entry {appended.MatchIndex} to epoch {Epoch}, which wrote none beyond {Log.LastIndex}."));
         if (appended.MatchIndex > voter.Match)
         {
             voter = voter with
@@ -170,7 +178,7 @@ public sealed partial class Leader
         _progress = _progress.SetItem(voter.Voter.Node, voter);
         AdvanceRounds();
         AdvanceCommit();
-        // What the commit brought about may have been sent to this voter already.
+        // The commit may have appended an entry and sent it to this voter already.
         voter = _progress[voter.Voter.Node];
         if (!voter.Probing && voter.Next <= Log.LastIndex)
             SendEntries(voter);
@@ -184,11 +192,14 @@ public sealed partial class Leader
         AdvanceRounds();
         if (mismatch.PreviousIndex <= voter.Match)
         {
-            // Late, unless it answers something sent after the acknowledgement came: then the voter has lost what it acknowledged.
+            // A stale reply, unless the request was sent after the acknowledgement arrived: then the voter was rolled
+            // back.
             if (mismatch.Round <= voter.MatchedAtRound)
                 return;
-            MarkLearner(new LearnerFound(mismatch.Header.From, mismatch.Header.Replica, mismatch.Header.StartCounter, LearnerReason.RolledBack));
-            Send(mismatch.Header.From, new RolledBackNotice(HeaderFor(mismatch.Header.From), new Acknowledgement(mismatch.Header.Replica, Epoch, voter.Match)));
+            var header = mismatch.Header;
+            MarkLearner(new LearnerFound(header.From, header.Replica, header.StartCounter, LearnerReason.RolledBack));
+            var acknowledged = new Acknowledgement(header.Replica, Epoch, voter.Match);
+            Send(header.From, new RolledBackNotice(HeaderFor(header.From), acknowledged));
             return;
         }
         if (voter.Probing && mismatch.PreviousIndex != voter.Next - 1)
@@ -200,7 +211,7 @@ public sealed partial class Leader
         });
     }
 
-    /// <summary>The voter that answered, its answer noted; null if the answer counts for nobody.</summary>
+    /// <summary>The voter's progress, updated by its reply; null if the reply does not count.</summary>
     private VoterProgress? Heard(ReplyHeader header, long round)
     {
         if (Phase is not (LeaderPhase.Confirming or LeaderPhase.Leading)
@@ -208,7 +219,7 @@ public sealed partial class Leader
             || voter.Voter.Replica != header.Replica
             || (voter.Learner is { } learner && learner.Reason.NeedsReset()))
             return null;
-        // That another replica answered on its node was old news, or a copy: the named one is there.
+        // The configured replica has replied, so any earlier reply by another replica was stale or from a copy.
         return voter with { HeardAt = _turn.Now, AnsweredRound = Math.Max(voter.AnsweredRound, round), Learner = null };
     }
 
@@ -219,8 +230,14 @@ public sealed partial class Leader
             StartRound();
         foreach (var voter in _progress.Values)
         {
-            if (voter.Learner is null && voter.Match < Log.LastIndex && (voter.SentAt is not { } at || _turn.Now - at >= voter.RetryAfter))
-                SendEntries(voter with { Next = voter.Probing ? voter.Next : voter.Match + 1, RetryAfter = Longer(voter.RetryAfter) });
+            var isResendDue = voter.Learner is null && voter.Match < Log.LastIndex
+                && (voter.SentAt is not { } at || _turn.Now - at >= voter.RetryAfter);
+            if (isResendDue)
+                SendEntries(voter with
+                {
+                    Next = voter.Probing ? voter.Next : voter.Match + 1,
+                    RetryAfter = Longer(voter.RetryAfter),
+                });
             else if (heartbeat)
                 SendHeartbeat(voter);
         }
@@ -232,12 +249,13 @@ public sealed partial class Leader
         if (voter.Learner is { Reason: LearnerReason.RolledBack } && _acknowledged.TryGetValue(node, out var forgotten))
             Send(node, new RolledBackNotice(HeaderFor(node), forgotten));
         var previous = voter.Probing ? voter.Next - 1 : voter.Match;
-        // Where the log was cut there is nothing left to compare with; -1 agrees with every log, and the answer still counts for the round.
+        // A compacted entry cannot be compared. Index -1 matches every log, and the reply still counts for the round.
         SendAppend(node, Log.EpochAt(previous) is null ? -1 : previous, []);
     }
 
-    // In force from append on, a new configuration decides its own commit. Where it replaced a replica the old one must agree as well,
-    // counted without it: the replica that is gone may have promised another CRM what its successor does not know of.
+    // A new configuration is in force once appended, so it decides its own commit. If it replaces a replica, the old
+    // configuration must also reach a majority without that replica, which may have given another CRM a promise that
+    // its successor does not know of.
     private long ReachedByMajority(Func<VoterProgress, long> value)
     {
         var newest = Log.Configuration!;
@@ -251,16 +269,20 @@ public sealed partial class Leader
             var count = 0;
             foreach (var voter in configuration.Voters.Values)
             {
-                values[count++] = _progress.TryGetValue(voter.Node, out var p) && p.Voter.Replica == voter.Replica && p.Learner is null ? value(p) : -1;
+                values[count++] = _progress.TryGetValue(voter.Node, out var p)
+                    && p.Voter.Replica == voter.Replica && p.Learner is null ? value(p) : -1;
             }
             reached = Math.Min(reached, Majorities.ReachedBy(values[..count]));
-            if (configuration.Index <= CommitIndex || i == 0 || !ConfigurationChange.Replaces(Log.Configurations[i - 1], configuration))
+            var isOpenReplacement = configuration.Index > CommitIndex && i != 0
+                && ConfigurationChange.Replaces(Log.Configurations[i - 1], configuration);
+            if (!isOpenReplacement)
                 break;
         }
         return reached;
     }
 
-    // An older epoch's entry on a majority may still be overwritten by another CRM's log; only an own entry behind it holds it.
+    // Another CRM may still overwrite an older epoch's entry, even on a majority. Only a later entry of this epoch
+    // commits it.
     private bool IsOwn(long index) => Log.EpochAt(index) == Epoch;
 
     private void AdvanceCommit()
@@ -277,7 +299,8 @@ public sealed partial class Leader
             SpreadCommit();
     }
 
-    // Until a majority has it on disk that the new configuration is committed, the next leader would ask the replaced one's majority too.
+    // Until a majority has the new configuration's commit on disk, the next leader also needs a majority of the old
+    // one.
     private void SpreadCommit()
     {
         AppendOwn(new NoOp());
@@ -297,8 +320,10 @@ public sealed partial class Leader
     private void OnCompact(Compact compact)
     {
         if (compact.Index > CommitIndex)
-            throw new InvariantViolation(FormattableString.Invariant($"The leader's log was to be cut at entry {compact.Index}, but only those up to {CommitIndex} are committed."));
+            throw new InvariantViolation(FormattableString.Invariant(
+                $"The leader's log was to be cut at entry {compact.Index}, but only those up to {CommitIndex} are committed."));
         if (compact.Index >= Log.FirstIndex)
-            Log = Log.CutAt(new LogSnapshot(compact.Index, Log.EpochAt(compact.Index)!.Value, Log.ConfigurationAt(compact.Index)!, compact.State));
+            Log = Log.CutAt(new LogSnapshot(
+                compact.Index, Log.EpochAt(compact.Index)!.Value, Log.ConfigurationAt(compact.Index)!, compact.State));
     }
 }

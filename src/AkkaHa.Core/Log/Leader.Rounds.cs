@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace AkkaHa.Core.Log;
 
-/// <content>Numbered rounds: a majority that answers one proves that no higher epoch had been promised by it when the round was sent.</content>
+/// <content>Numbered rounds. A majority that answers a round had promised no higher epoch when it was sent.</content>
 public sealed partial class Leader
 {
     private ImmutableList<(long Number, TimeSpan StartedAt)> _openRounds = [];
@@ -14,11 +14,14 @@ public sealed partial class Leader
     /// <summary>When the newest round that a majority answered was sent; null while there is none.</summary>
     public TimeSpan? LastMajorityRoundAt { get; private set; }
 
-    /// <summary>Whether effects may start now: this leads, and a majority followed it not longer ago than the time to live.</summary>
+    /// <summary>
+    /// Whether effects may start now: this epoch leads, and a majority has answered a round within the TTL.
+    /// </summary>
     public bool HasAuthority(TimeSpan now, TimeSpan authorityTtl) => now <= AuthorityUntil(authorityTtl);
 
-    /// <summary>Until when effects may start, unless a majority follows it anew; null while none may.</summary>
-    public TimeSpan? AuthorityUntil(TimeSpan authorityTtl) => Phase == LeaderPhase.Leading ? LastMajorityRoundAt + authorityTtl : null;
+    /// <summary>When the authority expires unless a majority answers another round; null if there is none.</summary>
+    public TimeSpan? AuthorityUntil(TimeSpan authorityTtl) =>
+        Phase == LeaderPhase.Leading ? LastMajorityRoundAt + authorityTtl : null;
 
     private void StartRound()
     {

@@ -5,12 +5,13 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.Log;
 
 /// <summary>
-/// What the acting CRM runs to lead the log for one epoch: Preparing → Adopting → Confirming → Leading, and Deposed from anywhere.
-/// A value to its users: <see cref="Step"/> gives the next one and leaves this one as it was.
+/// Leads the log for one epoch on behalf of the CRM: Preparing → Adopting → Confirming → Leading, or Deposed from any
+/// phase. Immutable to its callers: <see cref="Step"/> returns the next state.
 /// </summary>
 /// <remarks>
-/// It counts no entry of an older epoch as committed: adopted entries are carried by the commit of its own no-op behind them. Times are
-/// monotonic and passed in. It keeps the log in memory itself, so that a node without a replica can lead too.
+/// Adopted entries of older epochs are never committed by counting copies, only by the commit of the leader's no-op
+/// after them. Times are monotonic and passed in. The leader keeps its own log in memory, so a node without a replica
+/// can lead too.
 /// </remarks>
 public sealed partial class Leader
 {
@@ -19,29 +20,34 @@ public sealed partial class Leader
 
     private Leader(CandidateOptions options) => _options = options;
 
-    /// <summary>Its epoch.</summary>
+    /// <summary>The leader's epoch.</summary>
     public Epoch Epoch => _options.Epoch;
 
-    /// <summary>How far it has come.</summary>
+    /// <summary>The current phase.</summary>
     public LeaderPhase Phase { get; private set; }
 
-    /// <summary>Why it is over; null while it is not.</summary>
+    /// <summary>Why the leader was deposed; null until then.</summary>
     public DeposedReason? Deposed { get; private set; }
 
-    /// <summary>Its log: what it has adopted so far, then what it wrote.</summary>
+    /// <summary>The entries adopted so far, followed by the leader's own.</summary>
     public EntryLog Log { get; private set; } = EntryLog.Empty;
 
-    /// <summary>Up to where entries are committed; -1 if none is known to be.</summary>
+    /// <summary>The highest index known to be committed; -1 if there is none.</summary>
     public long CommitIndex { get; private set; } = -1;
 
-    /// <summary>The configuration it counts under: the newest of its log, or while it prepares the newest it was told of.</summary>
+    /// <summary>
+    /// The configuration under which votes are counted: the newest in the log or, until that is adopted, the newest
+    /// that was reported.
+    /// </summary>
     public Configuration? Configuration => Phase is LeaderPhase.Preparing or LeaderPhase.Adopting ? _known : Log.Configuration;
 
-    /// <summary>Whether it asks the voters and knows of no genesis: only then an operator can have it written.</summary>
+    /// <summary>
+    /// Whether the leader is collecting promises and knows of no genesis. Only then can one be forced.
+    /// </summary>
     public bool AwaitsGenesis => Phase == LeaderPhase.Preparing && Configuration is null;
 
-    /// <summary>Why an operator cannot bring a cluster into being without all voters; null if they can.</summary>
-    /// <param name="leader">The one that asks the voters; null where nobody does.</param>
+    /// <summary>Why an operator cannot initialize the cluster without all voters; null if that is possible.</summary>
+    /// <param name="leader">The current candidate or leader; null if there is none.</param>
     public static string? RefuseGenesis(Leader? leader) => leader switch
     {
         { AwaitsGenesis: true } => null,
@@ -49,9 +55,9 @@ public sealed partial class Leader
         _ => "no CRM is running an election; try again in a moment",
     };
 
-    /// <summary>Starts a candidate; its first requests ask for promises.</summary>
-    /// <param name="options">What it starts with.</param>
-    /// <param name="known">The newest configuration its node knows, if any.</param>
+    /// <summary>Starts a candidate, which asks for promises.</summary>
+    /// <param name="options">The candidate's options.</param>
+    /// <param name="known">The newest configuration that its node knows, if any.</param>
     /// <param name="now">The monotonic time.</param>
     public static LeaderStep Start(CandidateOptions options, Configuration? known, TimeSpan now)
     {
@@ -63,9 +69,9 @@ public sealed partial class Leader
         return leader.EndTurn();
     }
 
-    /// <summary>The leader after one input, and what it sends and says.</summary>
-    /// <param name="input">What happened.</param>
-    /// <param name="now">The monotonic time; never less than before.</param>
+    /// <summary>Handles one input, and returns the next state with its requests and outcomes.</summary>
+    /// <param name="input">The input.</param>
+    /// <param name="now">The monotonic time, which must not decrease.</param>
     public LeaderStep Step(LeaderInput input, TimeSpan now)
     {
         var next = (Leader)MemberwiseClone();
@@ -169,7 +175,7 @@ public sealed partial class Leader
 
     private void OnNotAVoter(ReplyHeader header, LearnerReason reason)
     {
-        // A refusal may be late: from before a voter-replace that has given this very replica the vote.
+        // The refusal may be stale: a voter-replace may have given this replica the vote since.
         var isNamed = NamedOn(header.From)?.Replica == header.Replica;
         if (isNamed && !reason.NeedsReset())
             return;
@@ -214,7 +220,7 @@ public sealed partial class Leader
         return step;
     }
 
-    // What one step collects; it exists only while the step runs.
+    // Collects the output of one step, and exists only during that step.
     private sealed class Turn(TimeSpan now)
     {
         public TimeSpan Now { get; } = now;

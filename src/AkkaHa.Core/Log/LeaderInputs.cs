@@ -4,7 +4,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Log;
 
-/// <summary>How far a candidate has come.</summary>
+/// <summary>The phase of a candidate or leader.</summary>
 public enum LeaderPhase
 {
     /// <summary>It collects promises.</summary>
@@ -13,22 +13,24 @@ public enum LeaderPhase
     /// <summary>It has a majority's promises and fetches the most recent log among them.</summary>
     Adopting,
 
-    /// <summary>It has put its own epoch behind the adopted log with a no-op, and waits for its commit.</summary>
+    /// <summary>It has appended a no-op of its own epoch to the adopted log, and waits for the commit.</summary>
     Confirming,
 
-    /// <summary>It leads: it takes proposals, and every effect may follow a commit.</summary>
+    /// <summary>It accepts proposals, and commits may have effects.</summary>
     Leading,
 
-    /// <summary>It is over for this epoch.</summary>
+    /// <summary>Its epoch is over.</summary>
     Deposed,
 }
 
-/// <summary>What a candidate starts with.</summary>
-/// <param name="Epoch">Its epoch: never used before, its number above every one the caller has seen. Its node is where answers go.</param>
-/// <param name="ConfiguredVoters">The voters that the node's configuration file names: whom to ask while no configuration of a log is known.</param>
-/// <param name="NewClusterId">The cluster's id if this candidate comes to write the genesis.</param>
-/// <param name="Settings">The bounds.</param>
-/// <param name="Forced">An operator's new expected votes, if this candidate carries them out.</param>
+/// <summary>The options of a candidate.</summary>
+/// <param name="Epoch">An unused epoch above all that the caller has seen. Replies go to its node.</param>
+/// <param name="ConfiguredVoters">
+/// The voters in the node's settings, asked until a log's configuration is known.
+/// </param>
+/// <param name="NewClusterId">The cluster's id if this candidate writes the genesis.</param>
+/// <param name="Settings">The protocol's limits.</param>
+/// <param name="Forced">The generation that this candidate forces for an operator, if any.</param>
 public sealed record CandidateOptions(
     Epoch Epoch,
     ImmutableSortedSet<NodeName> ConfiguredVoters,
@@ -36,43 +38,48 @@ public sealed record CandidateOptions(
     LogSettings Settings,
     ForcedGeneration? Forced = null);
 
-/// <summary>An operator's word that only these voters are left; each other one has a proof, or the operator's word, that it is off.</summary>
-/// <param name="Generation">Above the newest generation there is.</param>
-/// <param name="Voters">Who votes from then on; all of them must answer.</param>
+/// <summary>An operator's statement that only these voters remain. All others are proven or confirmed off.</summary>
+/// <param name="Generation">The new generation, above all existing ones.</param>
+/// <param name="Voters">The remaining voters, all of which must respond.</param>
 public sealed record ForcedGeneration(long Generation, ImmutableSortedSet<NodeName> Voters)
 {
-    /// <summary>The nodes that are named as dead.</summary>
+    /// <summary>The nodes that the operator named as dead.</summary>
     public ImmutableSortedSet<NodeName> Dead { get; init; } = [];
 
-    /// <summary>Whether the cluster begins it disarmed.</summary>
+    /// <summary>Whether the cluster begins the generation disarmed.</summary>
     public bool Disarms { get; init; }
 
-    /// <summary>The one that follows a configuration without the voters that are dead.</summary>
+    /// <summary>The generation that follows a configuration and excludes its dead voters.</summary>
     public static ForcedGeneration Of(Configuration current, ImmutableSortedSet<NodeName> dead, DateTimeOffset clock) =>
         new(NewGeneration.Number(current.Generation, clock), [.. current.Voters.Keys.Except(dead)]) { Dead = dead };
 
-    /// <summary>Whether a replica votes in it that has forgotten what it acknowledged. Where others are left, it is they who know what that was.</summary>
+    /// <summary>
+    /// Whether a rolled-back replica votes in this generation. It does only as the sole voter: any other voter knows
+    /// the entries that it lost.
+    /// </summary>
     public bool Pardons(NodeName node, LearnerReason? reason) => reason == LearnerReason.RolledBack && Voters.SetEquals([node]);
 }
 
-/// <summary>What can happen to a candidate or leader.</summary>
+/// <summary>An input to a candidate or leader.</summary>
 public abstract record LeaderInput;
 
 /// <summary>A replica answered.</summary>
 public sealed record Received(ReplicaReply Reply) : LeaderInput;
 
-/// <summary>The caller wants these commands in the log, in this order, as one batch.</summary>
+/// <summary>Proposes these commands as one batch, in this order.</summary>
 public sealed record Propose(ImmutableArray<LogCommand> Commands) : LeaderInput;
 
-/// <summary>Time passed. Wanted a few times per <see cref="LogSettings.RetryAfter"/>.</summary>
+/// <summary>A timer tick, expected a few times per <see cref="LogSettings.RetryAfter"/>.</summary>
 public sealed record Tick : LeaderInput
 {
-    /// <summary>The one there is.</summary>
+    /// <summary>The only instance.</summary>
     public static Tick Instance { get; } = new();
 }
 
-/// <summary>An operator's <c>cluster init</c>: write the genesis though not every configured voter answered that it is empty.</summary>
+/// <summary>
+/// <c>cluster init</c>: write the genesis although not every configured voter has reported an empty log.
+/// </summary>
 public sealed record ForceGenesis : LeaderInput;
 
-/// <summary>The leader's own log may be cut at this committed index.</summary>
+/// <summary>Compacts the leader's own log up to this committed index.</summary>
 public sealed record Compact(long Index, IStateSnapshot State) : LeaderInput;

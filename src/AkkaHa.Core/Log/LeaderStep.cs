@@ -4,58 +4,61 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Log;
 
-/// <summary>What one input did to a candidate or leader.</summary>
-/// <param name="Next">The leader from now on.</param>
+/// <summary>The result of one input to a candidate or leader.</summary>
+/// <param name="Next">The next state.</param>
 /// <param name="Send">Requests to send at once, in order.</param>
-/// <param name="Outcomes">What the caller is told, in order.</param>
+/// <param name="Outcomes">Notifications for the caller, in order.</param>
 public sealed record LeaderStep(Leader Next, ImmutableArray<OutgoingRequest> Send, ImmutableArray<LeaderOutcome> Outcomes);
 
-/// <summary>Something the caller is told.</summary>
+/// <summary>A notification from a leader to its caller.</summary>
 public abstract record LeaderOutcome;
 
-/// <summary>The leader came into another phase.</summary>
+/// <summary>The leader entered another phase.</summary>
 public sealed record PhaseChanged(LeaderPhase Phase) : LeaderOutcome;
 
-/// <summary>It is over for this epoch: proposals that are not committed by now have an unknown outcome, which the next leader's no-op settles.</summary>
+/// <summary>The epoch is over. The outcome of uncommitted proposals is unknown until the next leader's no-op.</summary>
 public sealed record LeaderDeposed(DeposedReason Reason) : LeaderOutcome;
 
-/// <summary>The state machine starts from this snapshot; it comes before all entries, if it comes.</summary>
+/// <summary>The state machine starts from this snapshot. It precedes all committed entries.</summary>
 public sealed record StateRestored(LogSnapshot Snapshot) : LeaderOutcome;
 
-/// <summary>These entries are committed: the next ones for the state machine, without gaps.</summary>
+/// <summary>The next committed entries for the state machine, without gaps.</summary>
 public sealed record EntriesCommitted(ImmutableArray<LogEntry> Entries) : LeaderOutcome;
 
-/// <summary>The proposal got these places. It holds once <see cref="EntriesCommitted"/> reaches <see cref="LastIndex"/> in this epoch.</summary>
+/// <summary>
+/// The proposal was appended at these indexes. It is committed once <see cref="EntriesCommitted"/> reaches
+/// <see cref="LastIndex"/> in this epoch.
+/// </summary>
 public sealed record ProposalAppended(long FirstIndex, long LastIndex) : LeaderOutcome;
 
-/// <summary>The leader wrote an entry of its own behind all proposals so far: a no-op, which changes nothing but takes a place.</summary>
+/// <summary>The leader appended a no-op of its own, which changes nothing but uses up an index.</summary>
 public sealed record EntryWritten(LogEntry Entry) : LeaderOutcome;
 
-/// <summary>The proposal was not taken in; nothing of it is in the log.</summary>
-/// <param name="Reason">A sentence for the person who gave the command.</param>
+/// <summary>The proposal was refused, and no part of it is in the log.</summary>
+/// <param name="Reason">A sentence for the operator.</param>
 public sealed record ProposalRefused(string Reason) : LeaderOutcome;
 
-/// <summary>A voter turned out to be a learner: it grants nothing until a <c>voter-replace</c>.</summary>
+/// <summary>A voter turned out to be a learner. It has no vote until a <c>voter-replace</c>.</summary>
 /// <param name="Node">Its node.</param>
-/// <param name="Replica">The replica that answers there.</param>
+/// <param name="Replica">The replica that replied on that node.</param>
 /// <param name="StartCounter">Its start counter.</param>
-/// <param name="Reason">Why it learns only.</param>
+/// <param name="Reason">Why it has no vote.</param>
 public sealed record LearnerFound(NodeName Node, Guid Replica, long StartCounter, LearnerReason Reason) : LeaderOutcome;
 
-/// <summary>Why a leader is none any more.</summary>
+/// <summary>Why a leader was deposed.</summary>
 public abstract record DeposedReason
 {
     private DeposedReason()
     {
     }
 
-    /// <summary>A voter promised a higher epoch. To lead again, take a number above it.</summary>
+    /// <summary>A voter promised a higher epoch. The next campaign needs a number above it.</summary>
     public sealed record HigherEpoch(NodeName Voter, Epoch Promised) : DeposedReason;
 
     /// <summary>A voter knows a configuration that this leader never wrote.</summary>
     public sealed record NewerConfiguration(NodeName Voter, Configuration Configuration) : DeposedReason;
 
-    /// <summary>One sentence for people.</summary>
+    /// <summary>The reason as a sentence.</summary>
     public string Describe() => this switch
     {
         HigherEpoch h => $"{h.Voter} promised epoch {h.Promised} to another CRM",

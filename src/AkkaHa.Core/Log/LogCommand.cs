@@ -1,14 +1,14 @@
 namespace AkkaHa.Core.Log;
 
 /// <summary>
-/// What a log entry says: one change of the cluster's committed state. The protocol of the log does not look inside;
-/// each room of the core defines the commands of its concern.
+/// The content of a log entry: one change to the cluster's committed state. The log treats it as opaque, and each part
+/// of the core defines its own commands.
 /// </summary>
 public abstract record LogCommand
 {
-    /// <summary>A word or line for people and transcripts; the command's name unless it says more.</summary>
+    /// <summary>A short description for operators and transcripts; by default the command's name.</summary>
     public virtual string Describe() => GetType().Name;
 
-    /// <summary>As how many ordinary entries it counts when the log is cut or sent in batches.</summary>
+    /// <summary>How many ordinary entries it counts as for compaction and batching.</summary>
     internal virtual int Weight() => 1;
 }

@@ -1,13 +1,15 @@
 namespace AkkaHa.Core.Log;
 
-/// <summary>The bounds of the log protocol. All times are monotonic durations.</summary>
-/// <param name="MaxEntriesPerMessage">The most entries one message carries; a laggard catches up in batches of this size.</param>
-/// <param name="MaxUncommittedEntries">The most entries a leader takes in beyond its commit index; further proposals are refused until some are committed.</param>
-/// <param name="MaxOpenRounds">How many unanswered rounds a leader remembers the send time of.</param>
-/// <param name="HeartbeatInterval">How often a leader starts a round when nothing else does.</param>
-/// <param name="RetryAfter">How long a leader waits for an answer before it sends again the first time.</param>
-/// <param name="RetryAfterMax">Up to where that wait doubles while a voter stays silent.</param>
-/// <param name="MaxFetchAttempts">How often a candidate asks the voter with the most recent log for it before it looks for another majority.</param>
+/// <summary>The limits of the log protocol. All times are monotonic durations.</summary>
+/// <param name="MaxEntriesPerMessage">The most entries in one message, and so the batch size for catching up.</param>
+/// <param name="MaxUncommittedEntries">The most uncommitted entries. Proposals beyond that are refused.</param>
+/// <param name="MaxOpenRounds">The most unanswered rounds whose send times a leader keeps.</param>
+/// <param name="HeartbeatInterval">How often an idle leader starts a round.</param>
+/// <param name="RetryAfter">How long a leader waits for a reply before the first retry.</param>
+/// <param name="RetryAfterMax">The limit of that wait, which doubles while a voter stays silent.</param>
+/// <param name="MaxFetchAttempts">
+/// How often a candidate requests the most recent log before it tries another majority.
+/// </param>
 public sealed record LogSettings(
     int MaxEntriesPerMessage,
     int MaxUncommittedEntries,
@@ -17,7 +19,7 @@ public sealed record LogSettings(
     TimeSpan RetryAfterMax,
     int MaxFetchAttempts)
 {
-    /// <summary>After how many entries a replica's journal is replaced by a snapshot, and a leader's log is cut.</summary>
+    /// <summary>The number of entries after which replicas take a snapshot and the leader compacts its log.</summary>
     public int SnapshotEvery { get; init; } = 4096;
 
     /// <summary>The defaults; the round interval is a quarter of the default <c>authority-ttl</c>.</summary>

@@ -3,14 +3,14 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Log;
 
-/// <summary>The state machine's state at one index: immutable, and opaque to the protocol of the log.</summary>
+/// <summary>The state machine's state at one index: immutable, and opaque to the log.</summary>
 public interface IStateSnapshot
 {
-    /// <summary>A word for people and transcripts.</summary>
+    /// <summary>A short description for operators and transcripts.</summary>
     string Describe();
 }
 
-/// <summary>What stands for all entries up to an index, so that a log can be cut there.</summary>
+/// <summary>Replaces all entries up to an index, so that a log can be compacted.</summary>
 /// <param name="Index">The last entry it covers; it is committed.</param>
 /// <param name="Epoch">That entry's epoch.</param>
 /// <param name="Configuration">The newest configuration at that index.</param>

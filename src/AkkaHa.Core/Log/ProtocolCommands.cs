@@ -4,45 +4,55 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Log;
 
-/// <summary>Entry 0 of every log: the cluster comes into being with these voters, as generation 1.</summary>
+/// <summary>Entry 0 of every log. It creates the cluster with these voters, as generation 1.</summary>
 /// <param name="ClusterId">The new cluster's id.</param>
-/// <param name="Voters">Who votes; a voter that had not answered when an operator forced the genesis has the empty UUID, and learns until it is replaced.</param>
+/// <param name="Voters">
+/// The voters. One that had not responded when an operator forced the genesis has an empty UUID, and is a learner until
+/// it is replaced.
+/// </param>
 public sealed record Genesis(Guid ClusterId, ImmutableSortedDictionary<NodeName, Voter> Voters) : LogCommand
 {
     /// <inheritdoc />
     public override string Describe() => $"Genesis {{{string.Join(' ', Voters.Keys)}}}";
 }
 
-/// <summary>Other voters, in force from the append of this entry on. Validated by <see cref="ConfigurationChange"/>.</summary>
-/// <param name="Generation">The configuration's generation: that of the one before, or one more where an operator forced new expected votes.</param>
-/// <param name="Voters">All voters from now on.</param>
+/// <summary>Changes the voters as soon as it is appended. Validated by <see cref="ConfigurationChange"/>.</summary>
+/// <param name="Generation">The previous generation, or a higher one if an operator forced new expected votes.</param>
+/// <param name="Voters">The complete new set of voters.</param>
 public sealed record SetConfiguration(long Generation, ImmutableSortedDictionary<NodeName, Voter> Voters) : LogCommand
 {
     /// <summary>
-    /// In a new generation, the nodes that the operator has named as dead. A restored log may count others as voters that have lost their vote since, and nobody says that those
-    /// are off. Empty in entries of earlier versions, which stand for all that lose their vote.
+    /// In a new generation, the nodes that the operator named as dead. A restored log may list further voters that have
+    /// lost their vote since, and those are not known to be off. Empty in entries of earlier versions, where it means
+    /// all nodes that lose their vote.
     /// </summary>
     public ImmutableSortedSet<NodeName> Dead { get; init; } = [];
 
-    /// <summary>In a new generation, as <see cref="MarkRestore.VoidsOrders"/>.</summary>
+    /// <summary>Like <see cref="MarkRestore.VoidsOrders"/>, for a new generation.</summary>
     public bool VoidsOrders { get; init; }
 
-    /// <summary>In a new generation, as <see cref="MarkRestore.Disarms"/>.</summary>
+    /// <summary>Like <see cref="MarkRestore.Disarms"/>, for a new generation.</summary>
     public bool Disarms { get; init; }
 
     /// <inheritdoc />
-    public override string Describe() => FormattableString.Invariant($"SetConfiguration g{Generation} {{{string.Join(' ', Voters.Keys)}}}");
+    public override string Describe() =>
+        FormattableString.Invariant($"SetConfiguration g{Generation} {{{string.Join(' ', Voters.Keys)}}}");
 }
 
-/// <summary>Changes nothing: the first entry of an epoch, whose commit carries the adopted tail with it.</summary>
+/// <summary>An epoch's first entry. It changes nothing, but its commit also commits the adopted tail.</summary>
 public sealed record NoOp : LogCommand;
 
-/// <summary>The only voter was restored from a backup: what it had committed since is missing before this entry.</summary>
+/// <summary>The sole voter was restored from a backup. Entries committed after that backup are missing.</summary>
 public sealed record MarkRestore : LogCommand
 {
-    /// <summary>Whether the orders that the log has open count no more. False in entries of earlier versions, which took them up again.</summary>
+    /// <summary>
+    /// Whether the log's open orders are void. False in entries of earlier versions, which resumed them.
+    /// </summary>
     public bool VoidsOrders { get; init; }
 
-    /// <summary>Whether HA is held back until an operator has looked at what the backup wants: a guest that was removed since may run where HA cannot see it.</summary>
+    /// <summary>
+    /// Whether HA is disarmed until an operator has reviewed the restored state. A guest that was removed after the
+    /// backup may be running where HA cannot see it.
+    /// </summary>
     public bool Disarms { get; init; }
 }

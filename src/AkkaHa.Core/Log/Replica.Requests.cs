@@ -37,18 +37,23 @@ public sealed partial record Replica
         return ContradictsCommitted(request) ? new Refusal.NotAVoter(LearnerReason.OlderGeneration) : null;
     }
 
-    // A candidate that has heard of the newest voters may still take this replica for one by an older log.
+    // A candidate that knows the newest configuration may still address this replica as a voter of an older log.
     private Voter? NamedBy(RequestHeader header) =>
-        Heard is { } heard && header.Configuration == heard.Version && heard.VoterOn(Node) is not { } voter ? null : header.Addressee;
+        Heard is { } heard && header.Configuration == heard.Version && heard.VoterOn(Node) is not { } voter
+            ? null
+            : header.Addressee;
 
     private bool IsBelowPromise(Epoch epoch) => epoch < PromisedEpoch;
 
-    // What is committed in a generation is the same everywhere. But an operator who forced a generation may have left out voters that held more.
+    // Committed entries are the same everywhere within a generation. But a forced generation may have excluded voters
+    // that had committed more.
     private bool ContradictsCommitted(ReplicaRequest request)
     {
         var (index, contradicts) = request switch
         {
-            Append r => (r.Entries.FirstOrDefault(e => Contradicts(e.Index, e.Epoch))?.Index ?? r.PreviousIndex, Contradicts(r.PreviousIndex, r.PreviousEpoch) || r.Entries.Any(e => Contradicts(e.Index, e.Epoch))),
+            Append r => (
+                r.Entries.FirstOrDefault(e => Contradicts(e.Index, e.Epoch))?.Index ?? r.PreviousIndex,
+                Contradicts(r.PreviousIndex, r.PreviousEpoch) || r.Entries.Any(e => Contradicts(e.Index, e.Epoch))),
             InstallSnapshot r => (r.Snapshot.Index, Contradicts(r.Snapshot.Index, r.Snapshot.Epoch)),
             _ => (0L, false),
         };
@@ -56,15 +61,18 @@ public sealed partial record Replica
             return false;
         if (IsOfNewerGeneration(request.Header))
             return true;
-        throw new InvariantViolation(FormattableString.Invariant($"Leader {request.Header.Epoch} has another entry {index} than the one that {Node} knows as committed ({Log.EpochAt(index)})."));
+        throw new InvariantViolation(FormattableString.Invariant(
+            $"Leader {request.Header.Epoch} has another entry {index} than the one that {Node} knows as committed ({Log.EpochAt(index)})."));
 
         bool Contradicts(long i, Epoch epoch) => i >= 0 && i <= CommitIndex && Log.EpochAt(i) is { } own && own != epoch;
     }
 
-    private bool IsOfNewerGeneration(RequestHeader header) => header.Configuration.Generation > (Log.Configuration?.Generation ?? 0);
+    private bool IsOfNewerGeneration(RequestHeader header) =>
+        header.Configuration.Generation > (Log.Configuration?.Generation ?? 0);
 
-    // A leader that won a majority over a log without this replica's uncommitted configuration is about to cut it off. Within a
-    // generation, and for a newer epoch than the one that wrote it, that is the only way the replica can ever come back in line.
+    // A leader elected on a log without this replica's uncommitted configuration is about to truncate it. That is
+    // allowed within a generation and for a newer epoch than the one that wrote it, or the replica could never catch
+    // up.
     private bool MayReplaceKnownConfiguration(ReplicaRequest request) =>
         request is Append or InstallSnapshot
         && (Heard is not { } heard || request.Header.Configuration >= heard.Version)
@@ -75,7 +83,12 @@ public sealed partial record Replica
     private ReplicaStep OnPrepare(Prepare request)
     {
         ImmutableArray<JournalEvent> events = request.Header.Epoch > PromisedEpoch ? [new Promised(request.Header.Epoch)] : [];
-        var promise = new Promise(HeaderFor(request), Log.LastIndex, Log.LastEpoch, AcceptedEpoch, CommitIndex, Configuration, Remembered, EarlierConfigurations) { Committed = Committed?.Version };
+        var promise = new Promise(
+            HeaderFor(request), Log.LastIndex, Log.LastEpoch, AcceptedEpoch, CommitIndex,
+            Configuration, Remembered, EarlierConfigurations)
+        {
+            Committed = Committed?.Version,
+        };
         return Done(events, [Reply(request, promise)]);
     }
 
@@ -85,7 +98,11 @@ public sealed partial record Replica
         if (request.Header.Epoch > PromisedEpoch)
             events.Add(new Promised(request.Header.Epoch));
         if (!AgreesAt(request.PreviousIndex, request.PreviousEpoch))
-            return Done(events.ToImmutable(), [Reply(request, new Mismatch(HeaderFor(request), request.PreviousIndex, HintBelow(request.PreviousIndex), request.Round))]);
+        {
+            var hint = HintBelow(request.PreviousIndex);
+            var mismatch = new Mismatch(HeaderFor(request), request.PreviousIndex, hint, request.Round);
+            return Done(events.ToImmutable(), [Reply(request, mismatch)]);
+        }
 
         var match = request.PreviousIndex + request.Entries.Length;
         var news = WithoutKnown(request.Entries);
@@ -93,8 +110,8 @@ public sealed partial record Replica
             events.Add(new LogTruncated(request.Header.Epoch, news[0].Index));
         var commit = Math.Max(CommitIndex, Math.Min(request.CommitIndex, match));
         var remembered = Remembered.MergedWith(request.Acknowledged);
-        // Even without entries the first append of an epoch is written down: the acknowledgement is remembered elsewhere by its epoch,
-        // and a replica that restarts must be able to show that it took part in it.
+        // The first append of an epoch is persisted even without entries. Others remember the acknowledgement by its
+        // epoch, so after a restart the replica must be able to show that it accepted that epoch.
         if (!news.IsEmpty || request.Header.Epoch > AcceptedEpoch)
             events.Add(new EntriesAppended(request.Header.Epoch, news, commit, remembered));
         var step = Done(events.ToImmutable(), [Reply(request, new Appended(HeaderFor(request), match, request.Round))]);
@@ -129,10 +146,10 @@ public sealed partial record Replica
             : Done([], []);
     }
 
-    // What is committed is the same in every log, so below the commit index there is nothing to compare.
+    // Committed entries are the same in every log, so they need no comparison.
     private bool AgreesAt(long index, Epoch epoch) => index <= CommitIndex || Log.EpochAt(index) == epoch;
 
-    // Skips back over the whole run of the contradicting epoch: a laggard is found in as many answers as there were epochs, not entries.
+    // Skips all entries of the conflicting epoch, so finding the match takes one round trip per epoch, not per entry.
     private long HintBelow(long previousIndex)
     {
         if (previousIndex > Log.LastIndex)
@@ -147,7 +164,8 @@ public sealed partial record Replica
     private ImmutableArray<LogEntry> WithoutKnown(ImmutableArray<LogEntry> entries)
     {
         var known = 0;
-        while (known < entries.Length && (entries[known].Index < Log.FirstIndex || Log.EpochAt(entries[known].Index) == entries[known].Epoch))
+        while (known < entries.Length
+            && (entries[known].Index < Log.FirstIndex || Log.EpochAt(entries[known].Index) == entries[known].Epoch))
             known++;
         return entries[known..];
     }

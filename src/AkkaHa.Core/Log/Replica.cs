@@ -5,8 +5,8 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.Log;
 
 /// <summary>
-/// One voter's copy of the log: a value that is the fold of its journal, plus what it need not write down. It does nothing but answer
-/// (state, request) → (state, events to persist, answers); <see cref="ReplicaStep"/> says in which order.
+/// One voter's copy of the log: the state recovered from its journal, plus volatile state. It only responds: (state,
+/// request) → (state, events to persist, replies). <see cref="ReplicaStep"/> defines their order.
 /// </summary>
 public sealed partial record Replica
 {
@@ -16,70 +16,89 @@ public sealed partial record Replica
         Settings = settings;
     }
 
-    /// <summary>The node it is on.</summary>
+    /// <summary>The replica's node.</summary>
     public NodeName Node { get; }
 
-    /// <summary>The bounds it keeps.</summary>
+    /// <summary>The protocol's limits.</summary>
     public LogSettings Settings { get; }
 
-    /// <summary>Its UUID; empty until it is started the first time.</summary>
+    /// <summary>The replica's UUID; empty before its first start.</summary>
     public Guid Id { get; private init; }
 
-    /// <summary>How often it was started.</summary>
+    /// <summary>How often the replica has been started.</summary>
     public long StartCounter { get; private init; }
 
-    /// <summary>The highest epoch it promised; requests of older ones are refused, and grants carry it.</summary>
+    /// <summary>The highest promised epoch. Requests of lower epochs are refused, and lease grants carry it.</summary>
     public Epoch PromisedEpoch { get; private init; }
 
-    /// <summary>The newest leader its log was brought in line with.</summary>
+    /// <summary>The epoch of the newest leader whose log this one has matched.</summary>
     public Epoch AcceptedEpoch { get; private init; }
 
-    /// <summary>Its entries. Denials and configurations count from here on, committed or not.</summary>
+    /// <summary>The entries. Denials and configurations take effect once they are here, committed or not.</summary>
     public EntryLog Log { get; private init; } = EntryLog.Empty;
 
-    /// <summary>Up to where it knows entries as committed; -1 if it knows of none.</summary>
+    /// <summary>The highest index known to be committed; -1 if there is none.</summary>
     public long CommitIndex { get; private init; } = -1;
 
-    /// <summary>What it remembers of the voters' acknowledgements.</summary>
-    public ImmutableSortedDictionary<NodeName, Acknowledgement> Remembered { get; private init; } = ImmutableSortedDictionary<NodeName, Acknowledgement>.Empty;
+    /// <summary>What each voter has acknowledged, as reported by leaders.</summary>
+    public ImmutableSortedDictionary<NodeName, Acknowledgement> Remembered { get; private init; } =
+        ImmutableSortedDictionary<NodeName, Acknowledgement>.Empty;
 
-    /// <summary>Set once it was told that it has forgotten what it acknowledged: it learns only until <see cref="Reset"/>.</summary>
+    /// <summary>
+    /// The acknowledgement lost in a rollback, if any. The replica is then a learner until <see cref="Reset"/>.
+    /// </summary>
     public Acknowledgement? Forgot { get; private init; }
 
-    /// <summary>The generation from which on it votes though it has forgotten; null if no operator has said so.</summary>
+    /// <summary>The generation from which an operator lets the replica vote despite a rollback, if any.</summary>
     public long? PardonedFrom { get; private init; }
 
-    /// <summary>Whether a cluster that goes on with this restored log begins disarmed (<c>state restore --disarm</c>).</summary>
+    /// <summary>
+    /// Whether a cluster that continues from this restored log starts disarmed (<c>state restore --disarm</c>).
+    /// </summary>
     public bool Disarms { get; private init; }
 
-    /// <summary>Whether its vote counts: it answers, and is no learner.</summary>
+    /// <summary>Whether the replica's vote counts: it is started and is not a learner.</summary>
     public bool IsSound => IsStarted && Learns is null;
 
-    /// <summary>The replica that votes once a configuration names it; empty while it does not answer, and where it must begin anew first.</summary>
+    /// <summary>
+    /// The UUID with which the replica votes once a configuration names it; empty while it is not started or needs a
+    /// reset.
+    /// </summary>
     public Guid Candidate => IsStarted && Learns?.NeedsReset() != true ? Id : Guid.Empty;
 
-    /// <summary>Whether a journal begins in the middle: what came before, and the snapshot that stood for it, is lost. It may have held what the replica acknowledged.</summary>
+    /// <summary>
+    /// Whether a journal has lost its beginning and the snapshot of it, which may have held acknowledged entries.
+    /// </summary>
     public static bool IsCutOff(IReadOnlyList<JournalEvent> journal) => journal is [not ReplicaCreated, ..];
 
-    /// <summary>Whether it answers in this run: recovery is complete and the start is counted.</summary>
+    /// <summary>Whether the replica serves requests: recovery is complete and this start is counted.</summary>
     public bool IsStarted { get; private init; }
 
-    /// <summary>The newest committed configuration that others told it of; it outlives the log, whose replica may be left out of what is committed since.</summary>
+    /// <summary>
+    /// The newest committed configuration that other nodes have reported. It is kept apart from the log, since the
+    /// replica may have been excluded from later commits.
+    /// </summary>
     public Configuration? Heard { get; private init; }
 
-    /// <summary>The newest configuration that it knows: that of its log, unless it has heard of a newer one that was committed without it.</summary>
+    /// <summary>
+    /// The newest known configuration: the log's, unless a newer one was committed without this replica.
+    /// </summary>
     public Configuration? Configuration => IsLeftBehind ? Heard : Log.Configuration;
 
-    /// <summary>The newest configuration that it knows as committed; null if it knows of none.</summary>
+    /// <summary>The newest configuration known to be committed; null if there is none.</summary>
     public Configuration? Committed => Log.ConfigurationAt(CommitIndex) is { } own && !(Heard?.Version > own.Version) ? own : Heard;
 
-    /// <summary>The configurations before the newest one, oldest first, back to the newest that it knows as committed.</summary>
+    /// <summary>
+    /// The configurations before the newest, oldest first, starting with the last one known to be committed.
+    /// </summary>
     public ImmutableArray<Configuration> EarlierConfigurations => IsLeftBehind ? [] : Log.EarlierConfigurations(CommitIndex);
 
-    /// <summary>How new a configuration it knows.</summary>
+    /// <summary>The version of the newest known configuration.</summary>
     public ConfigurationVersion KnownConfiguration => Configuration?.Version ?? ConfigurationVersion.None;
 
-    /// <summary>Why it has no vote by its own knowledge; null if it has one, or if it is empty and does not know yet.</summary>
+    /// <summary>
+    /// Why the replica knows itself to be a learner; null if it has a vote, or is empty and cannot tell yet.
+    /// </summary>
     public LearnerReason? Learns =>
         IsForgetfulIn(KnownConfiguration.Generation) ? LearnerReason.RolledBack
         : Configuration is null ? null
@@ -87,11 +106,13 @@ public sealed partial record Replica
 
     private bool IsLeftBehind => Heard is { } heard && !Log.Knows(heard);
 
-    /// <summary>The replica after these events of its journal, in order; not yet started.</summary>
+    /// <summary>Replays a journal. The resulting replica is not started yet.</summary>
     public static Replica Recover(NodeName node, LogSettings settings, IEnumerable<JournalEvent> events) =>
         events.Aggregate(new Replica(node, settings), (replica, e) => replica.Apply(e));
 
-    /// <summary>Counts the start, and creates the replica if its journal was empty. It answers nothing before.</summary>
+    /// <summary>
+    /// Counts the start, and creates the replica if its journal was empty. Must precede all requests.
+    /// </summary>
     /// <param name="newReplica">The UUID it gets if it has none.</param>
     public ReplicaStep Start(Guid newReplica)
     {
@@ -101,22 +122,30 @@ public sealed partial record Replica
         return step with { Next = step.Next with { IsStarted = true } };
     }
 
-    /// <summary>An operator begins a generation with this replica, forgetful or not: all others are lost.</summary>
+    /// <summary>
+    /// Lets a rolled-back replica vote in a generation that an operator forces because all others are lost.
+    /// </summary>
     public ReplicaStep Pardon(long generation) => Done(Forgot is null ? [] : [new ReplicaPardoned(generation)], []);
 
-    /// <summary>Others have committed these voters. Those that are no news change nothing, and those of another cluster are not kept.</summary>
-    /// <param name="committed">The voters.</param>
-    /// <param name="wasOff">Whether this node has not worked in any cluster since it was off, as the voters that a new generation leaves out.</param>
+    /// <summary>
+    /// Records a configuration that others have committed, unless it is known or belongs to another cluster.
+    /// </summary>
+    /// <param name="committed">The configuration.</param>
+    /// <param name="wasOff">
+    /// Whether this node has not been active in any cluster since it was powered off, as is true of the voters that a
+    /// new generation excludes.
+    /// </param>
     public ReplicaStep Hear(Configuration committed, bool wasOff = false)
     {
-        // Released nodes tell who votes, and not with which replicas.
+        // Older releases report the voters without their replica UUIDs.
         if (committed.VoterOn(Node) is { } self && self.Replica == Guid.Empty)
             committed = committed with { Voters = committed.Voters.SetItem(Node, new Voter(Node, Id, 0)) };
         if (committed.ClusterId == Guid.Empty && Configuration is not null)
             committed = committed with { ClusterId = Configuration.ClusterId };
         var isOurs = Configuration is not { } known || known.ClusterId == committed.ClusterId;
-        // Its node joins the newer generation. Cut off again, it would form the cluster of this journal beside that one. A node that was at work is not
-        // meant: one machine with a stranger's journal must not cost all others their votes.
+        // This node is joining the newer generation. If it were isolated again, it could form this journal's cluster
+        // beside that one, so it loses its vote. Active nodes are exempt: one host with a foreign journal must not cost
+        // all others their votes.
         if (!isOurs && wasOff && committed.Generation > KnownConfiguration.Generation && Learns != LearnerReason.RolledBack)
             return Done([new ReplicaDemoted(new Acknowledgement(Id, AcceptedEpoch, Log.LastIndex))], []);
         return isOurs && !Log.Knows(committed) && !(Heard?.Version >= committed.Version)
@@ -125,27 +154,33 @@ public sealed partial record Replica
     }
 
     /// <summary>
-    /// Makes this replica an empty one with another UUID, so that a <c>voter-replace</c> can give it the vote back. Nothing happens unless it is the one that is meant and may
-    /// not vote as it is, by its own knowledge or because the sender is of a newer generation, in which it holds what was never committed.
+    /// Empties the replica and gives it a new UUID, so that a <c>voter-replace</c> can restore its vote. This happens
+    /// only if the request names this replica and it must not vote as it is: either it knows so itself, or the sender
+    /// is of a newer generation, which may never have committed some of its entries.
     /// </summary>
     public ReplicaStep Reset(ResetReplica request, Guid newReplica) =>
         request.Replica == Id && request.Header.Epoch >= PromisedEpoch
-        && (Learns?.NeedsReset() == true || Configuration?.IsCopy(Node, Id) == true || IsOfNewerGeneration(request.Header))
+        && (Learns?.NeedsReset() == true
+            || Configuration?.IsCopy(Node, Id) == true
+            || IsOfNewerGeneration(request.Header))
             ? Done([new ReplicaCreated(newReplica), new ReplicaStarted(1)], [])
             : Done([], []);
 
-    /// <summary>Cuts the log at a committed index whose state is known.</summary>
-    /// <exception cref="InvariantViolation">The index is not known as committed.</exception>
+    /// <summary>Compacts the log up to a committed index, given the state at that index.</summary>
+    /// <exception cref="InvariantViolation">The index is not known to be committed.</exception>
     public ReplicaStep TakeSnapshot(long index, IStateSnapshot state)
     {
         if (index > CommitIndex)
-            throw new InvariantViolation(FormattableString.Invariant($"A snapshot of {Node}'s replica was to be taken at entry {index}, but only those up to {CommitIndex} are known as committed."));
+            throw new InvariantViolation(FormattableString.Invariant(
+                $"A snapshot of {Node}'s replica was to be taken at entry {index}, but only those up to {CommitIndex} are known as committed."));
         if (index < Log.FirstIndex)
             return Done([], []);
         return Done([new SnapshotTaken(new LogSnapshot(index, Log.EpochAt(index)!.Value, Log.ConfigurationAt(index)!, state))], []);
     }
 
-    /// <summary>The shortest journal that recovers to this replica: what may replace all events up to now, after a snapshot was taken.</summary>
+    /// <summary>
+    /// The shortest journal that recovers this replica. After a snapshot it replaces all earlier events.
+    /// </summary>
     public ImmutableArray<JournalEvent> Condense()
     {
         var events = ImmutableArray.CreateBuilder<JournalEvent>();
@@ -166,21 +201,28 @@ public sealed partial record Replica
         return events.ToImmutable();
     }
 
-    /// <summary>The replica after one event of its journal.</summary>
+    /// <summary>Applies one journal event.</summary>
     public Replica Apply(JournalEvent journalEvent) => journalEvent switch
     {
-        // Whom others have given the votes stays true, whatever becomes of this replica's log.
+        // The committed configuration remains valid when the replica is reset.
         ReplicaCreated e => new Replica(Node, Settings) { Id = e.Replica, IsStarted = IsStarted, Heard = Committed },
         ReplicaStarted e => this with { StartCounter = e.StartCounter },
         Promised e => e.Epoch > PromisedEpoch
             ? this with { PromisedEpoch = e.Epoch }
-            : throw new InvariantViolation($"The replica of {Node} promised {PromisedEpoch}, and was to promise {e.Epoch} after that."),
+            : throw new InvariantViolation(
+                $"The replica of {Node} promised {PromisedEpoch}, and was to promise {e.Epoch} after that."),
         LogTruncated e => CommitIndex >= e.FromIndex
-            ? throw new InvariantViolation(FormattableString.Invariant($"The replica of {Node} was to truncate from entry {e.FromIndex} on, but entries up to {CommitIndex} are committed."))
+            ? throw new InvariantViolation(FormattableString.Invariant(
+                $"The replica of {Node} was to truncate from entry {e.FromIndex} on, but entries up to {CommitIndex} are committed."))
             : this with { AcceptedEpoch = e.Epoch, Log = Log.TruncateFrom(e.FromIndex) },
         EntriesAppended e => Appended(e),
         SnapshotTaken e => this with { Log = Log.CutAt(e.Snapshot), CommitIndex = Math.Max(CommitIndex, e.Snapshot.Index) },
-        SnapshotInstalled e => this with { AcceptedEpoch = e.Epoch, Log = Log.CutAt(e.Snapshot), CommitIndex = Math.Max(CommitIndex, e.Snapshot.Index) },
+        SnapshotInstalled e => this with
+        {
+            AcceptedEpoch = e.Epoch,
+            Log = Log.CutAt(e.Snapshot),
+            CommitIndex = Math.Max(CommitIndex, e.Snapshot.Index),
+        },
         ConfigurationHeard e => this with { Heard = e.Configuration },
         ReplicaDemoted e => this with { Forgot = e.Remembered, PardonedFrom = null, Disarms = Disarms || e.Disarms },
         ReplicaPardoned e => this with { PardonedFrom = e.Generation },

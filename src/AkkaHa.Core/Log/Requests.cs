@@ -4,27 +4,29 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Log;
 
-/// <summary>What every message of a candidate or leader says about its sender.</summary>
-/// <param name="From">The node it runs on, which is where answers go; it need not be a voter.</param>
+/// <summary>Identifies the candidate or leader that sends a request.</summary>
+/// <param name="From">Its node, which receives the replies and need not be a voter.</param>
 /// <param name="Epoch">Its epoch.</param>
-/// <param name="Configuration">How new a configuration it knows.</param>
-/// <param name="Addressee">The voter that configuration names for the receiver's node; null if it names none there, or none is known yet.</param>
+/// <param name="Configuration">The version of the newest configuration that it knows.</param>
+/// <param name="Addressee">
+/// The voter which that configuration names on the receiving node; null if there is none or no configuration is known.
+/// </param>
 public readonly record struct RequestHeader(NodeName From, Epoch Epoch, ConfigurationVersion Configuration, Voter? Addressee);
 
 /// <summary>A message from a candidate or leader to a replica.</summary>
 public abstract record ReplicaRequest(RequestHeader Header);
 
-/// <summary>Asks for the promise to follow no older epoch any more.</summary>
+/// <summary>Asks a replica to promise that it will refuse lower epochs.</summary>
 public sealed record Prepare(RequestHeader Header) : ReplicaRequest(Header);
 
-/// <summary>Entries to keep, or none: a heartbeat.</summary>
-/// <param name="Header">Who sends it.</param>
-/// <param name="PreviousIndex">The index before the first entry; -1 before entry 0. The replica's log must agree with the leader's there.</param>
+/// <summary>Entries to append. Without entries it is a heartbeat.</summary>
+/// <param name="Header">The sender.</param>
+/// <param name="PreviousIndex">The index before the first entry (-1 before entry 0), where the logs must match.</param>
 /// <param name="PreviousEpoch">The epoch of that entry in the leader's log; none for -1.</param>
 /// <param name="Entries">The entries, without gaps.</param>
-/// <param name="CommitIndex">Up to where the leader knows entries as committed.</param>
-/// <param name="Round">The newest round the leader had started when it sent this; the answer repeats it.</param>
-/// <param name="Acknowledged">What every voter has acknowledged to this leader; replicas remember it, so that a voter that was rolled back is found out.</param>
+/// <param name="CommitIndex">The leader's commit index.</param>
+/// <param name="Round">The leader's newest round, which the reply echoes.</param>
+/// <param name="Acknowledged">What each voter has acknowledged. Replicas keep it to detect rolled-back voters.</param>
 public sealed record Append(
     RequestHeader Header,
     long PreviousIndex,
@@ -37,16 +39,18 @@ public sealed record Append(
 /// <summary>Asks a replica that promised this epoch for its log from an index on.</summary>
 public sealed record Fetch(RequestHeader Header, long FromIndex, int MaxEntries) : ReplicaRequest(Header);
 
-/// <summary>The state at an index, for a replica that lags behind where the leader's log was cut.</summary>
+/// <summary>A snapshot for a replica that needs entries which the leader has compacted.</summary>
 public sealed record InstallSnapshot(RequestHeader Header, LogSnapshot Snapshot, long Round) : ReplicaRequest(Header);
 
-/// <summary>Tells a replica that it acknowledged more than it has: its disk gave back an old state, and it may not vote.</summary>
+/// <summary>Notifies a replica that it holds less than it acknowledged: it was rolled back and must not vote.</summary>
 public sealed record RolledBackNotice(RequestHeader Header, Acknowledgement Remembered) : ReplicaRequest(Header);
 
-/// <summary>Tells a replica that may not vote to begin anew, empty and as another one, so that it can be given the vote back.</summary>
-/// <param name="Header">Who sends it.</param>
-/// <param name="Replica">The replica that is meant.</param>
+/// <summary>
+/// Orders a replica that must not vote to restart empty with a new UUID, so that it can regain its vote.
+/// </summary>
+/// <param name="Header">The sender.</param>
+/// <param name="Replica">The replica to reset.</param>
 public sealed record ResetReplica(RequestHeader Header, Guid Replica);
 
-/// <summary>A request on its way to a voter.</summary>
+/// <summary>A request, addressed to a voter.</summary>
 public sealed record OutgoingRequest(NodeName To, ReplicaRequest Request);

@@ -2,18 +2,24 @@ using AkkaHa.Core.Membership;
 
 namespace AkkaHa.Core.Log;
 
-/// <summary>What a leader knows of one voter.</summary>
-/// <param name="Voter">The voter as the newest configuration names it.</param>
+/// <summary>A leader's record of one voter's replication progress.</summary>
+/// <param name="Voter">The voter in the newest configuration.</param>
 /// <param name="Next">The next entry to send it.</param>
 public sealed record VoterProgress(Voter Voter, long Next)
 {
-    /// <summary>Up to where its log agrees with the leader's, on disk; -1 until it has said so.</summary>
+    /// <summary>
+    /// The last index at which its log on disk matches the leader's; -1 until it has acknowledged one.
+    /// </summary>
     public long Match { get; init; } = -1;
 
-    /// <summary>The leader's round when that was heard: what was asked after it must agree up to there.</summary>
+    /// <summary>
+    /// The leader's round when that acknowledgement arrived. Replies to later rounds must match that far.
+    /// </summary>
     public long MatchedAtRound { get; init; }
 
-    /// <summary>Whether the leader still looks for the place where the logs agree, and sends one message at a time.</summary>
+    /// <summary>
+    /// Whether the leader is still searching for the index where the logs match, one message at a time.
+    /// </summary>
     public bool Probing { get; init; } = true;
 
     /// <summary>The newest round it answered; 0 for none.</summary>
@@ -22,19 +28,19 @@ public sealed record VoterProgress(Voter Voter, long Next)
     /// <summary>When it was last sent entries or a probe; null for never.</summary>
     public TimeSpan? SentAt { get; init; }
 
-    /// <summary>Since when the leader knows of it.</summary>
+    /// <summary>When the leader began to track it.</summary>
     public TimeSpan Since { get; init; }
 
-    /// <summary>When it was last heard of; null for never in this epoch.</summary>
+    /// <summary>When it last replied; null if it has not in this epoch.</summary>
     public TimeSpan? HeardAt { get; init; }
 
     /// <summary>How long to wait for its answer before sending again.</summary>
     public TimeSpan RetryAfter { get; init; }
 
-    /// <summary>Why it does not count, if it does not: its acknowledgements and rounds are nobody's.</summary>
+    /// <summary>Set if it is a learner, whose replies count for neither commits nor rounds.</summary>
     public LearnerFound? Learner { get; init; }
 
-    /// <summary>One phrase for people.</summary>
+    /// <summary>The progress as a phrase.</summary>
     public string Describe() => Learner is { } learner
         ? $"{Voter.Node} learner: {learner.Reason.Describe()}"
         : FormattableString.Invariant($"{Voter.Node} match {Match} next {Next}{(Probing ? " probing" : "")} round {AnsweredRound}");

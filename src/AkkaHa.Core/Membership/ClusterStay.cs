@@ -2,15 +2,17 @@ using System.Globalization;
 
 namespace AkkaHa.Core.Membership;
 
-/// <summary>Whether a node that is in a cluster has a reason to leave it and look for another one.</summary>
-/// <param name="QuorateAt">When the cluster last had a majority of the votes; when the node came into it, if it never had.</param>
-/// <param name="OutdatedSince">Since when others tell of a newer generation; null while nobody does.</param>
+/// <summary>Decides when a member must abandon its cluster and search for another.</summary>
+/// <param name="QuorateAt">When the cluster last had quorum, or else when the node joined it.</param>
+/// <param name="OutdatedSince">Since when other nodes report a newer generation; null while none does.</param>
 internal sealed record ClusterStay(TimeSpan QuorateAt, TimeSpan? OutdatedSince = null)
 {
     private static readonly TimeSpan OutdatedFor = TimeSpan.FromSeconds(5);
 
-    /// <summary>Time passed. A cluster that is not quorate within a bound dissolves: the node starts over rather than wait in a lone cluster for ever.</summary>
-    /// <returns>The stay from now on, and why it ends; null if it goes on.</returns>
+    /// <summary>
+    /// Dissolves a cluster that has had no quorum for too long, so that the node does not wait in it for ever.
+    /// </summary>
+    /// <returns>The next state, and the reason to abandon the cluster, if any.</returns>
     public (ClusterStay Next, string? End) Watch(bool isQuorate, Electorate votes, TimeSpan limit, TimeSpan now) =>
         isQuorate ? (this with { QuorateAt = now }, null)
         : now - QuorateAt < limit ? (this, null)
@@ -22,10 +24,10 @@ internal sealed record ClusterStay(TimeSpan QuorateAt, TimeSpan? OutdatedSince =
                 + $"leaving the cluster to rejoin"));
 
     /// <summary>
-    /// Another node tells who votes. A cluster of an older generation has no majority that counts, whatever it counts itself. The news of a new one may reach
-    /// this node's own replica a little later than others, so it has some time.
+    /// Handles another node's report of the voters. A cluster of an older generation has no valid majority, whatever it
+    /// counts itself. There is a grace period, since the local replica may learn of a new generation later than others.
     /// </summary>
-    /// <returns>The stay from now on, and why it ends; null if it goes on.</returns>
+    /// <returns>The next state, and the reason to abandon the cluster, if any.</returns>
     public (ClusterStay Next, string? End) Hear(Electorate told, Electorate votes, TimeSpan now)
     {
         if (told.Version.Generation <= votes.Version.Generation)

@@ -4,12 +4,12 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.Membership;
 
 /// <summary>
-/// What one step may change: add one voter, remove one, or give one voter's node another replica. Larger steps would let majorities
-/// of the old and the new voters decide past each other.
+/// Validates voter changes. One step may add a voter, remove one, or replace one voter's replica. After a larger step,
+/// majorities of the old and the new voters might not overlap.
 /// </summary>
 internal static class ConfigurationChange
 {
-    /// <summary>Says why the voters may not become these in one step; null if they may.</summary>
+    /// <summary>Why the voters cannot change to these in one step; null if they can.</summary>
     public static string? Refuse(Configuration current, ImmutableSortedDictionary<NodeName, Voter> next)
     {
         if (RefuseSet(next) is { } wrong)
@@ -20,7 +20,8 @@ internal static class ConfigurationChange
         var lowered = next.Values.FirstOrDefault(v =>
             current.VoterOn(v.Node) is { } old && old.Replica == v.Replica && v.StartCounter < old.StartCounter);
         if (lowered is not null)
-            return FormattableString.Invariant($"the start counter of {lowered.Node} would fall to {lowered.StartCounter}: a replica that was rolled back could vote again");
+            return FormattableString.Invariant(
+                $"the start counter of {lowered.Node} would fall to {lowered.StartCounter}: a replica that was rolled back could vote again");
         return (added.Length + removed.Length + replaced.Length) switch
         {
             0 => "the voters would stay the same",
@@ -29,23 +30,22 @@ internal static class ConfigurationChange
         };
     }
 
-    /// <summary>Says why a node can get no vote, or lose none; null if it can.</summary>
-    /// <param name="current">The configuration to be changed.</param>
-    /// <param name="node">The node.</param>
-    /// <param name="isAdded">Whether it is to get a vote; else it is to lose it, or to keep it with another replica.</param>
-    /// <param name="isRemoved">Whether it is to lose it: that goes without the node.</param>
-    /// <param name="self">The node that decides.</param>
-    /// <param name="configured">The nodes that its settings name.</param>
-    public static string? RefuseFor(Configuration current, NodeName node, bool isAdded, bool isRemoved, NodeName self, IEnumerable<NodeName> configured) => (isAdded, current.VoterOn(node)) switch
-    {
-        (true, not null) => $"{node} already has a vote",
-        (false, null) => $"{node} has no vote: the voters are {string.Join(", ", current.Voters.Keys)}",
-        _ when !isRemoved && !configured.Contains(node) =>
-            $"{node} is not in akkaha.nodes on {self}; add it on every node first",
-        _ => null,
-    };
+    /// <summary>
+    /// Why a node cannot be added, removed or (if neither flag is set) have its replica replaced; null if it can. A
+    /// node to be removed need not be configured.
+    /// </summary>
+    public static string? RefuseFor(
+        Configuration current, NodeName node, bool isAdded, bool isRemoved, NodeName self, IEnumerable<NodeName> configured) =>
+        (isAdded, current.VoterOn(node)) switch
+        {
+            (true, not null) => $"{node} already has a vote",
+            (false, null) => $"{node} has no vote: the voters are {string.Join(", ", current.Voters.Keys)}",
+            _ when !isRemoved && !configured.Contains(node) =>
+                $"{node} is not in akkaha.nodes on {self}; add it on every node first",
+            _ => null,
+        };
 
-    /// <summary>Says why these can be the voters of no configuration; null if they can.</summary>
+    /// <summary>Why these voters cannot form a configuration; null if they can.</summary>
     public static string? RefuseSet(ImmutableSortedDictionary<NodeName, Voter> voters)
     {
         if (voters.Count is 0 or > Configuration.MaxVoters)
@@ -54,16 +54,19 @@ internal static class ConfigurationChange
         if (misnamed.Value is not null)
             return $"the voter listed under {misnamed.Key} says it is on {misnamed.Value.Node}";
         var shared = voters.Values.Where(v => v.Replica != Guid.Empty).GroupBy(v => v.Replica).FirstOrDefault(g => g.Count() > 1);
-        return shared is null ? null : $"{string.Join(" and ", shared.Select(v => v.Node))} have the same replica UUID {shared.Key}: one is a copy of the other's disk";
+        return shared is null
+            ? null
+            : $"{string.Join(" and ", shared.Select(v => v.Node))} have the same replica UUID {shared.Key}: one is a copy of the other's disk";
     }
 
     /// <summary>Whether some node keeps its vote, but with another replica.</summary>
     public static bool Replaces(Configuration current, Configuration next) =>
         next.Voters.Values.Any(v => current.VoterOn(v.Node) is { } old && old.Replica != v.Replica);
 
-    /// <summary>The voters without this one.</summary>
-    public static ImmutableSortedDictionary<NodeName, Voter> Without(Configuration current, NodeName node) => current.Voters.Remove(node);
+    public static ImmutableSortedDictionary<NodeName, Voter> Without(Configuration current, NodeName node) =>
+        current.Voters.Remove(node);
 
-    /// <summary>The voters with one more, or with another replica on a node: what makes a learner that came back empty a voter again.</summary>
-    public static ImmutableSortedDictionary<NodeName, Voter> With(Configuration current, Voter voter) => current.Voters.SetItem(voter.Node, voter);
+    /// <summary>Adds a voter, or replaces its node's replica, which restores the vote of a learner.</summary>
+    public static ImmutableSortedDictionary<NodeName, Voter> With(Configuration current, Voter voter) =>
+        current.Voters.SetItem(voter.Node, voter);
 }

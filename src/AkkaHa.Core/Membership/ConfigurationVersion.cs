@@ -1,11 +1,11 @@
 namespace AkkaHa.Core.Membership;
 
-/// <summary>How new a configuration is: first by generation, then by the index of the log entry that set it.</summary>
+/// <summary>Orders configurations: first by generation, then by the index of the log entry that set them.</summary>
 /// <param name="Generation">The operator's generation; 0 for no configuration at all.</param>
 /// <param name="Index">The log index; -1 for no configuration at all.</param>
 public readonly record struct ConfigurationVersion(long Generation, long Index) : IComparable<ConfigurationVersion>
 {
-    /// <summary>What a node knows that has never seen a configuration.</summary>
+    /// <summary>The version on a node that has never seen a configuration.</summary>
     public static ConfigurationVersion None { get; } = new(0, -1);
 
     /// <inheritdoc />

@@ -3,13 +3,13 @@ using System.Collections.Immutable;
 namespace AkkaHa.Core.Membership;
 
 /// <summary>
-/// The best set of members that all hear each other: most votes, then most members, then the one with the CRM, then most hosts, then the lowest names. Equal
-/// knowledge gives the equal set on every member.
+/// Finds the best set of members that can all reach each other: most votes, then most members, then the one with the
+/// CRM, then most hosts, then the lowest names. Members with the same input compute the same set.
 /// </summary>
 /// <remarks>
-/// This is the search for a maximum clique (Bron and Kerbosch, with a pivot and bounds). Where few links are cut it ends at once. For networks
-/// in which hundreds of links are cut in no order it would not end, so it stops after <see cref="MaxSteps"/> with the best set found so far:
-/// all members stop at the same one, and a set is never acted on without the word of those in it.
+/// This is a maximum clique search (Bron-Kerbosch, with a pivot and bounds). It ends at once if few links are cut.
+/// Hundreds of randomly cut links would take too long, so it stops after <see cref="MaxSteps"/> with the best set so
+/// far. All members stop at the same set, and none is acted on without the confirmations of its voters.
 /// </remarks>
 public static class ConnectedSet
 {
@@ -20,23 +20,28 @@ public static class ConnectedSet
 
     /// <summary>Finds the best set.</summary>
     /// <param name="members">The members.</param>
-    /// <param name="apart">The pairs that do not hear each other; others than members do not matter.</param>
+    /// <param name="apart">The pairs that cannot reach each other. Pairs with non-members are ignored.</param>
     /// <param name="hasVote">Whether a member's vote counts.</param>
     /// <param name="crm">The member that hosts the CRM, if one is known.</param>
-    /// <param name="holding">Only sets with this member; null for all.</param>
-    /// <param name="hosts">The members that are no arbiters. A host that has to leave may lose its guests; an arbiter has none.</param>
+    /// <param name="holding">A member that the set must contain, if any.</param>
+    /// <param name="hosts">
+    /// The members that are not arbiters. An excluded host may lose its guests; an arbiter has none.
+    /// </param>
     public static ImmutableSortedSet<Peer> Best(
-        ImmutableSortedSet<Peer> members, IEnumerable<(Peer, Peer)> apart, Func<Peer, bool> hasVote, Peer? crm = null, Peer? holding = null, ImmutableSortedSet<Peer>? hosts = null)
+        ImmutableSortedSet<Peer> members, IEnumerable<(Peer, Peer)> apart, Func<Peer, bool> hasVote,
+        Peer? crm = null, Peer? holding = null, ImmutableSortedSet<Peer>? hosts = null)
     {
         if (members.Count > MaxMembers)
-            throw new ArgumentOutOfRangeException(nameof(members), members.Count, FormattableString.Invariant($"a cluster has at most {MaxMembers} members"));
+            throw new ArgumentOutOfRangeException(
+                nameof(members), members.Count, FormattableString.Invariant($"a cluster has at most {MaxMembers} members"));
         var search = new Search(members, apart, hasVote, crm, hosts ?? []);
         search.Run(holding is { } self ? members.IndexOf(self) : null);
         return search.Best;
     }
 
     /// <summary>How many votes a set holds.</summary>
-    public static int Votes(this ImmutableSortedSet<Peer> set, Electorate electorate) => electorate.VotesOf(set.Select(p => p.Node));
+    public static int Votes(this ImmutableSortedSet<Peer> set, Electorate electorate) =>
+        electorate.VotesOf(set.Select(p => p.Node));
 
     private sealed class Search
     {
@@ -48,7 +53,9 @@ public static class ConnectedSet
         private UInt128 _best;
         private int _steps;
 
-        public Search(ImmutableSortedSet<Peer> members, IEnumerable<(Peer, Peer)> apart, Func<Peer, bool> hasVote, Peer? crm, ImmutableSortedSet<Peer> hosts)
+        public Search(
+            ImmutableSortedSet<Peer> members, IEnumerable<(Peer, Peer)> apart, Func<Peer, bool> hasVote,
+            Peer? crm, ImmutableSortedSet<Peer> hosts)
         {
             _members = members;
             _neighbours = new UInt128[members.Count];
@@ -73,7 +80,8 @@ public static class ConnectedSet
             }
         }
 
-        public ImmutableSortedSet<Peer> Best => [.. Enumerable.Range(0, _members.Count).Where(i => (_best & Bit(i)) != 0).Select(i => _members[i])];
+        public ImmutableSortedSet<Peer> Best =>
+            [.. Enumerable.Range(0, _members.Count).Where(i => (_best & Bit(i)) != 0).Select(i => _members[i])];
 
         private UInt128 All => _members.Count == MaxMembers ? UInt128.MaxValue : Bit(_members.Count) - 1;
 
@@ -139,8 +147,9 @@ public static class ConnectedSet
                 difference = Count(set & _crm) - Count(_best & _crm);
             if (difference == 0)
                 difference = Count(set & _hosts) - Count(_best & _hosts);
-            // Members are numbered by name: of two sets the one that holds the first member in which they differ has the lower names.
-            return difference > 0 || (difference == 0 && set != _best && (set & Bit((int)UInt128.TrailingZeroCount(set ^ _best))) != 0);
+            // Members are numbered by name, so the set that contains the first differing member has the lower names.
+            return difference > 0
+                || (difference == 0 && set != _best && (set & Bit((int)UInt128.TrailingZeroCount(set ^ _best))) != 0);
         }
 
         private static UInt128 Bit(int i) => UInt128.One << i;

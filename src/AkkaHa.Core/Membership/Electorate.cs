@@ -3,12 +3,15 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Membership;
 
-/// <summary>Who has a vote, and how new that knowledge is: what a node needs of a <see cref="Configuration"/> to count votes.</summary>
-/// <param name="Version">How new it is; <see cref="ConfigurationVersion.None"/> for the voters that a node's settings name, before genesis.</param>
+/// <summary>The part of a <see cref="Configuration"/> that is needed to count votes.</summary>
+/// <param name="Version">
+/// The configuration's version; <see cref="ConfigurationVersion.None"/> before genesis, when the voters come from the
+/// settings.
+/// </param>
 /// <param name="Voters">The nodes with a vote, present or not.</param>
 public sealed record Electorate(ConfigurationVersion Version, ImmutableSortedSet<NodeName> Voters)
 {
-    /// <summary>How many votes decide.</summary>
+    /// <summary>The size of a majority.</summary>
     public int Majority => Majorities.Of(Voters.Count);
 
     /// <summary>The electorate of a configuration in the log, or of the settings where the log has none yet.</summary>

@@ -3,132 +3,158 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Membership;
 
-/// <summary>What a node answers to one that looks for a cluster.</summary>
-/// <param name="Node">Who answers.</param>
+/// <summary>A node's reply to another that is searching for a cluster.</summary>
+/// <param name="Node">The replying node.</param>
 /// <param name="Incarnation">The uid of its actor system.</param>
-/// <param name="Standing">Where it stands.</param>
+/// <param name="Standing">Its membership status.</param>
 /// <param name="Generation">The newest generation that it knows; 0 before genesis.</param>
 public sealed record FormationAnswer(NodeName Node, long Incarnation, FormationStanding Standing, long Generation)
 {
-    /// <summary>The voters that its own replica knows, and nothing that it was told; null before genesis.</summary>
+    /// <summary>The voters according to its own replica, never to other nodes; null before genesis.</summary>
     public Electorate? Electorate { get; init; }
 
-    /// <summary>The newest voters that it knows as committed; null before genesis, and from released nodes.</summary>
+    /// <summary>
+    /// The newest configuration that it knows to be committed; null before genesis and from older releases.
+    /// </summary>
     public Configuration? Committed { get; init; }
 
-    /// <summary>Whether its replica has no vote to give, though its node may have one.</summary>
+    /// <summary>Whether its replica is a learner, although its node may be a voter.</summary>
     public bool HasNoVote { get; init; }
 
-    /// <summary>The replica that <see cref="Electorate"/> names for the node that asked; empty if it names none, and from released nodes.</summary>
+    /// <summary>
+    /// The replica that <see cref="Electorate"/> names for the asking node; empty if it names none, and from older
+    /// releases.
+    /// </summary>
     public Guid YourReplica { get; init; }
 
-    /// <summary>What it has set of that which all nodes must have alike.</summary>
+    /// <summary>Its values of the settings that must match on all nodes.</summary>
     public Agreement Agreement { get; init; } = Agreement.None;
 
     /// <summary>
-    /// The voters that whoever hears this answer must never forget; null if it tells of none. A released node does not say which change of them is committed, but no
-    /// quorate cluster is in a generation that could be taken back.
+    /// The configuration that the receiver must persist, if any. Older releases do not report which one is committed,
+    /// but the generation of a quorate cluster can never be undone.
     /// </summary>
-    public Configuration? ToRemember => Committed ?? (Standing == FormationStanding.Quorate && Electorate is { Version.Generation: > 1 } electorate
-        ? new Configuration(electorate.Version.Generation, -1, electorate.Voters.ToImmutableSortedDictionary(n => n, n => new Voter(n, Guid.Empty, 0)))
-        : null);
+    public Configuration? ToRemember => Committed
+        ?? (Standing == FormationStanding.Quorate && Electorate is { Version.Generation: > 1 } electorate
+            ? new Configuration(
+                electorate.Version.Generation,
+                -1,
+                electorate.Voters.ToImmutableSortedDictionary(n => n, n => new Voter(n, Guid.Empty, 0)))
+            : null);
 }
 
-/// <summary>Where a node stands with regard to a cluster.</summary>
+/// <summary>A node's membership status.</summary>
 public enum FormationStanding
 {
-    /// <summary>It is in none and looks for one.</summary>
+    /// <summary>It is not in a cluster, and is searching for one.</summary>
     Outside,
 
-    /// <summary>It forms one, or joined one that has no majority yet.</summary>
+    /// <summary>It is forming a cluster, or has joined one that has no majority yet.</summary>
     Forming,
 
     /// <summary>It is a member of a cluster with a majority of the votes.</summary>
     Quorate,
 }
 
-/// <summary>What a node does next on its way into a cluster.</summary>
+/// <summary>A node's next action to join or form a cluster.</summary>
 public abstract record FormationStep
 {
     private FormationStep()
     {
     }
 
-    /// <summary>Ask all configured nodes where they stand.</summary>
+    /// <summary>Ask all configured nodes for their membership status.</summary>
     public sealed record Ask : FormationStep;
 
     /// <summary>Ask these voters for an exclusive promise.</summary>
-    /// <param name="Round">Names the request; an answer to another one does not count.</param>
-    /// <param name="Voters">The voters to ask, without oneself.</param>
+    /// <param name="Round">Identifies the request. Replies to other rounds are ignored.</param>
+    /// <param name="Voters">The voters to ask, excluding this node.</param>
     public sealed record RequestPromises(long Round, ImmutableSortedSet<NodeName> Voters) : FormationStep;
 
-    /// <summary>Form a new cluster with oneself as the first member.</summary>
+    /// <summary>Form a new cluster with this node as its first member.</summary>
     public sealed record Form : FormationStep;
 
     /// <summary>Join the cluster that a node is in.</summary>
     /// <param name="Contact">The node to join through.</param>
     public sealed record Join(NodeName Contact) : FormationStep;
 
-    /// <summary>Begin anew with another actor system.</summary>
+    /// <summary>Restart with a new actor system.</summary>
     public sealed record StartOver(string Why) : FormationStep;
 }
 
 /// <summary>
-/// How a node that is in no cluster finds or forms one. It joins a quorate cluster if there is one. Otherwise the lowest name of a
-/// majority collects exclusive, expiring promises from a majority of the votes and forms one; no node ever forms a cluster alone.
+/// Finds or forms a cluster for a node that is in none. The node joins a quorate cluster if there is one. Otherwise the
+/// lowest-named node of a majority collects exclusive, expiring promises from a majority of the votes, and forms one.
+/// No node forms a cluster without that majority.
 /// </summary>
 /// <param name="Self">This node.</param>
-/// <param name="Configured">The voters that the node's settings name: they count while no configuration of a log is known.</param>
-/// <param name="Settings">Its times.</param>
+/// <param name="Configured">
+/// The voters in the node's settings, which count until a log's configuration is known.
+/// </param>
+/// <param name="Settings">The timing.</param>
 public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Configured, FormationSettings Settings)
 {
-    /// <summary>The voters that count: the newest that this node's own replica or the fresh answer of another one knows.</summary>
+    /// <summary>
+    /// The voters that count: the newest according to the local replica and other nodes' fresh replies.
+    /// </summary>
     public Electorate Electorate { get; private init; } = new(ConfigurationVersion.None, Configured);
 
-    /// <summary>The voters that this node's own replica knows.</summary>
+    /// <summary>The voters according to the local replica.</summary>
     public Electorate Own { get; private init; } = new(ConfigurationVersion.None, Configured);
 
-    /// <summary>Whether this node's replica is up, and has a vote by what it knows itself.</summary>
+    /// <summary>Whether the local replica is running and, as far as it knows, has a vote.</summary>
     public bool IsSound { get; init; } = true;
 
-    /// <summary>This node's replica, if newer voters than it knows may count on it; empty while it is not up, and when it has forgotten something.</summary>
+    /// <summary>
+    /// The local replica's UUID, which a configuration newer than its own may name; empty if it is not running or was
+    /// rolled back.
+    /// </summary>
     public Guid Replica { get; init; }
 
-    /// <summary>Whether this node's vote can be given.</summary>
+    /// <summary>Whether this node can vote.</summary>
     public bool CanVote => IsSound || IsNamed;
 
-    /// <summary>Whether its replica is up and has no vote, though the node may have one.</summary>
+    /// <summary>Whether the local replica is running as a learner, although the node may be a voter.</summary>
     public bool HasNoVote => !CanVote && Own.Version != ConfigurationVersion.None;
 
-    /// <summary>The newest voters that its replica has on disk as committed.</summary>
+    /// <summary>The newest committed configuration that the local replica has on disk.</summary>
     public ConfigurationVersion Remembers { get; private init; } = ConfigurationVersion.None;
 
-    /// <summary>When it began to look.</summary>
+    /// <summary>When the node began to search for a cluster.</summary>
     public TimeSpan StartedAt { get; init; }
 
-    /// <summary>What this node has set of that which all nodes must have alike.</summary>
+    /// <summary>This node's values of the settings that must match on all nodes.</summary>
     public Agreement Agreement { get; init; } = Agreement.None;
 
-    /// <summary>Whether the operator lets this node join others that have it set differently, while he changes it node by node.</summary>
+    /// <summary>
+    /// Whether the node may join nodes with other values, while an operator changes them node by node.
+    /// </summary>
     public bool MayDiffer { get; init; }
 
-    /// <summary>Who exchanges nothing any more with this node's actor system, and since when; null while nobody is known to.</summary>
+    /// <summary>The node that has quarantined this actor system, and since when; null if none is known.</summary>
     public (NodeName By, TimeSpan Since)? Quarantine { get; private init; }
 
-    /// <summary>The cluster that the records beside this node's disks name; null where none is known. Until a configuration is committed, the newest one tells.</summary>
-    /// <param name="committed">The newest configuration that is known as committed; null if none is.</param>
+    /// <summary>
+    /// The cluster id for the ownership records of this node's disks; null if it is unknown. It comes from the newest
+    /// configuration until one is committed.
+    /// </summary>
+    /// <param name="committed">The newest configuration known to be committed; null if there is none.</param>
     /// <param name="newest">The newest one in the log, committed or not; null before genesis.</param>
-    public static Guid? ClusterOf(Configuration? committed, Configuration? newest) => (committed ?? newest) is { } known && known.ClusterId != Guid.Empty ? known.ClusterId : null;
+    public static Guid? ClusterOf(Configuration? committed, Configuration? newest) =>
+        (committed ?? newest) is { } known && known.ClusterId != Guid.Empty ? known.ClusterId : null;
 
-    /// <summary>The voters that are told to others: only what the own replica says, since hearsay would go round for ever. Before genesis everybody has those of the settings.</summary>
+    /// <summary>
+    /// The voters to report to other nodes: only the local replica's, since relayed ones would circulate for ever. Null
+    /// before genesis, when every node uses its settings.
+    /// </summary>
     public Electorate? Told => Own.Version == ConfigurationVersion.None ? null : Own;
 
     private ImmutableSortedSet<NodeName> Voters => Electorate.Voters;
 
-    // A leader that gave this replica its vote back may have died before it could say so. Nobody but this node can help it to a majority then.
+    // A leader may have restored this replica's vote and died before notifying it. A majority may then need this vote.
     private bool IsNamed => Replica != Guid.Empty && Named.Contains(Replica);
 
-    // The replica that the newest voters name for this node, by all who know them while this one does not. A released node says nothing of it.
+    // The replicas that other nodes' newer configuration names for this node. Older releases do not report them.
     private ImmutableHashSet<Guid> Named { get; init; } = [];
 
     // Since when there have been enough candidates.
@@ -150,52 +176,69 @@ public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Confi
     private int Needed => Majorities.Of(Voters.Count);
 
     /// <summary>
-    /// Takes note of what the own replica knows. A node that is in a cluster goes by it alone, unless an operator has begun a newer generation:
-    /// the log brings it what is new, and takes back what was never committed.
+    /// Records the local replica's voters. A node in a cluster uses only those, unless an operator has forced a newer
+    /// generation: the log delivers new configurations and undoes uncommitted ones.
     /// </summary>
     public Formation Knowing(Electorate own, TimeSpan now)
     {
         var next = this with { Own = own };
         return !Settled ? next.Recount(now)
-            : own.Version != ConfigurationVersion.None && own.Version.Generation >= Electorate.Version.Generation ? next with { Electorate = own }
+            : own.Version != ConfigurationVersion.None && own.Version.Generation >= Electorate.Version.Generation
+                ? next with { Electorate = own }
             : next;
     }
 
-    /// <summary>Its replica has committed voters on disk.</summary>
+    /// <summary>Records that the local replica has a committed configuration on disk.</summary>
     public Formation Remembering(ConfigurationVersion version) => version > Remembers ? this with { Remembers = version } : this;
 
-    /// <summary>Whether its replica has yet to write down voters that others have committed. It is told with every answer until they are on disk: it may not be up yet.</summary>
+    /// <summary>
+    /// Whether the local replica has yet to persist a configuration that others have committed. It may not be running
+    /// yet, so it is notified with every reply until it has.
+    /// </summary>
     public bool MustRemember(Configuration? committed) => committed is not null && committed.Version > Remembers;
 
-    /// <summary>Where this node stands.</summary>
-    /// <param name="members">The members of the cluster that it is in.</param>
-    /// <param name="reachable">Those that are heard.</param>
-    /// <param name="isLeaving">Whether it leaves that cluster: who joined it then would be left alone with its cluster.</param>
-    public FormationStanding Standing(ImmutableSortedSet<NodeName> members, ImmutableSortedSet<NodeName> reachable, bool isLeaving = false) =>
+    /// <summary>This node's membership status.</summary>
+    /// <param name="members">The members of its cluster.</param>
+    /// <param name="reachable">The reachable members.</param>
+    /// <param name="isLeaving">Whether it is leaving. A node that joined through it would be left alone.</param>
+    public FormationStanding Standing(
+        ImmutableSortedSet<NodeName> members, ImmutableSortedSet<NodeName> reachable, bool isLeaving = false) =>
         isLeaving ? FormationStanding.Forming
         : members.Contains(Self) && Electorate.IsMajority(reachable) ? FormationStanding.Quorate
         : Settled ? FormationStanding.Forming : FormationStanding.Outside;
 
-    // Nothing that was heard is remembered longer than its answer counts: a change of the voters that was never committed goes as it came.
+    // Reported voters expire with their reply, so a voter change that was never committed disappears again.
     private Formation Recount(TimeSpan now)
     {
         if (Settled)
             return this;
         var newest = Fresh(now).Select(a => a.Electorate).OfType<Electorate>().Prepend(Own).MaxBy(e => e.Version)!;
-        var next = this with { Named = newest == Own ? [] : [.. Fresh(now).Where(a => a.Electorate?.Version == newest.Version).Select(a => a.YourReplica)] };
+        var next = this with
+        {
+            Named = newest == Own
+                ? []
+                : [.. Fresh(now).Where(a => a.Electorate?.Version == newest.Version).Select(a => a.YourReplica)],
+        };
         return newest == Electorate
             ? next
-            : next with { Electorate = newest, Grants = [], Promised = newest.Version.Generation > Electorate.Version.Generation ? null : Promised };
+            : next with
+            {
+                Electorate = newest,
+                Grants = [],
+                Promised = newest.Version.Generation > Electorate.Version.Generation ? null : Promised,
+            };
     }
 
-    /// <summary>The voters that this node hears now, itself included if it votes.</summary>
+    /// <summary>The reachable voters that can vote, including this node if it can.</summary>
     public ImmutableSortedSet<NodeName> Heard(TimeSpan now)
     {
         var fresh = Fresh(now).Where(a => !a.HasNoVote).Select(a => a.Node).Where(Voters.Contains).ToImmutableSortedSet();
         return Voters.Contains(Self) && !HasNoVote ? fresh.Add(Self) : fresh;
     }
 
-    /// <summary>The voters that are here, but whose replica has no vote: its state was restored, or is lost. They get it back from a majority.</summary>
+    /// <summary>
+    /// The reachable voters whose replica was restored or lost, and has no vote until a majority returns it.
+    /// </summary>
     public ImmutableSortedSet<NodeName> Voteless(TimeSpan now)
     {
         var answered = Fresh(now).Where(a => a.HasNoVote).Select(a => a.Node);
@@ -203,27 +246,30 @@ public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Confi
     }
 
     /// <summary>
-    /// Another node exchanges nothing any more with this actor system, so that the two would never be in a cluster together. It begins anew unless it finds a cluster
-    /// before. It takes its time: two machines with one address put each other in quarantine by turns.
+    /// Records that another node has quarantined this actor system, so that the two can never share a cluster. This
+    /// node restarts its actor system unless it finds a cluster first. It waits before that, since two hosts with the
+    /// same address quarantine each other in turn.
     /// </summary>
-    public Formation QuarantinedBy(NodeName other, TimeSpan now) => Quarantine is null && !Settled ? this with { Quarantine = (other, now) } : this;
+    public Formation QuarantinedBy(NodeName other, TimeSpan now) =>
+        Quarantine is null && !Settled ? this with { Quarantine = (other, now) } : this;
 
     /// <summary>
-    /// Whether this node gives its membership up since another one exchanges nothing with it any more. A member does so when the cluster has removed this node, which no
-    /// gossip tells it now.
+    /// Whether this node abandons its membership after another node has quarantined it. A member does that when the
+    /// cluster has removed this node, and no gossip can report the removal now.
     /// </summary>
     public bool GivesWayTo(NodeName other, ImmutableSortedSet<NodeName> members) => Settled && members.Contains(other);
 
     /// <summary>
-    /// The nodes that answer on the network and whose daemons are not heard. Two nodes that are in no cluster have no heartbeats to miss, and connections through which
-    /// neither hears the other must end all the same.
+    /// The nodes that respond on the network although their daemons do not. Nodes outside a cluster exchange no
+    /// heartbeats, so nothing else would close their dead connections.
     /// </summary>
-    public IEnumerable<NodeName> Stalled(IEnumerable<NodeName> nodes, Func<NodeName, bool> answers, TimeSpan now) => nodes.Where(n => n != Self && !Hears(n, now) && answers(n));
+    public IEnumerable<NodeName> Stalled(IEnumerable<NodeName> nodes, Func<NodeName, bool> answers, TimeSpan now) =>
+        nodes.Where(n => n != Self && !Hears(n, now) && answers(n));
 
-    /// <summary>Whether a node has answered lately.</summary>
+    /// <summary>Whether a node has replied recently.</summary>
     public bool Hears(NodeName node, TimeSpan now) => Answers.TryGetValue(node, out var last) && now - last.At < Settings.AnswerTtl;
 
-    /// <summary>What the node waits for, as a sentence for people.</summary>
+    /// <summary>What the node is waiting for, as a sentence for operators.</summary>
     public string WaitsFor(TimeSpan now)
     {
         var differences = Differences(now);
@@ -233,7 +279,9 @@ public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Confi
                 + "Make them match, or set akkaha.settings-may-differ = on while you change them node by node";
         }
 
-        if (now - StartedAt >= Settings.QuorumTimeout && Agreeing(now).FirstOrDefault(a => a.Standing == FormationStanding.Quorate && a.ToRemember is { } voters && IsOfOldVotes(voters.Version)) is { } newer)
+        bool HasUnsavedGeneration(FormationAnswer answer) =>
+            answer.Standing == FormationStanding.Quorate && answer.ToRemember is { } voters && IsOfOldVotes(voters.Version);
+        if (now - StartedAt >= Settings.QuorumTimeout && Agreeing(now).FirstOrDefault(HasUnsavedGeneration) is { } newer)
             return $"{newer.Node} is in a cluster that has excluded voters, and this node could not save the new "
                 + "voter list. It joins as soon as its akkaha.data-directory is writable";
         var heard = Heard(now);
@@ -247,13 +295,14 @@ public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Confi
             : "a majority of the voters is reachable; joining or forming a cluster";
     }
 
-    /// <summary>What the nodes that are heard have set differently.</summary>
+    /// <summary>The settings in which reachable nodes differ from this one.</summary>
     public ImmutableList<string> Differences(TimeSpan now) => [.. Fresh(now).SelectMany(DifferencesTo)];
 
-    /// <summary>Where the nodes that are heard reach the fence devices of a node in another way.</summary>
-    public ImmutableList<string> FencingDifferences(TimeSpan now) => [.. Fresh(now).SelectMany(answer => Agreement.FencingDifferencesTo(answer.Agreement, answer.Node))];
+    /// <summary>The fence device addresses in which reachable nodes differ from this one.</summary>
+    public ImmutableList<string> FencingDifferences(TimeSpan now) =>
+        [.. Fresh(now).SelectMany(answer => Agreement.FencingDifferencesTo(answer.Agreement, answer.Node))];
 
-    /// <summary>Time passed.</summary>
+    /// <summary>Handles a timer tick.</summary>
     public (Formation Next, ImmutableList<FormationStep> Steps) Tick(TimeSpan now) => Recount(now).Look(now);
 
     private (Formation Next, ImmutableList<FormationStep> Steps) Look(TimeSpan now)
@@ -266,11 +315,15 @@ public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Confi
         var ask = ImmutableList.Create<FormationStep>(new FormationStep.Ask());
         if (Contact(now) is { } contact)
             return (this with { Settled = true }, [new FormationStep.Join(contact)]);
-        var outside = Agreeing(now).Where(a => a is { Standing: FormationStanding.Outside, HasNoVote: false }).Select(a => a.Node).ToImmutableSortedSet();
+        var outside = Agreeing(now)
+            .Where(a => a is { Standing: FormationStanding.Outside, HasNoVote: false })
+            .Select(a => a.Node)
+            .ToImmutableSortedSet();
         var candidates = outside.Intersect(Voters).Add(Self);
         var isMajority = candidates.Count >= Needed;
         var looking = this with { MajoritySince = isMajority ? MajoritySince ?? now : null };
-        // The lowest name may never do it: its replica cannot be read, or it does not hear the others. Promises are exclusive whoever asks for them.
+        // The lowest-named node may never act, if its replica is unreadable or it cannot reach the others. Another node
+        // may then try, since promises are exclusive no matter who requests them.
         var isMyTurn = candidates.Min == Self || now - looking.MajoritySince >= Settings.QuorumTimeout;
         var mayForm = CanVote && Voters.Contains(Self) && isMyTurn && isMajority && HasAskedAll(now);
         if (!mayForm || IsPromisedToAnother(now))
@@ -284,32 +337,38 @@ public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Confi
             Grants = [Self],
             Promised = (Self, now + Settings.PromiseTtl),
         };
-        return next.Count(now) is { } formed ? formed : (next, ask.Add(new FormationStep.RequestPromises(next.Round, candidates.Remove(Self))));
+        return next.Count(now) is { } formed
+            ? formed
+            : (next, ask.Add(new FormationStep.RequestPromises(next.Round, candidates.Remove(Self))));
     }
 
-    /// <summary>A node answered where it stands.</summary>
+    /// <summary>Records a node's reply about its membership status.</summary>
     public Formation Heard(FormationAnswer answer, TimeSpan now)
     {
         var next = this with { Answers = Answers.SetItem(answer.Node, (answer, now)) };
         return next.Recount(now);
     }
 
-    /// <summary>Another node asks for this node's promise.</summary>
-    /// <param name="from">Who asks.</param>
+    /// <summary>Handles another node's request for a promise.</summary>
+    /// <param name="from">The requesting node.</param>
     /// <param name="now">The monotonic time.</param>
-    /// <param name="version">The configuration that it counts under; one that is older than what this node knows gets no promise.</param>
+    /// <param name="version">Its configuration version. One older than this node's is refused.</param>
     /// <returns>Whether the promise is given.</returns>
     public (Formation Next, bool IsGranted) Requested(NodeName from, TimeSpan now, ConfigurationVersion? version = null)
     {
-        var isGranted = !Settled && CanVote && AgreesWith(from) && (version is not { } asked || asked >= Electorate.Version) && Voters.Contains(Self) && !IsPromisedToAnother(now, from) && from.CompareTo(Self) < 0;
+        var isVersionCurrent = version is not { } asked || asked >= Electorate.Version;
+        var isGranted = !Settled && CanVote && AgreesWith(from) && isVersionCurrent && Voters.Contains(Self)
+            && !IsPromisedToAnother(now, from) && from.CompareTo(Self) < 0;
         return (isGranted ? this with { Promised = (from, now + Settings.PromiseTtl), Grants = [] } : this, isGranted);
     }
 
     /// <summary>A voter answered this node's request for a promise.</summary>
     public (Formation Next, ImmutableList<FormationStep> Steps) Answered(NodeName from, long round, bool granted, TimeSpan now)
     {
-        // Who gave his own promise away meanwhile must not form a cluster with those of the others.
-        if (Settled || !granted || round != Round || !Voters.Contains(from) || Promised?.To != Self || now - RoundStartedAt >= Settings.PromiseTtl)
+        // A node that has since promised another must not form a cluster with the promises that it collected.
+        var isValidGrant = !Settled && granted && round == Round && Voters.Contains(from)
+            && Promised?.To == Self && now - RoundStartedAt < Settings.PromiseTtl;
+        if (!isValidGrant)
             return (this, []);
         return (this with { Grants = Grants.Add(from) }).Count(now) ?? (this with { Grants = Grants.Add(from) }, []);
     }
@@ -319,8 +378,9 @@ public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Confi
             ? (this with { Settled = true }, [new FormationStep.Form()])
             : null;
 
-    // The one that has not answered yet may know that these votes count no more.
-    private bool HasAskedAll(TimeSpan now) => now - StartedAt >= Settings.AnswerTtl || Configured.Remove(Self).IsSubsetOf(Answers.Keys);
+    // A node that has not replied yet may know that these voters are outdated.
+    private bool HasAskedAll(TimeSpan now) =>
+        now - StartedAt >= Settings.AnswerTtl || Configured.Remove(Self).IsSubsetOf(Answers.Keys);
 
     private NodeName? Contact(TimeSpan now)
     {
@@ -332,15 +392,18 @@ public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Confi
             .FirstOrDefault();
         if (quorate is not null)
             return quorate.Node;
-        // A cluster that is still forming is joined only by those who promised it, and by those who have no vote to promise.
+        // A cluster that is still forming is joined only by nodes that gave it their promise.
         var promisedTo = Promised is { } promise && now < promise.Until ? promise.To : (NodeName?)null;
         return members.FirstOrDefault(a => a.Node == promisedTo && a.Node != Self)?.Node;
     }
 
-    // Who is let in must know for good who votes there: cut off again, it could count by older votes. A node whose journal is out of order has no vote to give, and guests to
-    // keep. But where votes were left out, its journal may hold one of those, which counts again as soon as the journal is in order.
+    // A node must persist the cluster's voters before it joins, or it could count by older ones when isolated again.
+    // After a timeout it joins anyway: with a broken journal it cannot vote, but has guests to keep. That does not
+    // apply if voters were excluded, since its journal may hold an excluded vote that would count again after a repair.
     private bool MayJoin(FormationAnswer quorate, TimeSpan now) =>
-        quorate.ToRemember is not { } voters || Remembers >= voters.Version || (!IsOfOldVotes(voters.Version) && now - StartedAt >= Settings.QuorumTimeout);
+        quorate.ToRemember is not { } voters
+        || Remembers >= voters.Version
+        || (!IsOfOldVotes(voters.Version) && now - StartedAt >= Settings.QuorumTimeout);
 
     private bool IsOfOldVotes(ConfigurationVersion version) => version.Generation > 1 && Remembers.Generation < version.Generation;
 
@@ -348,7 +411,8 @@ public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Confi
         Promised is { } promise && now < promise.Until && promise.To != (than ?? Self) && promise.To != Self
         || (than is not null && Promised is { } own && now < own.Until && own.To == Self && Self.CompareTo(than.Value) < 0);
 
-    // A node that was never heard may ask before it answers: the promise binds for a moment only, and it joins nobody it differs from.
+    // A node may request a promise before its first reply. That is harmless: the promise expires soon, and no node
+    // joins another whose settings differ.
     private bool AgreesWith(NodeName node) =>
         MayDiffer || !Answers.TryGetValue(node, out var known) || DifferencesTo(known.Answer).IsEmpty;
 
@@ -363,16 +427,20 @@ public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Confi
         select answer.Answer;
 }
 
-/// <summary>The times of forming a cluster.</summary>
+/// <summary>The timing of cluster formation.</summary>
 /// <param name="AskInterval">How often all configured nodes are asked.</param>
-/// <param name="AnswerTtl">How long an answer counts.</param>
-/// <param name="PromiseTtl">How long a promise binds.</param>
+/// <param name="AnswerTtl">How long a reply is valid.</param>
+/// <param name="PromiseTtl">How long a promise is binding.</param>
 /// <param name="PromiseRetry">How long a round of promises may take before the next one.</param>
-/// <param name="QuorumTimeout">How long a cluster may be without a majority of the votes before it dissolves.</param>
+/// <param name="QuorumTimeout">How long a cluster may be without quorum before it dissolves.</param>
 public sealed record FormationSettings(
     TimeSpan AskInterval, TimeSpan AnswerTtl, TimeSpan PromiseTtl, TimeSpan PromiseRetry, TimeSpan QuorumTimeout)
 {
     /// <summary>The defaults.</summary>
     public static FormationSettings Default { get; } = new(
-        TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10));
+        AskInterval: TimeSpan.FromMilliseconds(200),
+        AnswerTtl: TimeSpan.FromSeconds(1),
+        PromiseTtl: TimeSpan.FromSeconds(3),
+        PromiseRetry: TimeSpan.FromSeconds(1),
+        QuorumTimeout: TimeSpan.FromSeconds(10));
 }

@@ -4,34 +4,32 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.Membership;
 
 /// <summary>
-/// Whether a member is heard. Its heartbeats tell; where they stay out although the node answers on the network, its stream is held up by lost packets and
-/// the member is well. That excuse ends: what comes through no stream for long takes no part in the cluster.
+/// Whether a member is reachable, judged by its heartbeats. If they stop while the node still answers link probes,
+/// packet loss has stalled its connection and the member counts as reachable. That holds only for a limited time, since
+/// a member without a working connection cannot take part in the cluster.
 /// </summary>
-/// <param name="IsHeard">Whether it counts as heard.</param>
-/// <param name="SilentSince">Since when its heartbeats stay out; null while they come.</param>
+/// <param name="IsHeard">Whether it counts as reachable.</param>
+/// <param name="SilentSince">Since when its heartbeats are missing; null while they arrive.</param>
 internal readonly record struct Hearing(bool IsHeard, TimeSpan? SilentSince)
 {
-    /// <summary>Whether it is heard by answers alone.</summary>
+    /// <summary>Whether only link probes show it to be reachable.</summary>
     public bool IsStalled => IsHeard && SilentSince is not null;
 
-    /// <summary>How long a stream may be held up. No longer than an LRM may be silent.</summary>
+    /// <summary>How long a connection may stall. No longer than an LRM may be silent.</summary>
     public static readonly TimeSpan StallLimit = TimeSpan.FromSeconds(30);
 
-    /// <summary>Whether a node answers on the network now: none of its answers stays out. One that has just lost its power has answered a moment ago, too.</summary>
-    /// <param name="hasAnswered">Whether it has answered within the time that the failure detector tolerates, too.</param>
-    /// <param name="isMissing">Whether its answers have begun to stay out.</param>
+    /// <summary>
+    /// Whether a node has answered a probe within the failure detector's tolerance, and missed none since. A recent
+    /// answer alone is not enough: a node that has just lost power has one too.
+    /// </summary>
     public static bool IsAnswering(bool hasAnswered, bool isMissing) => hasAnswered && !isMissing;
 
-    /// <summary>The members that are silent: some member does not hear them, and this node does not either.</summary>
-    /// <param name="members">The members.</param>
-    /// <param name="suspected">Those that some member does not hear, and whether this node does.</param>
-    public static ImmutableSortedSet<NodeName> Silent(ImmutableSortedSet<NodeName> members, IEnumerable<KeyValuePair<NodeName, Hearing>> suspected) =>
+    /// <summary>The members that some member suspects, and that this node cannot reach either.</summary>
+    public static ImmutableSortedSet<NodeName> Silent(
+        ImmutableSortedSet<NodeName> members, IEnumerable<KeyValuePair<NodeName, Hearing>> suspected) =>
         [.. suspected.Where(s => !s.Value.IsHeard && members.Contains(s.Key)).Select(s => s.Key)];
 
-    /// <summary>What another look makes of it.</summary>
-    /// <param name="detectorHears">What the failure detector says, which goes by heartbeats.</param>
-    /// <param name="answers">Whether the node answers on the network beside that.</param>
-    /// <param name="now">The monotonic time.</param>
+    /// <summary>The state after another check of the failure detector and the link probes.</summary>
     public Hearing Next(bool detectorHears, bool answers, TimeSpan now)
     {
         if (detectorHears)

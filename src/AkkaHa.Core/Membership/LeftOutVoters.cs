@@ -3,54 +3,57 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Membership;
 
-/// <summary>What one level of a node's fence devices has read.</summary>
-/// <param name="On">The words of a device that reads power; null if none does.</param>
-/// <param name="Doubt">The words of those that do not read off; null if all do.</param>
+/// <summary>The combined reading of one level of a node's fence devices.</summary>
+/// <param name="On">The reading of a device that reports power; null if none does.</param>
+/// <param name="Doubt">Why the level does not prove the node off; null if it does.</param>
 internal sealed record LevelReading(string? On, string? Doubt)
 {
-    /// <summary>What the devices of a level say together: only if all read off, and all are believed, nothing is in doubt.</summary>
-    /// <param name="readings">Whether each device reads off, or power, and its words; null where it cannot tell.</param>
-    /// <param name="disbelief">Why one of them is not believed when it reads off; null if all are. That it reads power counts all the same.</param>
+    /// <summary>Combines the readings. The level is a proof only if all devices read off and all are trusted.</summary>
+    /// <param name="readings">Each device's power state (null if unknown) and its description.</param>
+    /// <param name="disbelief">Why some device's "off" is not trusted, if so. Its "on" still counts.</param>
     public static LevelReading Of(IReadOnlyCollection<(bool? IsOff, string Words)> readings, string? disbelief)
     {
-        var doubts = readings.Where(r => r.IsOff != true).Select(r => r.Words).Concat(disbelief is null ? [] : [disbelief]).ToList();
-        return new LevelReading(readings.FirstOrDefault(r => r.IsOff == false).Words, doubts.Count == 0 ? null : string.Join("; ", doubts));
+        var doubts = readings.Where(r => r.IsOff != true).Select(r => r.Words)
+            .Concat(disbelief is null ? [] : [disbelief]).ToList();
+        return new LevelReading(
+            readings.FirstOrDefault(r => r.IsOff == false).Words, doubts.Count == 0 ? null : string.Join("; ", doubts));
     }
 }
 
 /// <summary>
-/// What the fence devices say of the voters that an operator leaves out for good. One level that reads off proves a voter off. Where a device reads power, guests may
-/// run, whatever anybody says.
+/// The power readings of the voters that an operator excludes permanently. One level that reads off proves a voter off.
+/// If any device reads power, guests may be running, regardless of all other evidence.
 /// </summary>
 internal sealed record LeftOutVoters
 {
     private sealed record Standing(int Silent, string? Doubt, string? On);
 
-    private ImmutableSortedDictionary<NodeName, Standing> Voters { get; init; } = ImmutableSortedDictionary<NodeName, Standing>.Empty;
+    private ImmutableSortedDictionary<NodeName, Standing> Voters { get; init; } =
+        ImmutableSortedDictionary<NodeName, Standing>.Empty;
 
     /// <summary>
-    /// The nodes among them that are no voters, and that the log has never admitted. One may have joined and got the votes while this node was away. No guest waits for it
-    /// unless its host answers, so it must be off like a voter that is left out.
+    /// The excluded nodes that are not voters and that the log has never admitted. One may have joined and become a
+    /// voter while this node was away. Guests wait for it only if its host responds; otherwise it must be off, like an
+    /// excluded voter.
     /// </summary>
     public ImmutableSortedSet<NodeName> Unknown { get; init; } = [];
 
-    // Those of the unknown ones whose hosts answer.
+    // The unknown nodes whose hosts respond.
     private ImmutableSortedSet<NodeName> Awaited { get; init; } = [];
 
-    /// <summary>Those whose devices have not all answered.</summary>
+    /// <summary>The nodes with outstanding readings.</summary>
     public IEnumerable<NodeName> Silent => Voters.Where(v => v.Value.Silent > 0).Select(v => v.Key);
 
-    /// <summary>Whether their fence devices are asked at all: not where the operator has seen that they are off and insists, whatever those read.</summary>
+    /// <summary>Whether the fence devices are read at all. An operator's forced confirmation overrides them.</summary>
     public static bool AreRead(bool isWordGiven, bool isForced) => !isWordGiven || !isForced;
 
     /// <summary>
-    /// How long their fence devices may take before it is judged without the rest; null for until all have answered. One that does not answer in time is as good as
-    /// broken, which is what the word of the operator is for.
+    /// How long to wait for the fence devices; null to wait for all. A device that does not respond in time counts as
+    /// broken, which is the case that an operator's confirmation is for.
     /// </summary>
     public static TimeSpan? Patience(bool isWordGiven) => isWordGiven ? TimeSpan.FromSeconds(3) : null;
 
-    /// <summary>The voters before any device has answered.</summary>
-    /// <param name="levels">How many levels of devices that prove each of them has.</param>
+    /// <summary>The initial state, given each node's number of fence levels that can prove it off.</summary>
     public static LeftOutVoters Of(IReadOnlyDictionary<NodeName, int> levels) =>
         new()
         {
@@ -58,24 +61,33 @@ internal sealed record LeftOutVoters
                 l => l.Key, l => new Standing(l.Value, "it has no fence device that can prove it off", null)),
         };
 
-    /// <summary>A level of devices has answered.</summary>
     public LeftOutVoters Hear(NodeName node, LevelReading reading)
     {
         var voter = Voters[node];
-        return this with { Voters = Voters.SetItem(node, new Standing(voter.Silent - 1, voter.Doubt is null ? null : reading.Doubt, reading.On ?? voter.On)) };
+        var next = new Standing(voter.Silent - 1, voter.Doubt is null ? null : reading.Doubt, reading.On ?? voter.On);
+        return this with { Voters = Voters.SetItem(node, next) };
     }
 
-    /// <summary>Their hosts are asked, too. One may show that it is on, and never that it is off.</summary>
-    public LeftOutVoters AskHosts() => this with { Voters = Voters.ToImmutableSortedDictionary(v => v.Key, v => v.Value with { Silent = v.Value.Silent + 1 }) };
+    /// <summary>Also expects a probe of each host, which can show that it is on, but never that it is off.</summary>
+    public LeftOutVoters AskHosts() => this with
+    {
+        Voters = Voters.ToImmutableSortedDictionary(v => v.Key, v => v.Value with { Silent = v.Value.Silent + 1 }),
+    };
 
-    /// <summary>The host of a voter has had its time.</summary>
-    /// <param name="node">The voter.</param>
-    /// <param name="on">What shows that it is on; null where it has not answered.</param>
+    /// <summary>
+    /// Records a host probe. <paramref name="on"/> is the evidence that it is on; null if it timed out.
+    /// </summary>
     public LeftOutVoters HearHost(NodeName node, string? on) =>
-        Hear(node, new LevelReading(on, Voters[node].Doubt)) with { Awaited = on is not null && Unknown.Contains(node) ? Awaited.Add(node) : Awaited };
+        Hear(node, new LevelReading(on, Voters[node].Doubt)) with
+        {
+            Awaited = on is not null && Unknown.Contains(node) ? Awaited.Add(node) : Awaited,
+        };
 
-    /// <summary>Why the cluster must not go on without them; null if it may.</summary>
-    /// <param name="isWordGiven">Whether the operator has seen that they are off. That counts where devices cannot tell, and not against one that reads power.</param>
+    /// <summary>Why the cluster must not continue without these nodes; null if it may.</summary>
+    /// <param name="isWordGiven">
+    /// Whether the operator has confirmed that they are off. That replaces a missing reading, but does not override a
+    /// device that reads power.
+    /// </param>
     public string? Refusal(bool isWordGiven)
     {
         var judged = Voters.RemoveRange(Awaited);

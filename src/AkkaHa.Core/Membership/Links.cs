@@ -2,44 +2,48 @@ using System.Collections.Immutable;
 
 namespace AkkaHa.Core.Membership;
 
-/// <summary>How the link between two members stands.</summary>
+/// <summary>The state of the link between two members.</summary>
 public enum LinkCondition
 {
-    /// <summary>Both say that they hear each other, and have said so for long enough.</summary>
+    /// <summary>Both have reported each other reachable for long enough.</summary>
     Connected,
 
-    /// <summary>It changed lately; nothing may rest on it.</summary>
+    /// <summary>It changed recently, so no decision may depend on it.</summary>
     Changing,
 
-    /// <summary>One of the two does not hear the other, and has not for long enough; or it did not come to rest.</summary>
+    /// <summary>One has been unable to reach the other for long enough, or the link has kept flapping.</summary>
     Cut,
 }
 
-/// <summary>The links between members, each with its own stability: a link that flaps holds up nothing that does not depend on it.</summary>
+/// <summary>
+/// The links between members. Each stabilizes separately, so a flapping link delays only the decisions that depend on
+/// it.
+/// </summary>
 public sealed record Links(ResolverSettings Settings)
 {
-    // ChangedAt is null for one that has been up since it was first seen to be.
+    // ChangedAt is null if the link has stayed up since it first came up.
     private readonly record struct Link(bool IsUp, TimeSpan? ChangedAt, TimeSpan RestlessSince, bool WasUp)
     {
-        // Both ends are known to live: somebody hears each of them.
+        // Both ends are known to be alive, so only the link has failed.
         public bool IsAlone { get; init; }
     }
 
     private static readonly Link Sound = new(IsUp: true, ChangedAt: null, RestlessSince: default, WasUp: true);
 
-    // A link between two members that is not here is sound: up since it was first seen, or for so long that its past counts no more. Nearly all
-    // are, and a large cluster has too many pairs to visit each of them with every look of every member.
-    private ImmutableSortedDictionary<(Peer, Peer), Link> Troubled { get; init; } = ImmutableSortedDictionary<(Peer, Peer), Link>.Empty;
+    // Healthy links, which have always been up or have been stable for long enough, are omitted. Nearly all links are
+    // healthy, and a large cluster has too many pairs for every member to visit on every tick.
+    private ImmutableSortedDictionary<(Peer, Peer), Link> Troubled { get; init; } =
+        ImmutableSortedDictionary<(Peer, Peer), Link>.Empty;
 
     private ImmutableSortedSet<Peer> Members { get; init; } = [];
 
-    // The members that were first seen within the grace for joining, and when.
+    // The members that are still within their join grace period, and when each was first seen.
     private ImmutableSortedDictionary<Peer, TimeSpan> Joined { get; init; } = ImmutableSortedDictionary<Peer, TimeSpan>.Empty;
 
-    /// <summary>The links after a look at all of them; members that are no more are forgotten.</summary>
-    /// <param name="members">Everybody.</param>
-    /// <param name="apart">The pairs, the lower one first, whose fresh reports do not both say that they hear each other.</param>
-    /// <param name="lives">Whether a fresh report of a member is known, be it over others.</param>
+    /// <summary>Updates all links, and drops those of former members.</summary>
+    /// <param name="members">All members.</param>
+    /// <param name="apart">The pairs, lower member first, that do not both report each other reachable.</param>
+    /// <param name="lives">Whether a fresh report of a member is known, even a relayed one.</param>
     /// <param name="now">The monotonic time.</param>
     public Links Observe(ImmutableSortedSet<Peer> members, IReadOnlySet<(Peer, Peer)> apart, Func<Peer, bool> lives, TimeSpan now)
     {
@@ -59,7 +63,7 @@ public sealed record Links(ResolverSettings Settings)
         return this with { Troubled = troubled.ToImmutable(), Members = members, Joined = joined.ToImmutableSortedDictionary() };
     }
 
-    /// <summary>How the link between two members stands.</summary>
+    /// <summary>The state of the link between two members.</summary>
     public LinkCondition Between(Peer one, Peer other, TimeSpan now)
     {
         if (one == other)
@@ -76,7 +80,7 @@ public sealed record Links(ResolverSettings Settings)
     {
         if (IsQuiet(link, now))
         {
-            // Loss can hold one stream up for seconds, and nobody is dead: there is time to see whether it comes back.
+            // Packet loss can stall one connection for seconds. If both ends are alive, there is time to wait for it.
             return link.IsUp ? LinkCondition.Connected
                 : link.IsAlone && now - link.ChangedAt < Settings.LoneCutAfter ? LinkCondition.Changing
                 : LinkCondition.Cut;
@@ -85,23 +89,26 @@ public sealed record Links(ResolverSettings Settings)
         return now - link.RestlessSince >= Settings.CutAfter ? LinkCondition.Cut : LinkCondition.Changing;
     }
 
-    /// <summary>The links, the lower member first, that are cut; with those that are changing if wanted.</summary>
+    /// <summary>The links that are cut, and optionally those that are changing, lower member first.</summary>
     public ImmutableList<(Peer, Peer)> Apart(bool withChanging, TimeSpan now) =>
-        [.. Troubled.Keys.Where(pair => Between(pair.Item1, pair.Item2, now) is var condition && (condition == LinkCondition.Cut || (withChanging && condition == LinkCondition.Changing)))];
+        [.. Troubled.Keys.Where(pair => Between(pair.Item1, pair.Item2, now) is var condition
+            && (condition == LinkCondition.Cut || (withChanging && condition == LinkCondition.Changing)))];
 
-    /// <summary>Whether every link is up, and will count as such until one changes.</summary>
+    /// <summary>Whether every link is up and stable.</summary>
     public bool AllConnected(TimeSpan now) => Troubled.Values.All(l => l.IsUp && IsQuiet(l, now));
 
-    /// <summary>The links that are cut, or changing, for people: <c>pve1-pve3, pve2-pve3</c>; the first few where they are many.</summary>
+    /// <summary>Lists the first few links in a state: <c>pve1-pve3, pve2-pve3</c>.</summary>
     public string Describe(LinkCondition condition, TimeSpan now)
     {
         const int Shown = 8;
-        var names = Troubled.Keys.Where(pair => Between(pair.Item1, pair.Item2, now) == condition).Select(pair => $"{pair.Item1}-{pair.Item2}").ToList();
-        return string.Join(", ", names.Take(Shown)) + (names.Count > Shown ? FormattableString.Invariant($" and {names.Count - Shown} more") : "");
+        var names = Troubled.Keys.Where(pair => Between(pair.Item1, pair.Item2, now) == condition)
+            .Select(pair => $"{pair.Item1}-{pair.Item2}").ToList();
+        return string.Join(", ", names.Take(Shown))
+            + (names.Count > Shown ? FormattableString.Invariant($" and {names.Count - Shown} more") : "");
     }
 
-    // A link that was never up has all the time of a restless one to come up: who has just joined reports after the first gossip only.
-    // Once it comes up it has nothing to live down.
+    // A link that was never up gets as much time as a flapping one, since a new member reports only after the first
+    // gossip. Once it comes up, it is stable at once.
     private bool IsQuiet(Link link, TimeSpan now) =>
         link.ChangedAt is not { } changed || now - changed >= (link.WasUp ? Settings.StableAfter : Settings.CutAfter);
 

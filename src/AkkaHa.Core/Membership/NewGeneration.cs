@@ -4,37 +4,34 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Membership;
 
-/// <summary>What an operator may force where no majority of the votes is left.</summary>
+/// <summary>The rules for forcing new expected votes when no majority is left.</summary>
 internal static class NewGeneration
 {
-    /// <summary>How long such a command may take before it is given up.</summary>
+    /// <summary>How long the command may take before it is aborted.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     // More than one campaign a second for ten days.
     private const long EpochGap = 1_000_000;
 
-    /// <summary>Says why no votes may be forced where a node stands; null if they may.</summary>
+    /// <summary>Why a node with this membership status must not force votes; null if it may.</summary>
     public static string? Refuse(FormationStanding standing) =>
         standing == FormationStanding.Quorate ? "the cluster has quorum; use 'akkaha voter remove' instead" : null;
 
     /// <summary>
-    /// The nodes that must be off before a restored replica goes on alone. Where it had the only vote, those are all that the settings give one: its older log may count
-    /// them as voters, and a new generation takes the voters that it leaves out for off.
+    /// The nodes that must be off before a restored replica continues alone. If it was the sole voter, these are all
+    /// other configured voters: its older log may list them as voters, and a new generation assumes that the voters
+    /// which it excludes are off.
     /// </summary>
-    /// <param name="self">The node of the replica.</param>
-    /// <param name="voters">Who has a vote, by the newest that is known.</param>
-    /// <param name="configured">The nodes that the settings give a vote.</param>
-    public static ImmutableSortedSet<NodeName> OffAfterRestore(NodeName self, ImmutableSortedSet<NodeName> voters, ImmutableSortedSet<NodeName> configured) =>
+    public static ImmutableSortedSet<NodeName> OffAfterRestore(
+        NodeName self, ImmutableSortedSet<NodeName> voters, ImmutableSortedSet<NodeName> configured) =>
         (voters.SetEquals([self]) ? configured : voters).Remove(self);
 
-    /// <summary>Says why a node cannot force the expected votes so, also where it has the only vote and its log was restored; null if it can.</summary>
-    /// <param name="self">The node.</param>
-    /// <param name="isRolledBack">Whether its replica has no vote since it holds less than it had written.</param>
-    /// <param name="configured">The nodes that the settings give a vote.</param>
-    /// <param name="current">The newest configuration that the node knows.</param>
-    /// <param name="votes">How many votes the operator expects.</param>
-    /// <param name="dead">The nodes that are named as dead.</param>
-    public static string? Refuse(NodeName self, bool isRolledBack, ImmutableSortedSet<NodeName> configured, Configuration? current, int votes, ImmutableSortedSet<NodeName> dead)
+    /// <summary>
+    /// Why a node cannot force the expected votes; null if it can. Also covers a sole voter whose log was restored.
+    /// </summary>
+    public static string? Refuse(
+        NodeName self, bool isRolledBack, ImmutableSortedSet<NodeName> configured, Configuration? current,
+        int votes, ImmutableSortedSet<NodeName> dead)
     {
         if (!isRolledBack || current?.Voters.Keys.SequenceEqual([self]) != true)
             return Refuse(current, votes, dead);
@@ -45,10 +42,9 @@ internal static class NewGeneration
                 + $"akkaha quorum expected 1 --dead {string.Join(',', off)}";
     }
 
-    /// <summary>Says why the expected votes cannot be forced so; null if they can, once every dead voter has a proof or the operator's word.</summary>
-    /// <param name="current">The newest configuration that the node knows.</param>
-    /// <param name="votes">How many votes the operator expects.</param>
-    /// <param name="dead">The voters that are left out.</param>
+    /// <summary>
+    /// Why the expected votes cannot be forced; null if they can, once every dead voter is proven or confirmed off.
+    /// </summary>
     public static string? Refuse(Configuration? current, int votes, ImmutableSortedSet<NodeName> dead)
     {
         if (current is null)
@@ -70,21 +66,22 @@ internal static class NewGeneration
                 + $"which leaves {left} votes, not {votes}");
     }
 
-    /// <summary>The hosts of which a log knows nothing: they have no vote in it, and were never admitted.</summary>
-    public static ImmutableSortedSet<NodeName> UnknownNodes(IEnumerable<NodeName> hosts, Configuration voters, IEnumerable<NodeName> admitted) =>
+    /// <summary>The hosts that are unknown to a log: they are not voters and were never admitted.</summary>
+    public static ImmutableSortedSet<NodeName> UnknownNodes(
+        IEnumerable<NodeName> hosts, Configuration voters, IEnumerable<NodeName> admitted) =>
         [.. hosts.Except(voters.Voters.Keys).Except(admitted)];
 
     /// <summary>
-    /// The number of the generation. Two survivors that know nothing of each other may each begin one: they must never be the same, and what was begun last counts.
+    /// The new generation's number, taken from the wall clock. Two survivors may each force a generation without
+    /// knowing of the other. The numbers must differ, and the later one must win.
     /// </summary>
-    /// <param name="current">The newest generation that the node knows.</param>
-    /// <param name="clock">The wall clock.</param>
     public static long Number(long current, DateTimeOffset clock) => Math.Max(current + 1, clock.ToUnixTimeSeconds());
 
     /// <summary>
-    /// The number of the epoch that begins the generation. The voters that are left out may have promised epochs that nobody here has heard of, and
-    /// nodes refuse every order that is not above those: it begins further up than any of them can have come. A restored log also lacks the epochs of
-    /// the generations since its backup, which stand in the owner records beside the disks: so each generation has a range of epochs by its number.
+    /// The number of the generation's first epoch. Excluded voters may have promised epochs that are unknown here, and
+    /// nodes refuse orders that are not above those, so it skips further than they can have advanced. A restored log
+    /// also lacks the epochs of later generations, which the disks' ownership records hold, so each generation's number
+    /// determines its range of epochs.
     /// </summary>
     /// <param name="promised">The highest epoch that this node knows.</param>
     /// <param name="generation">The <see cref="Number"/> of the generation.</param>

@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Membership;
 
-/// <summary>A member of the cluster: one incarnation of a node's actor system. The next one on the same node is another peer.</summary>
+/// <summary>A cluster member: one incarnation of a node's actor system. The next incarnation is another peer.</summary>
 /// <param name="Node">Its node.</param>
 /// <param name="Incarnation">The uid of the actor system.</param>
 public readonly record struct Peer(NodeName Node, long Incarnation) : IComparable<Peer>
@@ -19,10 +19,9 @@ public readonly record struct Peer(NodeName Node, long Incarnation) : IComparabl
     public override string ToString() => Node.Value;
 }
 
-/// <summary>Sets of members.</summary>
 internal static class PeerSets
 {
-    /// <summary>Whether two sets hold the same members. Both are in order, so that one walk through them tells.</summary>
+    /// <summary>Compares two sorted sets in a single pass.</summary>
     public static bool IsSameAs(this ImmutableSortedSet<Peer> one, ImmutableSortedSet<Peer> other)
     {
         if (ReferenceEquals(one, other))

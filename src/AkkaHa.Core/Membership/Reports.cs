@@ -8,10 +8,12 @@ public sealed record Reports
     private ImmutableSortedDictionary<Peer, (HearingReport Report, TimeSpan MadeAt)> Known { get; init; } =
         ImmutableSortedDictionary<Peer, (HearingReport, TimeSpan)>.Empty;
 
-    /// <summary>Another one whenever what the members say is another; who only says the same again changes nothing here.</summary>
+    /// <summary>
+    /// A marker that is replaced whenever a report's content changes. A repeated report leaves it alone.
+    /// </summary>
     public object Content { get; private init; } = new();
 
-    /// <summary>Takes a report in, unless a newer one of that member is known.</summary>
+    /// <summary>Adds a report, unless a newer one of that member is known.</summary>
     public Reports With(HearingReport report, TimeSpan madeAt)
     {
         if (!Known.TryGetValue(report.From, out var known))
@@ -25,29 +27,31 @@ public sealed record Reports
         };
     }
 
-    /// <summary>Without those of members that are no more, and those that count no more.</summary>
+    /// <summary>Removes expired reports and those of former members.</summary>
     public Reports Without(Func<Peer, bool> isGone, TimeSpan now, TimeSpan ttl)
     {
         var gone = Known.Where(k => isGone(k.Key) || now - k.Value.MadeAt > ttl).Select(k => k.Key).ToList();
         return gone.Count == 0 ? this : this with { Known = Known.RemoveRange(gone), Content = new object() };
     }
 
-    /// <summary>Whether a member has said nothing for so long.</summary>
-    public bool IsSilent(Peer peer, TimeSpan time, TimeSpan now) => !Known.TryGetValue(peer, out var known) || now - known.MadeAt >= time;
+    /// <summary>Whether a member has sent no report for the given time.</summary>
+    public bool IsSilent(Peer peer, TimeSpan time, TimeSpan now) =>
+        !Known.TryGetValue(peer, out var known) || now - known.MadeAt >= time;
 
-    /// <summary>The report of a member; null if none that counts is known.</summary>
+    /// <summary>A member's current report; null if there is none.</summary>
     public HearingReport? Of(Peer peer) => Known.TryGetValue(peer, out var known) ? known.Report : null;
 
-    /// <summary>All of them, dated, for others.</summary>
-    public ImmutableList<DatedReport> Dated(TimeSpan now) => [.. Known.Values.Select(k => new DatedReport(k.Report, now - k.MadeAt))];
+    /// <summary>All reports with their ages, for relaying.</summary>
+    public ImmutableList<DatedReport> Dated(TimeSpan now) =>
+        [.. Known.Values.Select(k => new DatedReport(k.Report, now - k.MadeAt))];
 
-    /// <summary>The pairs of members, the lower one first, that do not both say that they hear each other.</summary>
+    /// <summary>The pairs of members, lower one first, that do not both report each other reachable.</summary>
     public HashSet<(Peer, Peer)> Apart(ImmutableSortedSet<Peer> members)
     {
         var apart = new HashSet<(Peer, Peer)>();
         foreach (var member in members)
         {
-            // Both sets are in order, so that one walk through them finds who is missing.
+            // Both sets are sorted, so a single pass finds the unreachable members.
             using var heard = (Of(member)?.Hears ?? []).GetEnumerator();
             var isLeft = heard.MoveNext();
             foreach (var other in members)
@@ -62,7 +66,9 @@ public sealed record Reports
         return apart;
     }
 
-    /// <summary>The pairs between which little comes through: those that are apart, and those whose streams are stalled.</summary>
+    /// <summary>
+    /// The pairs whose reports must be relayed: those that are cut off, and those with a stalled connection.
+    /// </summary>
     public HashSet<(Peer, Peer)> InNeedOfRelays(HashSet<(Peer, Peer)> apart)
     {
         var pairs = new HashSet<(Peer, Peer)>(apart);
@@ -75,8 +81,9 @@ public sealed record Reports
         return pairs;
     }
 
-    /// <summary>The members that somebody has read as off.</summary>
-    public ImmutableSortedSet<Peer> Off => Known.Values.All(k => k.Report.Off.IsEmpty) ? [] : [.. Known.Values.SelectMany(k => k.Report.Off)];
+    /// <summary>The members that any member has read as off.</summary>
+    public ImmutableSortedSet<Peer> Off =>
+        Known.Values.All(k => k.Report.Off.IsEmpty) ? [] : [.. Known.Values.SelectMany(k => k.Report.Off)];
 
     /// <summary>The newest electorate among this one and all that members report now.</summary>
     public Electorate Newest(Electorate own) =>

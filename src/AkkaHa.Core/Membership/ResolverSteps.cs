@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 
 namespace AkkaHa.Core.Membership;
 
-/// <summary>The first of a set asks a voter in it to confirm that this set stays.</summary>
-/// <param name="From">Who proposes it.</param>
-/// <param name="Round">Names the proposal.</param>
-/// <param name="Set">Who stays.</param>
+/// <summary>A request from a set's first member to a voter in the set: confirm that this set stays.</summary>
+/// <param name="From">The proposer.</param>
+/// <param name="Round">Identifies the proposal.</param>
+/// <param name="Set">The members that stay.</param>
 /// <param name="Version">The configuration that the votes are counted under.</param>
 public sealed record SetProposal(Peer From, long Round, ImmutableSortedSet<Peer> Set, ConfigurationVersion Version);
 
@@ -28,15 +28,17 @@ public abstract record ResolverStep
     /// <summary>Ask these voters, maybe this member itself, to confirm a set.</summary>
     public sealed record Propose(ImmutableSortedSet<Peer> Voters, SetProposal Proposal) : ResolverStep;
 
-    /// <summary>Read the power of this member, and tell if its fence devices say off.</summary>
+    /// <summary>Read this member's power, and report if its fence devices read off.</summary>
     /// <param name="Member">The member.</param>
-    /// <param name="AskedAt">Names the reading.</param>
+    /// <param name="AskedAt">Identifies the reading.</param>
     public sealed record ReadPower(Peer Member, TimeSpan AskedAt) : ResolverStep;
 
     /// <summary>Down these members.</summary>
     public sealed record Down(ImmutableSortedSet<Peer> Members, string Why) : ResolverStep
     {
-        /// <summary>Those of them that have no power: nobody need wait until they are unreachable.</summary>
+        /// <summary>
+        /// The downed members that have no power. There is no need to wait until they are unreachable.
+        /// </summary>
         public ImmutableSortedSet<Peer> Off { get; init; } = [];
     }
 }

@@ -2,63 +2,65 @@ using System.Collections.Immutable;
 
 namespace AkkaHa.Core.Membership;
 
-/// <summary>How far a member has come.</summary>
+/// <summary>A member's stage in its lifecycle.</summary>
 public enum MemberStage
 {
     /// <summary>It is not up yet.</summary>
     Joining,
 
-    /// <summary>It takes part in everything.</summary>
+    /// <summary>It is a full member.</summary>
     Up,
 
-    /// <summary>It leaves, and is not gone yet.</summary>
+    /// <summary>It is leaving, but has not been removed yet.</summary>
     Leaving,
 }
 
-/// <summary>One member as this node sees it.</summary>
+/// <summary>This node's view of one member.</summary>
 /// <param name="Peer">The member.</param>
-/// <param name="Stage">How far it has come.</param>
+/// <param name="Stage">Its stage.</param>
 /// <param name="MayHostCrm">Whether the CRM may run there.</param>
-/// <param name="IsHeard">Whether this node hears it.</param>
-/// <param name="IsStalled">Whether its heartbeats stay out while its node answers on the network.</param>
-/// <param name="IsMissing">Whether those answers have begun to stay out as well.</param>
+/// <param name="IsHeard">Whether this node can reach it.</param>
+/// <param name="IsStalled">Whether its heartbeats are missing although its node answers link probes.</param>
+/// <param name="IsMissing">Whether it has stopped answering link probes.</param>
 public sealed record MemberSight(Peer Peer, MemberStage Stage, bool MayHostCrm, bool IsHeard, bool IsStalled, bool IsMissing);
 
-/// <summary>What one member sees by itself at one moment.</summary>
+/// <summary>One member's own view of the cluster at one moment.</summary>
 public sealed record Surroundings
 {
-    /// <summary>The members that are up, and those that are leaving but not gone; this node is always among them.</summary>
+    /// <summary>The members that are up or leaving, always including this node.</summary>
     public required ImmutableSortedSet<Peer> Settled { get; init; }
 
-    /// <summary>The members that are not up yet. They are kept in no set, and put off no decision.</summary>
+    /// <summary>The members that are not up yet. They belong to no set and delay no decision.</summary>
     public ImmutableSortedSet<Peer> Joining { get; init; } = [];
 
-    /// <summary>The members that this node's failure detector hears.</summary>
+    /// <summary>The members that this node considers reachable.</summary>
     public required ImmutableSortedSet<Peer> Hears { get; init; }
 
-    /// <summary>Those of them whose heartbeats stay out while their nodes answer on the network.</summary>
+    /// <summary>The reachable members whose heartbeats are missing although their nodes answer link probes.</summary>
     public ImmutableSortedSet<Peer> Stalled { get; init; } = [];
 
-    /// <summary>The settled members whose answers on the network have begun to stay out. It tells early, and may pass.</summary>
+    /// <summary>
+    /// The settled members that have stopped answering link probes: an early sign, which may be transient.
+    /// </summary>
     public ImmutableSortedSet<Peer> Missing { get; init; } = [];
 
-    /// <summary>The settled members that may host the CRM, and have the fence devices at hand for that.</summary>
+    /// <summary>The settled members that may host the CRM, and therefore have access to the fence devices.</summary>
     public ImmutableSortedSet<Peer> Hosts { get; init; } = [];
 
     /// <summary>The member that hosts the CRM; null where none is known.</summary>
     public Peer? Crm { get; init; }
 
-    /// <summary>Whether this node's replica is sound.</summary>
+    /// <summary>Whether this node is a voter with a healthy replica.</summary>
     public bool Votes { get; init; }
 
-    /// <summary>The newest voters that this node's own replica, or its settings, know.</summary>
+    /// <summary>The newest voters according to the local replica, or else the settings.</summary>
     public required Electorate Electorate { get; init; }
 
-    /// <summary>Sorts the members by what each is good for: who may stay, who only joins, and who hosts the CRM.</summary>
-    /// <param name="self">This node. It is settled in its own eyes from its start on.</param>
-    /// <param name="members">The members, this node among them, the oldest first.</param>
+    /// <summary>Classifies the members: which are settled, which are joining, and which hosts the CRM.</summary>
+    /// <param name="self">This node, which always counts itself as settled.</param>
+    /// <param name="members">The members, including this node, oldest first.</param>
     /// <param name="electorate">The newest voters that it knows.</param>
-    /// <param name="isSound">Whether its replica is sound.</param>
+    /// <param name="isSound">Whether its replica is healthy.</param>
     public static Surroundings Of(Peer self, ImmutableArray<MemberSight> members, Electorate electorate, bool isSound)
     {
         ImmutableSortedSet<Peer> Those(Func<MemberSight, bool> which) => [.. members.Where(which).Select(m => m.Peer)];
@@ -77,9 +79,10 @@ public sealed record Surroundings
         };
     }
 
-    /// <summary>Whether nothing has changed since an earlier look.</summary>
+    /// <summary>Whether nothing has changed since an earlier view.</summary>
     public bool IsSameAs(Surroundings? earlier) => ReferenceEquals(this, earlier)
         || (earlier is not null && Votes == earlier.Votes && Crm == earlier.Crm && Electorate == earlier.Electorate
-            && Settled.IsSameAs(earlier.Settled) && Joining.IsSameAs(earlier.Joining) && Hears.IsSameAs(earlier.Hears) && Stalled.IsSameAs(earlier.Stalled)
+            && Settled.IsSameAs(earlier.Settled) && Joining.IsSameAs(earlier.Joining)
+            && Hears.IsSameAs(earlier.Hears) && Stalled.IsSameAs(earlier.Stalled)
             && Missing.IsSameAs(earlier.Missing) && Hosts.IsSameAs(earlier.Hosts));
 }

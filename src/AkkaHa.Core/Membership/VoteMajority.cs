@@ -5,16 +5,19 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.Membership;
 
 /// <summary>
-/// The <c>vote-majority</c> resolver of one member: collects who hears whom, finds the set that stays, and acts on it only with the
-/// confirmations of a majority of the expected votes, each of which is bound to one set at a time.
+/// One member's <c>vote-majority</c> resolver. It collects reachability reports, finds the set that stays, and acts
+/// only once a majority of the expected votes has confirmed that set. Each voter is bound to one set at a time.
 /// </summary>
 /// <remarks>
-/// Safety rests on the confirmations alone: two sets that are in force at the same time share a voter, which is bound to one. That all
-/// members compute the same set only makes sure that it gets its confirmations.
+/// Safety depends on the confirmations alone: two sets in force at the same time would share a voter, which confirms
+/// only one. That all members compute the same set only ensures that it gets its confirmations.
 /// </remarks>
 /// <param name="Self">This member.</param>
-/// <param name="Settings">Its times.</param>
-/// <param name="StartedAt">When this resolver began: what one before it on this member confirmed is not known, so it confirms nothing until that has expired.</param>
+/// <param name="Settings">The timing.</param>
+/// <param name="StartedAt">
+/// When this resolver started. It confirms nothing until any confirmation by its predecessor on this member has
+/// expired.
+/// </param>
 public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan StartedAt)
 {
     private Reports Reports { get; init; } = new();
@@ -27,19 +30,21 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
 
     private Round? Open { get; init; }
 
-    /// <summary>What this member made of its last look.</summary>
+    /// <summary>The verdict of the last check.</summary>
     public Verdict Verdict { get; private init; } = new Verdict.Keep();
 
     /// <summary>The newest voters that any member reports.</summary>
     public Electorate? Electorate { get; private init; }
 
-    /// <summary>The members that somebody has read as off, while their answers stay out.</summary>
+    /// <summary>The unresponsive members that any member has read as off.</summary>
     public ImmutableSortedSet<Peer> Off => Reports.Off;
 
-    /// <summary>Another one whenever a member says something new.</summary>
+    /// <summary>A marker that is replaced whenever a member's report changes.</summary>
     public object News => Reports.Content;
 
-    /// <summary>The last look, if nothing but time has to pass for the next one to end the same: all members hear each other.</summary>
+    /// <summary>
+    /// The last check, if all members could reach each other. With the same input, the next would end the same.
+    /// </summary>
     private Calm? Rest { get; init; }
 
     private sealed record Calm(Surroundings Seen, ImmutableSortedSet<Peer> Others, object Content, TimeSpan ReportedAt)
@@ -49,16 +54,17 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
 
     private sealed record Binding(ImmutableSortedSet<Peer> Set, TimeSpan Until);
 
-    private sealed record Round(long Id, ImmutableSortedSet<Peer> Set, ImmutableSortedSet<Peer> Others, Electorate Electorate, TimeSpan StartedAt)
+    private sealed record Round(
+        long Id, ImmutableSortedSet<Peer> Set, ImmutableSortedSet<Peer> Others, Electorate Electorate, TimeSpan StartedAt)
     {
         public ImmutableSortedSet<NodeName> Confirmed { get; init; } = [];
     }
 
-    /// <summary>Takes reports of other members in, their own or relayed ones.</summary>
+    /// <summary>Records reports of other members, direct or relayed.</summary>
     public VoteMajority Heard(IReadOnlyList<DatedReport> reports, TimeSpan now)
     {
         var all = Reports;
-        // Most often it is a single one, for which an enumerator would be half of the work.
+        // There is usually a single report, for which an enumerator would double the work.
         for (var i = 0; i < reports.Count; i++)
         {
             if (reports[i] is { } dated && dated.Report.From != Self && dated.Age >= TimeSpan.Zero)
@@ -68,17 +74,23 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
         return ReferenceEquals(all, Reports) ? this : this with { Reports = all };
     }
 
-    /// <summary>Looks again: reports to the others, and does what is due.</summary>
+    /// <summary>Checks the links, reports to the other members, and acts on the verdict.</summary>
     public (VoteMajority Next, ImmutableList<ResolverStep> Steps) Look(Surroundings seen, TimeSpan now)
     {
         var rest = Rest is { } last && ReferenceEquals(last.Content, Reports.Content) && seen.IsSameAs(last.Seen) ? last : null;
         if (rest is not null && now - rest.ReportedAt < ResolverSettings.RepeatInterval)
             return (this, []);
         var members = seen.Settled.Union(seen.Joining);
-        // Where datagrams alone are blocked, streams still tell that a member is well.
+        // If only datagrams are blocked, reports over TCP still show that a member is alive.
         var gone = Silent(seen.Missing, PowerWatch.GoneFor, now);
-        var (power, read) = Power.Look(Self, seen with { Missing = Silent(seen.Missing, PowerWatch.QuietFor, now) }, Reports.Newest(seen.Electorate), now);
-        var own = new HearingReport(Self, now.Ticks, seen.Hears, seen.Votes, seen.Electorate) { Stalled = seen.Stalled, Missing = gone, Off = power.Off };
+        var quiet = Silent(seen.Missing, PowerWatch.QuietFor, now);
+        var (power, read) = Power.Look(Self, seen with { Missing = quiet }, Reports.Newest(seen.Electorate), now);
+        var own = new HearingReport(Self, now.Ticks, seen.Hears, seen.Votes, seen.Electorate)
+        {
+            Stalled = seen.Stalled,
+            Missing = gone,
+            Off = power.Off,
+        };
         var reports = Reports.Without(peer => !members.Contains(peer), now, Settings.ReportTtl).With(own, now);
         if (rest is not null && ReferenceEquals(rest.Content, reports.Content))
             return (this with { Reports = reports, Rest = rest with { ReportedAt = now } }, [rest.Tell(own)]);
@@ -88,36 +100,42 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
         next = next with { Verdict = next.Decide(seen with { Missing = gone }, now) };
         var others = members.Remove(Self);
         var relayed = reports.InNeedOfRelays(apart);
-        next = next with { Rest = next.Verdict is Verdict.Keep && seen.Missing.IsEmpty && links.AllConnected(now) && relayed.Count == 0 ? new Calm(seen, others, reports.Content, now) : null };
+        var isSteady = next.Verdict is Verdict.Keep && seen.Missing.IsEmpty && links.AllConnected(now) && relayed.Count == 0;
+        next = next with { Rest = isSteady ? new Calm(seen, others, reports.Content, now) : null };
         var (acted, steps) = next.Act(now);
-        return (acted, [.. Tell(others, reports.Dated(now), relayed), .. steps, .. read.Select(p => new ResolverStep.ReadPower(p, now))]);
+        var powerReadings = read.Select(p => new ResolverStep.ReadPower(p, now));
+        return (acted, [.. Tell(others, reports.Dated(now), relayed), .. steps, .. powerReadings]);
     }
 
     private ImmutableSortedSet<Peer> Silent(ImmutableSortedSet<Peer> missing, TimeSpan time, TimeSpan now) =>
         missing.IsEmpty ? missing : [.. missing.Where(p => Reports.IsSilent(p, time, now))];
 
-    /// <summary>The fence devices of a member have read off. Another look tells what follows.</summary>
-    public VoteMajority FoundOff(ResolverStep.ReadPower reading) => this with { Power = Power.FoundOff(reading.Member, reading.AskedAt), Rest = null };
+    /// <summary>Records that a member's fence devices have read off. The next check acts on it.</summary>
+    public VoteMajority FoundOff(ResolverStep.ReadPower reading) =>
+        this with { Power = Power.FoundOff(reading.Member, reading.AskedAt), Rest = null };
 
     /// <summary>
-    /// Relays are for those who cannot hear each other, or only by the answers of their nodes; to everybody else a member's own word is enough. More would fill the streams just when lost
-    /// packets leave them little room, and heartbeats would wait behind it.
+    /// Relays reports only between members whose link is cut or stalled; all others get just this member's own report.
+    /// More would fill the connections just when packet loss leaves little bandwidth, and delay the heartbeats.
     /// </summary>
-    private IEnumerable<ResolverStep> Tell(ImmutableSortedSet<Peer> others, ImmutableList<DatedReport> known, HashSet<(Peer, Peer)> apart)
+    private IEnumerable<ResolverStep> Tell(
+        ImmutableSortedSet<Peer> others, ImmutableList<DatedReport> known, HashSet<(Peer, Peer)> apart)
     {
         var cutOff = apart.ToLookup(pair => pair.Item1, pair => pair.Item2);
         var cutOffToo = apart.ToLookup(pair => pair.Item2, pair => pair.Item1);
         var inNeed = others.Where(to => cutOff.Contains(to) || cutOffToo.Contains(to)).ToImmutableSortedSet();
         yield return new ResolverStep.Report(others.Except(inNeed), [.. known.Where(r => r.Report.From == Self)]);
         foreach (var to in inNeed)
-            yield return new ResolverStep.Report([to], [.. known.Where(r => r.Report.From == Self || cutOff[to].Contains(r.Report.From) || cutOffToo[to].Contains(r.Report.From))]);
+            yield return new ResolverStep.Report([to], [.. known.Where(r => r.Report.From == Self
+                || cutOff[to].Contains(r.Report.From) || cutOffToo[to].Contains(r.Report.From))]);
     }
 
     /// <summary>Another member proposes a set.</summary>
     public (VoteMajority Next, SetAnswer Answer) Proposed(SetProposal proposal, Surroundings seen, TimeSpan now) =>
         Refuse(proposal, seen, now) is { } reason
             ? (this, new SetAnswer(Self, proposal.Round, reason))
-            : (this with { Bound = new Binding(proposal.Set, now + Settings.ConfirmationTtl) }, new SetAnswer(Self, proposal.Round, null));
+            : (this with { Bound = new Binding(proposal.Set, now + Settings.ConfirmationTtl) },
+                new SetAnswer(Self, proposal.Round, null));
 
     /// <summary>A voter answered a proposal of this member.</summary>
     public (VoteMajority Next, ImmutableList<ResolverStep> Steps) Answered(SetAnswer answer, TimeSpan now)
@@ -165,10 +183,13 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
         }
 
         var best = ConnectedSet.Best(settled, cut, HasVote, seen.Crm, hosts: seen.Hosts);
-        if (!best.SetEquals(ConnectedSet.Best(settled, Links.Apart(withChanging: true, now), HasVote, seen.Crm, hosts: seen.Hosts)))
+        var bestWithoutChanging = ConnectedSet.Best(
+            settled, Links.Apart(withChanging: true, now), HasVote, seen.Crm, hosts: seen.Hosts);
+        if (!best.SetEquals(bestWithoutChanging))
             return new Verdict.Wait($"links are changing: {Links.Describe(LinkCondition.Changing, now)}");
-        // Who has not come up yet and is cut off from one that stays would keep everybody else from coming up.
-        var others = seen.Settled.Except(best).Union(seen.Joining.Where(j => best.Any(p => Links.Between(p, j, now) == LinkCondition.Cut)));
+        // A joining member that is cut off from one that stays would keep all other joining members from coming up.
+        var others = seen.Settled.Except(best)
+            .Union(seen.Joining.Where(j => best.Any(p => Links.Between(p, j, now) == LinkCondition.Cut)));
         if (others.IsEmpty)
             return new Verdict.Keep();
         var votes = best.Where(HasVote).ToImmutableSortedSet().Votes(electorate);
@@ -183,15 +204,17 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
     }
 
     /// <summary>
-    /// Who is off can be in no set, and its links need not come to rest. A device may be wrong for a moment, so nobody else may have had an answer of it lately.
-    /// Where too few would be left to decide, a reading changes nothing.
+    /// The members to treat as off: they belong to no set, and their links need not stabilize. A device may be wrong
+    /// for a moment, so all other members must report them missing too. Readings are ignored if no majority would
+    /// remain.
     /// </summary>
     private ImmutableSortedSet<Peer> WithoutPower(Surroundings seen, Electorate electorate)
     {
         if (seen.Missing.IsEmpty || Reports.Off.IsEmpty)
             return [];
         var others = seen.Settled.Except(seen.Missing);
-        ImmutableSortedSet<Peer> off = [.. Reports.Off.Intersect(seen.Missing).Where(p => others.All(o => Reports.Of(o)?.Missing.Contains(p) == true))];
+        bool IsMissingForAll(Peer p) => others.All(o => Reports.Of(o)?.Missing.Contains(p) == true);
+        ImmutableSortedSet<Peer> off = [.. Reports.Off.Intersect(seen.Missing).Where(IsMissingForAll)];
         return off.IsEmpty || seen.Settled.Except(off).Votes(electorate) < electorate.Majority ? [] : off;
     }
 
@@ -212,14 +235,17 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
     {
         var electorate = Electorate!;
         var round = Open;
-        if (round is null || !round.Set.SetEquals(verdict.Set) || !round.Others.SetEquals(verdict.Others) || round.Electorate != electorate || !IsInTime(round, now))
+        bool IsStillValid(Round open) => open.Set.SetEquals(verdict.Set) && open.Others.SetEquals(verdict.Others)
+            && open.Electorate == electorate && IsInTime(open, now);
+        if (round is null || !IsStillValid(round))
             round = new Round(now.Ticks, verdict.Set, verdict.Others, electorate, now);
         var proposal = new SetProposal(Self, round.Id, round.Set, electorate.Version);
-        var voters = round.Set.Where(p => electorate.Voters.Contains(p.Node) && !round.Confirmed.Contains(p.Node)).ToImmutableSortedSet();
+        var voters = round.Set.Where(p => electorate.Voters.Contains(p.Node) && !round.Confirmed.Contains(p.Node))
+            .ToImmutableSortedSet();
         return (this with { Open = round }, [new ResolverStep.Propose(voters, proposal)]);
     }
 
-    // Half the time that voters are bound: so much is left for the news of who was downed to reach them before they may confirm another set.
+    // The other half of the TTL lets the voters learn who was downed before they may confirm another set.
     private bool IsInTime(Round round, TimeSpan now) => now - round.StartedAt <= Settings.ConfirmationTtl / 2;
 
     private (VoteMajority Next, ImmutableList<ResolverStep> Steps) Count(TimeSpan now)
@@ -227,7 +253,8 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
         var round = Open!;
         if (!round.Electorate.IsMajority(round.Confirmed) || !IsInTime(round, now))
             return (this, []);
-        return (this with { Open = null }, [new ResolverStep.Down(round.Others, Verdict.Why) { Off = Reports.Off.Intersect(round.Others) }]);
+        var down = new ResolverStep.Down(round.Others, Verdict.Why) { Off = Reports.Off.Intersect(round.Others) };
+        return (this with { Open = null }, [down]);
     }
 
     private static string Names(IEnumerable<Peer> peers) => $"{{{string.Join(' ', peers)}}}";

@@ -10,7 +10,7 @@ internal enum DefinitionDuty
     /// <summary>Nothing for now.</summary>
     Wait,
 
-    /// <summary>Have it defined, and replicate its changes.</summary>
+    /// <summary>Ensure that it is defined, and replicate its changes.</summary>
     Keep,
 
     /// <summary>Replicate its changes while it is defined.</summary>
@@ -43,7 +43,7 @@ internal static class DefinitionDuties
         return isLeftAlone || resource.Occupies(self) ? DefinitionDuty.Wait : DefinitionDuty.Drop;
     }
 
-    /// <summary>The command that commits what a node has read; null if that is committed already.</summary>
+    /// <summary>The command that commits what a node has read; null if that is already committed.</summary>
     public static SetResource? Update(ResourceRecord resource, ResourceDefinition read)
     {
         var committed = resource.Definition.Driver!;

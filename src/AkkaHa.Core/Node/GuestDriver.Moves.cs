@@ -3,29 +3,29 @@ using GuestStep = AkkaHa.Core.Node.Step<AkkaHa.Core.Node.GuestDriver, AkkaHa.Cor
 
 namespace AkkaHa.Core.Node;
 
-/// <content>The guest's part in a live migration, on either side.</content>
+/// <content>Live migration, as the source or the target.</content>
 internal sealed partial record GuestDriver
 {
     // The source has sent everything, so the target only has to load the state of the guest's devices.
     private static readonly TimeSpan ArrivalTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>So many percent of a guest's memory are worth a further report.</summary>
+    /// <summary>Progress is reported in steps of this many percent of the guest's memory.</summary>
     private const int ProgressStep = 10;
 
-    /// <summary>Whether this node receives guests.</summary>
+    /// <summary>Whether this node supports incoming migration.</summary>
     public bool Receives { get; init; }
 
-    /// <summary>Whether the hypervisor moves running guests.</summary>
+    /// <summary>Whether the hypervisor supports live migration.</summary>
     public bool Migrates { get; init; }
 
     private string? Address { get; init; }
 
     private Order.Receive? Awaited { get; init; }
 
-    // Whether the source has told the target to resume the guest. It holds until an order that is not of that migration.
+    // Whether the source has notified the target to resume the guest. Any order outside that migration clears it.
     private bool IsHandedOver { get; init; }
 
-    // How much has been sent; null while nothing is being sent.
+    // The percentage sent; null while nothing is being sent.
     private int? Sent { get; init; }
 
     private string? Tuning { get; init; }
@@ -34,12 +34,11 @@ internal sealed partial record GuestDriver
 
     private bool MayMove => Migrates && Stand is GuestState.AtSwitchOver or GuestState.Running;
 
-    /// <summary>So much of the guest has been copied.</summary>
     public GuestStep Progress(MigrationProgress progress)
     {
         if (Sent is not { } sent || Waiting is not null || progress.TotalBytes <= 0)
             return Do();
-        // What the guest changes is sent again: what is left tells how far it is, not what was sent.
+        // Dirty pages are sent again, so progress is measured by what remains, not by what was sent.
         var percent = (int)(100 * (progress.TotalBytes - progress.RemainingBytes) / progress.TotalBytes);
         return percent < sent + ProgressStep && progress.Tuning == Tuning
             ? Do()
@@ -48,15 +47,16 @@ internal sealed partial record GuestDriver
 
     /// <summary>On the source: the hypervisor has sent all of the guest, and will never resume this copy.</summary>
     public GuestStep Left(Order.Send order) =>
-        // Any later order means that the migration is being given up.
+        // Any later order means that the migration is being aborted.
         order.Target is { } target && Sent is not null && Token == order.Token
             ? (this with { IsHandedOver = true }).Do(new GuestEffect.TellTarget(new SourceLeft(target, Id, Token)))
                 .Then(g => g.Tell(GuestState.Sending))
             : Do();
 
-    /// <summary>On the target: resumes the guest, unless another order has come since the one to receive it.</summary>
+    /// <summary>On the target: resumes the guest, unless another order has followed the one to receive it.</summary>
     public GuestStep Arrive(SourceLeft word) =>
-        !IsBusy && Stand == GuestState.Incoming && Awaited is { } order && order.Token == word.Token && Token == word.Token
+        !IsBusy && Stand == GuestState.Incoming
+        && Awaited is { } order && order.Token == word.Token && Token == word.Token
             ? (this with { IsHandedOver = true, Check = order.Definition.Health }).Tell(GuestState.Starting).Then(g =>
                 g.Ask<StartOutcome>(
                     new GuestEffect.Resume(order.Definition, order.Token),
@@ -98,26 +98,31 @@ internal sealed partial record GuestDriver
 
     private GuestStep Copied(MigrationOutcome outcome) =>
         outcome.Stage != MigrationStage.AtSwitchOver ? NotSent(outcome.Detail)
-        // No order to complete may follow: the CRM takes the target's word for it.
+        // There may be no order to complete, since the CRM relies on the target's report.
         : IsHandedOver ? EndSource()
         : Done(Process, GuestState.AtSwitchOver, null);
 
-    // What is left is a shell that never runs again by itself; whether it can be killed changes nothing about that.
+    // The source's process never runs the guest again by itself, whether or not the kill succeeds.
     private GuestStep EndSource() => Ask<StopOutcome>(
         new GuestEffect.Kill(),
-        (g, outcome) => outcome.IsGone ? g.Done(null, GuestState.Departed, null) : g.Done(g.Process, GuestState.Departed, outcome.Detail),
+        (g, outcome) => outcome.IsGone
+            ? g.Done(null, GuestState.Departed, null)
+            : g.Done(g.Process, GuestState.Departed, outcome.Detail),
         (g, why) => g.Done(g.Process, GuestState.Departed, why));
 
-    // The CRM often hears first that the destination has exited, which is only the consequence.
+    // Records the cause. The CRM often learns first that the target has exited, which is only the consequence.
     private GuestStep NotSent(string reason) =>
         (Waiting is null ? Do(new GuestEffect.NotSent(reason)) : Do()).Then(g => g.RunOn(reason));
 
     private GuestStep HandOver() => !MayMove
         ? Stay()
-        : Ask<MigrationOutcome>(new GuestEffect.Complete(), (g, outcome) => g.Settle(outcome, g => g.HandOver()), (g, _) => g.Again(g => g.HandOver()));
+        : Ask<MigrationOutcome>(
+            new GuestEffect.Complete(),
+            (g, outcome) => g.Settle(outcome, g => g.HandOver()),
+            (g, _) => g.Again(g => g.HandOver()));
 
-    /// <summary>The guest runs on here, unless the destination has it already: only the hypervisor knows.</summary>
-    /// <param name="reason">Why the migration did not come to its end; null if it was told to end.</param>
+    /// <summary>Resumes the guest here, unless the target already has it, which only the hypervisor knows.</summary>
+    /// <param name="reason">Why the migration failed; null if it was aborted on purpose.</param>
     private GuestStep RunOn(string? reason)
     {
         GuestStep Retry(GuestDriver g) => g.RunOn(reason);
@@ -126,26 +131,30 @@ internal sealed partial record GuestDriver
             : Ask<MigrationOutcome>(
                 new GuestEffect.AskStage(),
                 (g, outcome) => outcome.Stage is MigrationStage.Copying or MigrationStage.AtSwitchOver
-                    ? g.Ask<MigrationOutcome>(new GuestEffect.Cancel(), (g, gaveUp) => g.Settle(gaveUp, Retry, reason), (g, _) => g.Again(Retry))
+                    ? g.Ask<MigrationOutcome>(
+                        new GuestEffect.Cancel(), (g, gaveUp) => g.Settle(gaveUp, Retry, reason), (g, _) => g.Again(Retry))
                     : g.Settle(outcome, Retry, reason),
                 (g, _) => g.Again(Retry));
     }
 
-    /// <summary>The migration has come to an end, or whether it has must be looked at again.</summary>
-    private GuestStep Settle(MigrationOutcome outcome, Func<GuestDriver, GuestStep> again, string? reason = null) => outcome.Stage switch
+    /// <summary>Finishes the order if the migration has ended, and otherwise polls again.</summary>
+    private GuestStep Settle(
+        MigrationOutcome outcome, Func<GuestDriver, GuestStep> again, string? reason = null) => outcome.Stage switch
     {
         MigrationStage.Completed when Stand == GuestState.AtSwitchOver => EndSource(),
-        // A guest that arrived by a migration still knows of that one.
+        // A guest that arrived by migration still reports that migration as completed.
         MigrationStage.None or MigrationStage.Failed or MigrationStage.Completed =>
             Done(Process, GuestState.Running, reason ?? (outcome.Stage == MigrationStage.Failed ? outcome.Detail : null)),
-        MigrationStage.Unknown when Process is { } process && EndedMeanwhile.ContainsKey(process) => Done(Process, GuestState.Stopped, outcome.Detail),
+        MigrationStage.Unknown when Process is { } process && EndedMeanwhile.ContainsKey(process) =>
+            Done(Process, GuestState.Stopped, outcome.Detail),
         MigrationStage.Unknown or MigrationStage.Copying or MigrationStage.AtSwitchOver => Again(again),
         _ => throw new InvariantViolation($"the stage {outcome.Stage} of a migration is not known"),
     };
 
     /// <summary>
-    /// Lets a guest that arrived run. The source's answer may come before its last state is read in here; what a dead source left incomplete
-    /// never gets there, and is ended. One that a restarted daemon found here paused is said to run until now, so only the hypervisor is asked.
+    /// Resumes a guest that has arrived. The source may report before the target has loaded the last state, so this
+    /// polls. A copy that a dead source left incomplete never arrives, and is killed. Only the hypervisor's state is
+    /// used, since a restarted daemon reports a paused copy as running.
     /// </summary>
     private GuestStep LetArrivedRun(Order.Continue order, TimeSpan? since = null) => !Receives
         ? Stay()
@@ -156,7 +165,10 @@ internal sealed partial record GuestDriver
                 null => g.Done(null, GuestState.Failed, $"the incoming copy of {Id} on {Node} is gone"),
                 _ when g.IsCalledBack => g.Stay(),
                 { State: RunState.Arrived or RunState.Paused or RunState.Running } =>
-                    g.Ask<StartOutcome>(new GuestEffect.Continue(order.Definition, order.Token), (g, outcome) => g.Started(outcome), (g, why) => g.StartBrokeOff(why)),
+                    g.Ask<StartOutcome>(
+                        new GuestEffect.Continue(order.Definition, order.Token),
+                        (g, outcome) => g.Started(outcome),
+                        (g, why) => g.StartBrokeOff(why)),
                 { State: RunState.Incoming or RunState.Unknown } when g.Now - (since ?? g.Now) < ArrivalTimeout =>
                     g.Again(g => g.LetArrivedRun(order, since ?? g.Now)),
                 _ => g.CleanUp($"{Id} was not transferred completely to {Node}."),

@@ -5,14 +5,15 @@ using GuestStep = AkkaHa.Core.Node.Step<AkkaHa.Core.Node.GuestDriver, AkkaHa.Cor
 namespace AkkaHa.Core.Node;
 
 /// <summary>
-/// What becomes of one guest on this node. One order is carried out at a time; a newer one waits for the end of the one under way and replaces any other that
-/// waits. Only the copying of a migration is broken off for it, and a start or an arrival for a stop.
+/// Executes the orders for one guest on this node, one at a time. A newer order waits for the one in progress, and
+/// replaces any other that is waiting. There are two exceptions: any order aborts a migration's copying, and a stop
+/// aborts a start or an arrival.
 /// </summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Node">This node.</param>
 internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
 {
-    // Then another node is worth a try.
+    // After this time the start fails, so that another node can be tried.
     private static readonly TimeSpan HypervisorPatience = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan HypervisorPause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(100);
@@ -22,14 +23,15 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     private static readonly TimeSpan ImageLockTimeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan ImageLockRetry = TimeSpan.FromSeconds(1);
 
-    // What a start has left is ended for so long before a person is asked to do it: on a host that is busy after a failover commands answer late.
+    // How long the kill of a failed start's leftover is retried before an operator is needed. Commands respond slowly
+    // on a host that is busy after a failover.
     private static readonly TimeSpan EndingPatience = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan EndingPause = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a CRM may have effects after its last majority round.</summary>
+    /// <summary>How long a CRM may act after its last majority round.</summary>
     public required TimeSpan AuthorityTtl { get; init; }
 
-    /// <summary>Whether this node was told that the cluster is disarmed.</summary>
+    /// <summary>Whether this node has learned that the cluster is disarmed.</summary>
     public bool IsDisarmed { get; init; }
 
     private Order? Waiting { get; init; }
@@ -48,36 +50,45 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
 
     private ImmutableDictionary<int, GuestExit> EndedMeanwhile { get; init; } = ImmutableDictionary<int, GuestExit>.Empty;
 
-    // What follows the answer that is awaited; null while nothing is under way.
+    // The continuation of the work in progress; null while idle.
     private Func<GuestDriver, object?, GuestStep>? Next { get; init; }
 
     private TimeSpan Now { get; init; }
 
     private bool IsBusy => Next is not null;
 
-    // A stop breaks off only the work that is under way. What would let the guest run after that must not begin.
+    // A stop aborts only the work in progress. Later steps that would let the guest run must check this.
     private bool IsCalledBack => Waiting is Order.Stop;
 
-    // The token of the newest order that was to confirm a guest which had ended.
+    // The token of the newest order that was to confirm a guest which had already exited.
     private Token? EndedBefore { get; init; }
 
-    // Whether HA may have sent the guest away: from the order on, until it runs here again.
+    // Whether HA may have migrated the guest away: true from the order until the guest runs here again.
     private bool MayBeSent { get; init; }
 
-    /// <summary>An order that passed the local resource manager's checks.</summary>
+    /// <summary>Accepts an order that has passed the LRM's checks.</summary>
     public GuestStep Take(Order order) =>
-        (IsBusy ? order.IsAbove(Token) : order.IsDue(Token, Stand)) ? (this with { Token = order.Token, Cause = FailureCause.Guest, Waiting = order }).Proceed() : Do();
+        (IsBusy ? order.IsAbove(Token) : order.IsDue(Token, Stand))
+            ? (this with { Token = order.Token, Cause = FailureCause.Guest, Waiting = order }).Proceed()
+            : Do();
 
-    /// <summary>The work under way has come to its end.</summary>
-    /// <param name="answer">What the work is answered by, or the exception that broke it off.</param>
-    /// <param name="now">The monotonic time.</param>
+    /// <summary>Continues with the result of the work in progress, or the exception that it threw.</summary>
     public GuestStep Answer(object? answer, TimeSpan now) => Next!(this with { Now = now }, answer);
 
-    /// <summary>The guest stands so, and nobody has ordered it.</summary>
+    /// <summary>Records a state that a scan has found and no order has caused.</summary>
     public GuestStep Find(LocalEffect.Found found) =>
-        IsBusy ? Do() : (this with { Uuid = found.Uuid, Process = found.Process, Stand = found.Stand, MayBeSent = found.Stand != GuestState.Running }).LookAfter();
+        IsBusy ? Do() : (this with
+        {
+            Uuid = found.Uuid,
+            Process = found.Process,
+            Stand = found.Stand,
+            MayBeSent = found.Stand != GuestState.Running,
+        }).LookAfter();
 
-    /// <summary>A process of the guest has ended. That and the end of an order come on different ways and in any order: which process it was tells what it means.</summary>
+    /// <summary>
+    /// A process of the guest has exited. This event and an order's result may arrive in either order, so the process
+    /// id decides what it means.
+    /// </summary>
     public GuestStep End(GuestExit exit)
     {
         if (IsBusy)
@@ -89,9 +100,11 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         var next = this with
         {
             Process = null,
-            // The shell of one that lives on elsewhere may end long after it has left.
-            Stand = exit.Reason == GuestExitReason.MigratedAway || Stand == GuestState.Departed ? GuestState.Departed : GuestState.Stopped,
-            // Nobody here has ordered it: that was the end of the node's lease.
+            // The source's process may exit long after the guest has migrated away.
+            Stand = exit.Reason == GuestExitReason.MigratedAway || Stand == GuestState.Departed
+                ? GuestState.Departed
+                : GuestState.Stopped,
+            // A kill without an order means that the node's lease has expired.
             Cause = exit.Reason == GuestExitReason.Killed ? FailureCause.SelfFence : FailureCause.Guest,
         };
         return next.LookAfter()
@@ -116,7 +129,9 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         if (IsBusy && next.IsHandedOver && order is Order.Attest)
             return next.Tell(GuestState.Starting);
         if (IsBusy)
-            return next.Tell(UnderWay(order)).Then(g => order is Order.Stop ? g.Do(new GuestEffect.BreakOff(), new GuestEffect.CallBack()) : g.Do(new GuestEffect.BreakOff()));
+            return next.Tell(UnderWay(order)).Then(g => order is Order.Stop
+                ? g.Do(new GuestEffect.BreakOff(), new GuestEffect.CallBack())
+                : g.Do(new GuestEffect.BreakOff()));
         var isAnsweredAtOnce = order is Order.Attest || (order is Order.Start or Order.Continue && Stand == GuestState.Running);
         return (isAnsweredAtOnce ? next.Do() : next.Tell(UnderWay(order))).Then(g => (g with { Waiting = null }).Begin(order));
     }
@@ -148,14 +163,16 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         _ => Spawn(order),
     };
 
-    /// <param name="order">The order.</param>
-    /// <param name="since">Since when its hypervisor does not answer. After a power cut daemons are up before it, and nothing is wrong with a guest that waits for that.</param>
+    // "since" is the time of the first failed attempt. After a power cut the daemon may be up before the hypervisor,
+    // and waiting for that is not a failure of the guest.
     private GuestStep Spawn(Order.Start order, TimeSpan? since = null) => IsCalledBack ? Stay() : Ask<StartOutcome>(
         new GuestEffect.Start(order.Definition, order.Token),
         (g, outcome) => (outcome.WasKilled ? g.Do(WasKilled(outcome.Detail)) : g.Do()).Then(g =>
             outcome.HeldBy is { } holder ? g.AskAbout(holder, order, outcome)
-            : outcome.Verdict is StartVerdict.Unreachable or StartVerdict.Waiting && g.Now - (since ?? g.Now) < HypervisorPatience
-                ? g.Tell(GuestState.Starting, outcome.Detail).Then(g => g.Again(g => g.SpawnAgain(order, outcome, since ?? g.Now), HypervisorPause))
+            : outcome.Verdict is StartVerdict.Unreachable or StartVerdict.Waiting
+                && g.Now - (since ?? g.Now) < HypervisorPatience
+                ? g.Tell(GuestState.Starting, outcome.Detail)
+                    .Then(g => g.Again(g => g.SpawnAgain(order, outcome, since ?? g.Now), HypervisorPause))
             : outcome is { Verdict: StartVerdict.DiskLocked, Guest: null } && g.Now - (since ?? g.Now) < ImageLockTimeout
                 ? g.AwaitImageLock(order, outcome, since ?? g.Now)
             : g.Started(outcome)),
@@ -172,21 +189,25 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
             .Then(g => g.Again(g => g.SpawnAgain(order, outcome, since), ImageLockRetry));
     }
 
-    // The stop ends what is left, and shuts down in order a guest that ran here before.
+    // A waiting stop cleans up instead, and shuts down gracefully a guest that was already running here.
     private GuestStep StartBrokeOff(string why) => IsCalledBack ? Stay() : CleanUp(why);
 
-    // Nobody calls the start back in a disarmed cluster, and that is when people start guests by hand.
-    private GuestStep SpawnAgain(Order.Start order, StartOutcome last, TimeSpan since) => IsDisarmed ? Started(last) : Spawn(order, since);
+    // No stop order cancels the start in a disarmed cluster, which is when operators start guests manually.
+    private GuestStep SpawnAgain(Order.Start order, StartOutcome last, TimeSpan since) =>
+        IsDisarmed ? Started(last) : Spawn(order, since);
 
     /// <summary>
-    /// The record beside a disk says that another guest was started with it. Only the log knows whether that one may still run: the CRM is asked, and without its word
-    /// the disk stays the other's. A CRM that was deposed before the order was committed may know of an older start alone, so its authority has to end first.
+    /// A disk's ownership record names another guest. Only the log knows whether that guest may still run, so this asks
+    /// the CRM. Without an answer, the other guest keeps the disk. A CRM deposed before this order was committed may
+    /// know only of an older start, so its authority must expire first.
     /// </summary>
     private GuestStep AskAbout(OwnershipRecord holder, Order.Start order, StartOutcome outcome) => Ask<object?>(
         new GuestEffect.Wait(AuthorityTtl),
         (g, _) => g.Ask<bool?>(
             new GuestEffect.AskAbout(holder),
-            (g, mayRun) => mayRun == false ? g.Do(new GuestEffect.Forget(holder)).Then(g => g.Spawn(order)) : g.Started(outcome),
+            (g, mayRun) => mayRun == false
+                ? g.Do(new GuestEffect.Forget(holder)).Then(g => g.Spawn(order))
+                : g.Started(outcome),
             (g, why) => g.CleanUp(why)),
         (g, why) => g.CleanUp(why));
 
@@ -195,35 +216,51 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         var next = this with { Cause = CauseOf(outcome.Verdict) };
         return outcome is { Runs: false, Guest: { State: RunState.Unknown } left }
             ? next.EndRest(left.ProcessId, outcome.Detail, Now)
-            : next.Done(outcome.Guest?.ProcessId, outcome.Runs ? GuestState.Running : outcome.Guest is null ? GuestState.Failed : GuestState.StopFailed, outcome.Runs ? null : outcome.Detail);
+            : next.Done(
+                outcome.Guest?.ProcessId,
+                outcome.Runs ? GuestState.Running : outcome.Guest is null ? GuestState.Failed : GuestState.StopFailed,
+                outcome.Runs ? null : outcome.Detail);
     }
 
-    /// <summary>Whether a start that failed has left the guest running cannot be told. It is ended until that is known, and may be started elsewhere then.</summary>
-    private GuestStep EndRest(int process, string why, TimeSpan since) => (this with { Process = process, Stand = GuestState.StopFailed }).Tell(GuestState.Starting, why).Then(g => g.Again(
-        g => g.Kill(
-            (g, _) => g.Done(null, GuestState.Failed, why),
-            (g, left) => g.Now - since < EndingPatience ? g.EndRest(process, why, since) : g.Done(process, GuestState.StopFailed, $"{why} {left}")),
-        EndingPause));
+    /// <summary>
+    /// A failed start may have left the guest running. Kills it until it is known to be gone, so that it can start
+    /// elsewhere.
+    /// </summary>
+    private GuestStep EndRest(int process, string why, TimeSpan since) =>
+        (this with { Process = process, Stand = GuestState.StopFailed }).Tell(GuestState.Starting, why).Then(g => g.Again(
+            g => g.Kill(
+                (g, _) => g.Done(null, GuestState.Failed, why),
+                (g, left) => g.Now - since < EndingPatience
+                    ? g.EndRest(process, why, since)
+                    : g.Done(process, GuestState.StopFailed, $"{why} {left}")),
+            EndingPause));
 
     private GuestStep Stop(Order.Stop order) => Stand switch
     {
         GuestState.Incoming => EndCopy(g => g.Done(null, GuestState.Stopped, null)),
-        // One that stands still hears no power button.
-        GuestState.AtSwitchOver => Ask<MigrationOutcome>(new GuestEffect.Cancel(), (g, _) => g.ShutDown(order), (g, _) => g.ShutDown(order)),
+        // A paused guest does not react to the power button.
+        GuestState.AtSwitchOver => Ask<MigrationOutcome>(
+            new GuestEffect.Cancel(), (g, _) => g.ShutDown(order), (g, _) => g.ShutDown(order)),
         _ => ShutDown(order),
     };
 
     private GuestStep ShutDown(Order.Stop order) => AwaitExit(
         new GuestEffect.ShutDown(order.Within, order.MemoryMib),
-        (g, outcome) => g.Done(outcome.IsGone ? null : g.Process, !outcome.IsGone ? GuestState.StopFailed : outcome.WasLeaving ? GuestState.Departed : GuestState.Stopped, IsAsMeant(order, outcome) ? null : outcome.Detail)
-            .Then(g => outcome.Verdict == StopVerdict.Killed && !IsAsMeant(order, outcome) ? g.Do(WasKilled(outcome.Detail)) : g.Do()),
+        (g, outcome) => g.Done(
+                outcome.IsGone ? null : g.Process,
+                !outcome.IsGone ? GuestState.StopFailed : outcome.WasLeaving ? GuestState.Departed : GuestState.Stopped,
+                IsAsMeant(order, outcome) ? null : outcome.Detail)
+            .Then(g => outcome.Verdict == StopVerdict.Killed && !IsAsMeant(order, outcome)
+                ? g.Do(WasKilled(outcome.Detail))
+                : g.Do()),
         (g, why) => g.Done(g.Process, GuestState.StopFailed, why));
 
     private GuestEffect.Killed WasKilled(string how) => new($"{Node} had to kill {Id}: {how}");
 
-    // One that is to end at once is killed on purpose.
+    // An order to stop at once intends a kill.
     private static bool IsAsMeant(Order.Stop order, StopOutcome outcome) =>
-        outcome.Verdict is StopVerdict.Stopped or StopVerdict.NotRunning || (outcome.Verdict == StopVerdict.Killed && order.Within == TimeSpan.Zero);
+        outcome.Verdict is StopVerdict.Stopped or StopVerdict.NotRunning
+        || (outcome.Verdict == StopVerdict.Killed && order.Within == TimeSpan.Zero);
 
     private GuestStep Kill(Func<GuestDriver, string, GuestStep> gone, Func<GuestDriver, string, GuestStep> left) =>
         AwaitExit(
@@ -258,17 +295,18 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         return Ask<StopOutcome>(work, OnOutcome, broken);
     }
 
-    /// <summary>Ends a copy that waits here, before something else is done; what cannot be ended may still come to life.</summary>
-    private GuestStep EndCopy(Func<GuestDriver, GuestStep> then) => Kill((g, _) => then(g), (g, left) => g.Done(g.Process, GuestState.StopFailed, left));
+    /// <summary>Kills an incoming copy before the next step. A copy that cannot be killed may still resume.</summary>
+    private GuestStep EndCopy(Func<GuestDriver, GuestStep> then) =>
+        Kill((g, _) => then(g), (g, left) => g.Done(g.Process, GuestState.StopFailed, left));
 
-    // What an attempt that broke off has left behind is not known, and must not run while the guest is started elsewhere.
+    // An aborted attempt may have left an instance, which must not run while the guest is started elsewhere.
     private GuestStep CleanUp(string why) => Kill(
         (g, gone) => g.Done(null, GuestState.Failed, $"{why} {gone}"),
         (g, left) => g.Done(g.Process, GuestState.StopFailed, $"{why} {left}"));
 
     private GuestStep Stay(string? reason = null) => Done(Process, Stand, reason);
 
-    /// <summary>The order under way has ended; the newest one that waits comes next.</summary>
+    /// <summary>Finishes the order in progress, and begins the waiting one, if any.</summary>
     private GuestStep Done(int? process, GuestState stand, string? reason)
     {
         var cause = Cause;
@@ -278,7 +316,15 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
             cause = exit.Reason == GuestExitReason.Killed ? FailureCause.SelfFence : cause;
         }
 
-        var step = (this with { Next = null, EndedMeanwhile = EndedMeanwhile.Clear(), Process = process, Stand = stand, Cause = cause, MayBeSent = MayBeSent && stand != GuestState.Running }).LookAfter();
+        var step = (this with
+        {
+            Next = null,
+            EndedMeanwhile = EndedMeanwhile.Clear(),
+            Process = process,
+            Stand = stand,
+            Cause = cause,
+            MayBeSent = MayBeSent && stand != GuestState.Running,
+        }).LookAfter();
         if (stand is GuestState.Failed or GuestState.StopFailed && reason is not null)
             step = step.Then(g => g.Do(new GuestEffect.Warn($"the order for {Id} failed: {reason}")));
         return step.Then(g => g.Waiting is null ? g.Tell(stand, reason) : g.Proceed());
@@ -290,14 +336,19 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         : ordered is GuestState.StopFailed ? GuestState.Stopped
         : GuestState.Failed;
 
-    /// <summary>Libvirt ends the source at the switch-over: what stands still is on the destination then, and nobody has let it go yet.</summary>
-    private static bool IsHeldElsewhere(GuestExit exit, GuestState stand) => exit.Reason == GuestExitReason.MigratedAway && stand == GuestState.AtSwitchOver;
+    /// <summary>
+    /// With libvirt the source exits at switchover. The guest is then paused on the target, and has not been released
+    /// yet.
+    /// </summary>
+    private static bool IsHeldElsewhere(GuestExit exit, GuestState stand) =>
+        exit.Reason == GuestExitReason.MigratedAway && stand == GuestState.AtSwitchOver;
 
     private static FailureCause CauseOf(StartVerdict verdict) => verdict switch
     {
-        // Its holder may let go of the disk, the disk may come, the gate opens again with the lease, and a hypervisor that is not up yet comes.
+        // These may be transient: a disk is released or appears, the gate reopens with the lease, a hypervisor comes
+        // up.
         StartVerdict.DiskLocked or StartVerdict.DiskMissing or StartVerdict.NotOwned => FailureCause.Storage,
-        // The one cause that uses up no attempt. The guest is placed anew, since another node may be ready.
+        // The only cause that uses up no attempt. The guest is placed again, since another node may be ready.
         StartVerdict.Waiting => FailureCause.SelfFence,
         StartVerdict.HostLacks => FailureCause.Capacity,
         StartVerdict.GateClosed or StartVerdict.Unreachable => FailureCause.Dependency,
@@ -313,29 +364,35 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         _ => throw new InvariantViolation($"the guest's driver does not know the order {order.GetType().Name}"),
     };
 
-    private GuestStep Ask<T>(GuestEffect.Work work, Func<GuestDriver, T, GuestStep> next, Func<GuestDriver, string, GuestStep> broken) =>
-        (this with { Next = (g, answer) => answer is Exception cause ? broken(g, cause.Message) : next(g, (T)answer!) }).Do(work);
+    private GuestStep Ask<T>(
+        GuestEffect.Work work, Func<GuestDriver, T, GuestStep> next, Func<GuestDriver, string, GuestStep> broken) =>
+        (this with { Next = (g, answer) => answer is Exception cause ? broken(g, cause.Message) : next(g, (T)answer!) })
+            .Do(work);
 
-    /// <summary>Tries a step again after a pause, unless a newer order has come meanwhile.</summary>
+    /// <summary>Retries a step after a pause, unless a newer order has arrived.</summary>
     private GuestStep Again(Func<GuestDriver, GuestStep> step, TimeSpan? pause = null)
     {
         GuestStep GoOn(GuestDriver g) => g.Waiting is null ? step(g) : g.Stay();
-        return Waiting is null ? Ask<object?>(new GuestEffect.Wait(pause ?? LookAgain), (g, _) => GoOn(g), (g, _) => GoOn(g)) : Stay();
+        return Waiting is null
+            ? Ask<object?>(new GuestEffect.Wait(pause ?? LookAgain), (g, _) => GoOn(g), (g, _) => GoOn(g))
+            : Stay();
     }
 
-    private GuestStep Tell(GuestState state, string? reason = null, GuestExitReason? exit = null) => Do(new GuestEffect.Tell(new GuestReport(Id, Uuid, state, Token, reason)
-    {
-        Address = state == GuestState.Incoming ? Address : null,
-        SentPercent = state == GuestState.Sending ? SentPercent : null,
-        // Else the order would pass for a copy, and the guest that runs elsewhere for a split brain.
-        KnowsNoCopy = state is GuestState.Stopping or GuestState.Sending && Stand is GuestState.Stopped or GuestState.Failed or GuestState.Departed or GuestState.Incoming,
-        EndedEarlier = EndedBefore == Token,
-        IsShutDown = state == GuestState.Stopped && exit == GuestExitReason.GuestShutdown,
-        IsMovedByHand = state == GuestState.Departed && !MayBeSent,
-        IsHandedOver = IsHandedOver,
-        IsStartingUp = state == GuestState.Running && IsStartingUp,
-        Cause = state is GuestState.Failed or GuestState.Stopped ? Cause : FailureCause.Guest,
-    }));
+    private GuestStep Tell(GuestState state, string? reason = null, GuestExitReason? exit = null) =>
+        Do(new GuestEffect.Tell(new GuestReport(Id, Uuid, state, Token, reason)
+        {
+            Address = state == GuestState.Incoming ? Address : null,
+            SentPercent = state == GuestState.Sending ? SentPercent : null,
+            // Otherwise the order would look like a copy, and the guest running elsewhere like a split brain.
+            KnowsNoCopy = state is GuestState.Stopping or GuestState.Sending
+                && Stand is GuestState.Stopped or GuestState.Failed or GuestState.Departed or GuestState.Incoming,
+            EndedEarlier = EndedBefore == Token,
+            IsShutDown = state == GuestState.Stopped && exit == GuestExitReason.GuestShutdown,
+            IsMovedByHand = state == GuestState.Departed && !MayBeSent,
+            IsHandedOver = IsHandedOver,
+            IsStartingUp = state == GuestState.Running && IsStartingUp,
+            Cause = state is GuestState.Failed or GuestState.Stopped ? Cause : FailureCause.Guest,
+        }));
 
     private GuestStep Do(params ImmutableList<GuestEffect> effects) => new(this, effects);
 }

@@ -3,69 +3,76 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Node;
 
-/// <summary>What the local resource manager wants done.</summary>
+/// <summary>An action that the <see cref="LocalManager"/> requests.</summary>
 internal abstract record LocalEffect
 {
-    /// <summary>Report everything to the CRM.</summary>
+    /// <summary>Send a full report to the CRM.</summary>
     public sealed record Report : LocalEffect;
 
-    /// <summary>Ask the voters for a round of the lease that begins now: the order waits for it.</summary>
+    /// <summary>Request a fresh lease round, for which the order waits.</summary>
     public sealed record AskForLease(Order Order) : LocalEffect;
 
-    /// <summary>Find out what runs here, at once or in a moment.</summary>
+    /// <summary>Scan for running guests, at once or after a short pause.</summary>
     public sealed record Look(bool IsSoon = false) : LocalEffect;
 
     /// <summary>Ask the hypervisor for one guest.</summary>
     /// <param name="Wanted">The guest.</param>
-    /// <param name="IsPlaced">Whether HA has started it here; what may be left of it is ended then.</param>
-    /// <param name="AsOf">The log index of the CRM's question.</param>
-    /// <param name="Before">What was reported of it when the search began.</param>
-    /// <param name="Round">The name of the question.</param>
-    public sealed record Search(ResourceDefinition Wanted, bool IsPlaced, long AsOf, GuestReport? Before, long Round = -1) : LocalEffect;
+    /// <param name="IsPlaced">Whether HA has started it here, in which case any leftover of it is killed.</param>
+    /// <param name="AsOf">The log index of the CRM's query.</param>
+    /// <param name="Before">The guest's report when the search began.</param>
+    /// <param name="Round">Identifies the query.</param>
+    public sealed record Search(ResourceDefinition Wanted, bool IsPlaced, long AsOf, GuestReport? Before, long Round = -1)
+        : LocalEffect;
 
-    /// <summary>Ask the hypervisor for every guest of HA that it does not list.</summary>
-    /// <param name="Before">What was known of each guest when the search began.</param>
-    /// <param name="IsLeaving">Whether the node leaves if there is none.</param>
-    public sealed record FindStrangers(ImmutableSortedDictionary<ResourceId, GuestReport> Before, bool IsLeaving) : LocalEffect;
+    /// <summary>Search for unmanaged instances of all HA guests, which the hypervisor does not list.</summary>
+    /// <param name="Before">The guests' reports when the search began.</param>
+    /// <param name="IsLeaving">Whether the node leaves if none is found.</param>
+    public sealed record FindStrangers(ImmutableSortedDictionary<ResourceId, GuestReport> Before, bool IsLeaving)
+        : LocalEffect;
 
-    /// <summary>Kill a process that writes the disks of a guest beside the guest itself.</summary>
+    /// <summary>Kill a second process that writes a running guest's disks.</summary>
     public sealed record EndSecondCopy(int ProcessId) : LocalEffect;
 
-    /// <summary>End the lease of this boot for good, if nothing runs here.</summary>
+    /// <summary>End this boot's lease permanently, if nothing runs here.</summary>
     public sealed record Retire : LocalEffect;
 
-    /// <summary>Report that the node leaves until that is committed.</summary>
+    /// <summary>Keep reporting that the node leaves, until that is committed.</summary>
     public sealed record TellLeave : LocalEffect;
 
-    /// <summary>Tell who stops the daemon what came of its leave.</summary>
-    /// <param name="IsCommitted">Whether it is committed that the node has left.</param>
-    /// <param name="Doubt">Why it cannot be told whether a guest runs here; null where it can.</param>
+    /// <summary>Report the result of the leave to the caller that stops the daemon.</summary>
+    /// <param name="IsCommitted">Whether the leave is committed.</param>
+    /// <param name="Doubt">Why it is unknown whether a guest runs here; null if it is known.</param>
     public sealed record EndLeave(bool IsCommitted, string? Doubt = null) : LocalEffect;
 
-    /// <summary>Write a sentence into the node's log.</summary>
+    /// <summary>Log a message.</summary>
     public sealed record Say(string Text, bool IsWarning = false) : LocalEffect;
 
-    /// <summary>Something for the part that drives the one guest.</summary>
+    /// <summary>An input for one guest's <see cref="GuestDriver"/>.</summary>
     public abstract record ForGuest(ResourceId Id) : LocalEffect;
 
-    /// <summary>Carry out an order that passed all checks.</summary>
+    /// <summary>Execute an order that has passed all checks.</summary>
     public sealed record CarryOut(Order Order) : ForGuest(Order.Id);
 
-    /// <summary>The source of the guest's migration has left it.</summary>
+    /// <summary>The migration's source has handed the guest over.</summary>
     public sealed record Arrived(SourceLeft Word) : ForGuest(Word.Id);
 
-    /// <summary>Write the owner records of a guest that runs here, perhaps without a start of HA. A restored log may lack the guest, and then only they keep others from its disks.</summary>
+    /// <summary>
+    /// Write the ownership records of a running guest, which HA may not have started. If a restored log lacks the
+    /// guest, only these records protect its disks.
+    /// </summary>
     public sealed record Claim(ResourceDefinition Definition, Token Token) : LocalEffect;
 
-    /// <summary>The guest stands so here, and nobody was ordered to bring that about.</summary>
+    /// <summary>The guest was found in this state, which no order has caused.</summary>
     public sealed record Found(ResourceId Id, Guid Uuid, int? Process, GuestState Stand) : ForGuest(Id);
 
-    /// <summary>The guest runs as far as anybody was told. It has stopped with its process still there, or stands still and nobody says why.</summary>
+    /// <summary>
+    /// A guest reported as running has stopped although its process exists, or is paused for no known reason.
+    /// </summary>
     public sealed record StandsStill(ResourceId Id, RunningGuest Guest) : ForGuest(Id);
 
-    /// <summary>A copy was found that is spawned and was never let run, though no start is under way.</summary>
+    /// <summary>A copy was spawned and never resumed, and no start is in progress.</summary>
     public sealed record LeftOver(ResourceId Id) : ForGuest(Id);
 
-    /// <summary>A process of the guest has ended.</summary>
+    /// <summary>A process of the guest has exited.</summary>
     public sealed record Ended(ResourceId Id, GuestExit Exit) : ForGuest(Id);
 }

@@ -1,62 +1,68 @@
 namespace AkkaHa.Core.Node;
 
-/// <summary>What a mailbox on a shared disk orders; the numbers are those of the <c>sbd</c> tool.</summary>
+/// <summary>A command in a mailbox on a shared disk. The values are those of the <c>sbd</c> tool.</summary>
 public enum SbdCommand : byte
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>No command.</summary>
     Clear = 0,
 
-    /// <summary>To be cleared and mentioned.</summary>
+    /// <summary>A test message, which is logged and cleared.</summary>
     Test = 1,
 
-    /// <summary>To reset.</summary>
+    /// <summary>Reset the host.</summary>
     Reset = 2,
 
-    /// <summary>To switch off.</summary>
+    /// <summary>Power the host off.</summary>
     Off = 3,
 
-    /// <summary>The watcher is to end.</summary>
+    /// <summary>Stop the watcher.</summary>
     Exit = 4,
 
-    /// <summary>To write a crash dump and reset.</summary>
+    /// <summary>Write a crash dump and reset.</summary>
     CrashDump = 5,
 }
 
-/// <summary>What a node does about an order in its own mailbox.</summary>
+/// <summary>What a node does about a command in its own mailbox.</summary>
 public enum SentryAct
 {
-    /// <summary>Nothing stands there.</summary>
+    /// <summary>The mailbox is empty.</summary>
     None,
 
-    /// <summary>It was meant for an earlier boot, or for a daemon without guests: clear it without a word.</summary>
+    /// <summary>Clear the command silently. It was meant for an earlier boot, or for a daemon without guests.</summary>
     Forget,
 
-    /// <summary>Mention it and clear it.</summary>
+    /// <summary>Log the command and clear it.</summary>
     Mention,
 
-    /// <summary>End this machine at once and leave the order standing: a daemon that starts again meanwhile must find it.</summary>
+    /// <summary>
+    /// Self-fence at once, and keep the command: a daemon that restarts in the meantime must find it.
+    /// </summary>
     Obey,
 }
 
 /// <summary>
-/// How a node watches its mailboxes on shared disks (SBD). An order is obeyed from any one disk; its sender needs a strict majority to take it,
-/// waits <c>msgwait</c>, and has no proof even then.
+/// The rules for a node's mailboxes on shared disks (SBD). A command on any one disk is obeyed. Its sender must write
+/// it to a strict majority of the disks and wait for <c>msgwait</c>, and even then has no proof.
 /// </summary>
 public static class Sentry
 {
-    /// <summary>Whether obeying the command ends the machine.</summary>
+    /// <summary>Whether the command resets the host or powers it off.</summary>
     public static bool IsDeadly(SbdCommand command) => command is SbdCommand.Reset or SbdCommand.Off or SbdCommand.CrashDump;
 
     /// <summary>How many disks are a strict majority.</summary>
     public static int Majority(int disks) => (disks / 2) + 1;
 
-    /// <summary>Whether people are told how the own disks can be read: while one cannot, and when all can again.</summary>
+    /// <summary>
+    /// Whether to report the disks' status: while one is unreadable, and when all are readable again.
+    /// </summary>
     public static bool IsNews(bool wasSound, bool isSound) => !wasSound || !isSound;
 
-    /// <summary>What to do about what stands in the own mailbox.</summary>
-    /// <param name="command">The order.</param>
-    /// <param name="isFirstLook">Whether this daemon looks into the disk for the first time: the order may be older than this boot.</param>
-    /// <param name="guestsLive">Whether guests of this boot live here: then a deadly order is for them, however old it is.</param>
+    /// <summary>What to do about the content of the node's own mailbox.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="isFirstLook">Whether this is the daemon's first read, so the command may predate this boot.</param>
+    /// <param name="guestsLive">
+    /// Whether guests are alive here. If so, a fencing command is obeyed whatever its age.
+    /// </param>
     public static SentryAct Judge(SbdCommand command, bool isFirstLook, bool guestsLive) =>
         command == SbdCommand.Clear ? SentryAct.None
         : !IsDeadly(command) ? (isFirstLook ? SentryAct.Forget : SentryAct.Mention)

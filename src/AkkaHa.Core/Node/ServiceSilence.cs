@@ -3,44 +3,47 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Node;
 
-/// <summary>The services of a node that are asked now and then whether they still take messages. Where one hangs, no question reaches those after it.</summary>
+/// <summary>
+/// The services of a node that are polled for liveness. If one hangs, the poll does not reach those after it.
+/// </summary>
 public enum WatchedService
 {
     /// <summary>The replica of the state log.</summary>
     Replica,
 
-    /// <summary>The CRM, where it is on this node.</summary>
+    /// <summary>The CRM, if it runs on this node.</summary>
     Crm,
 
     /// <summary>The LRM.</summary>
     Lrm,
 
-    /// <summary>What looks after all fencing of the CRM.</summary>
+    /// <summary>The supervisor of all the CRM's fence operations.</summary>
     FencingSupervisor,
 
-    /// <summary>One of those that fence a single node.</summary>
+    /// <summary>An actor that fences a single node.</summary>
     Fencing,
 
-    /// <summary>One of those that serve a single guest.</summary>
+    /// <summary>An actor that manages a single guest.</summary>
     Resource,
 }
 
-/// <summary>A service that hangs.</summary>
-/// <typeparam name="T">What stands for a service.</typeparam>
+/// <summary>A hung service.</summary>
+/// <typeparam name="T">Identifies a service.</typeparam>
 /// <param name="Service">The service.</param>
-/// <param name="Kind">What it does.</param>
-/// <param name="Silence">For how long it has taken no message.</param>
+/// <param name="Kind">Its kind.</param>
+/// <param name="Silence">For how long it has processed no message.</param>
 public sealed record HungService<T>(T Service, WatchedService Kind, TimeSpan Silence)
 {
     /// <summary>
-    /// Whether all services of the node are started anew, since no supervisor can restart it alone. The guests live on and are adopted. For one that serves a single guest
-    /// or a single node that would put all the others at risk: people are only told.
+    /// Whether all of the node's services are restarted, since no supervisor can restart this one alone. The guests
+    /// keep running and are adopted. An actor for a single guest or node is only reported: a restart would put all
+    /// others at risk.
     /// </summary>
     public bool EndsAll => Kind is not (WatchedService.Fencing or WatchedService.Resource);
 
-    /// <summary>The sentence for people.</summary>
-    /// <param name="node">Its node.</param>
-    /// <param name="name">What tells it apart from others of its kind.</param>
+    /// <summary>A sentence for operators.</summary>
+    /// <param name="node">The service's node.</param>
+    /// <param name="name">The name that distinguishes it from others of its kind.</param>
     public string Describe(NodeName node, string name) => FormattableString.Invariant(
         $"{node}: {Word} ({name}) is hung and has processed no message for {Silence.TotalSeconds:0} s; ")
         + (EndsAll
@@ -59,10 +62,10 @@ public sealed record HungService<T>(T Service, WatchedService Kind, TimeSpan Sil
     };
 }
 
-/// <summary>Which services of a node hang: they have been asked again and again, and take no message for too long.</summary>
-/// <typeparam name="T">What stands for a service.</typeparam>
-/// <param name="LookedAt">When they were looked at last, on the monotonic clock.</param>
-/// <param name="Limit">How long one may stay silent: <see cref="ServiceSilence.LimitOf" />.</param>
+/// <summary>Detects hung services: those that have answered no liveness poll for too long.</summary>
+/// <typeparam name="T">Identifies a service.</typeparam>
+/// <param name="LookedAt">The time of the last check, on the monotonic clock.</param>
+/// <param name="Limit">How long a service may stay silent: <see cref="ServiceSilence.LimitOf" />.</param>
 public sealed record ServiceSilence<T>(TimeSpan LookedAt, TimeSpan Limit)
     where T : notnull
 {
@@ -71,39 +74,52 @@ public sealed record ServiceSilence<T>(TimeSpan LookedAt, TimeSpan Limit)
     private ImmutableDictionary<T, Known> Services { get; init; } = ImmutableDictionary<T, Known>.Empty;
 
     /// <summary>A service has answered.</summary>
-    /// <returns>Whether it answers for the first time.</returns>
+    /// <returns>Whether this is its first answer.</returns>
     public (ServiceSilence<T> Next, bool IsNew) Answer(T service, WatchedService kind, TimeSpan now) =>
         (this with { Services = Services.SetItem(service, new Known(kind, now, IsTold: false)) }, !Services.ContainsKey(service));
 
-    /// <summary>A service has ended.</summary>
+    /// <summary>A service has stopped.</summary>
     public ServiceSilence<T> Forget(T service) => this with { Services = Services.Remove(service) };
 
-    /// <summary>Looks who hangs.</summary>
-    /// <returns>Those that have not been told yet, in the order of their kinds.</returns>
+    /// <summary>Checks for hung services.</summary>
+    /// <returns>Those that have not been reported yet, ordered by kind.</returns>
     public (ServiceSilence<T> Next, ImmutableList<HungService<T>> Hung) Look(TimeSpan now)
     {
-        // Who stood still himself could hear nobody meanwhile.
-        var known = now - LookedAt > ServiceSilence.Interval * 2 ? Services.SetItems(Services.Select(s => KeyValuePair.Create(s.Key, s.Value with { At = now }))) : Services;
+        // If the watcher itself was suspended, it could not receive answers, so all timers restart.
+        var wasSuspended = now - LookedAt > ServiceSilence.Interval * 2;
+        var known = wasSuspended
+            ? Services.SetItems(Services.Select(s => KeyValuePair.Create(s.Key, s.Value with { At = now })))
+            : Services;
         var hung = known.Where(s => now - s.Value.At >= Limit && !s.Value.IsTold).OrderBy(s => s.Value.Kind).ToList();
         return (
-            this with { LookedAt = now, Services = known.SetItems(hung.Select(s => KeyValuePair.Create(s.Key, s.Value with { IsTold = true }))) },
+            this with
+            {
+                LookedAt = now,
+                Services = known.SetItems(hung.Select(s => KeyValuePair.Create(s.Key, s.Value with { IsTold = true }))),
+            },
             [.. hung.Select(s => new HungService<T>(s.Key, s.Value.Kind, now - s.Value.At))]);
     }
 }
 
-/// <summary>The times of <see cref="ServiceSilence{T}"/>.</summary>
+/// <summary>The timing of <see cref="ServiceSilence{T}"/>.</summary>
 public static class ServiceSilence
 {
-    /// <summary>How often services are asked.</summary>
+    /// <summary>How often services are polled.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(4);
 
     private static readonly TimeSpan _shortestLimit = TimeSpan.FromSeconds(20);
 
-    /// <summary>How long a service may stay silent. On a host that may stand still for long, its services may, too.</summary>
-    /// <param name="freezeTolerance">How long a node may stand still without being taken for dead.</param>
-    public static TimeSpan LimitOf(TimeSpan freezeTolerance) => 3 * freezeTolerance > _shortestLimit ? 3 * freezeTolerance : _shortestLimit;
+    /// <summary>
+    /// How long a service may stay silent. This grows with the time for which its host may be suspended.
+    /// </summary>
+    /// <param name="freezeTolerance">How long a node may be suspended without being treated as dead.</param>
+    public static TimeSpan LimitOf(TimeSpan freezeTolerance) =>
+        3 * freezeTolerance > _shortestLimit ? 3 * freezeTolerance : _shortestLimit;
 
-    /// <summary>How long a member's LRM may report nothing to the CRM before its node is taken for lost: its own node starts it anew before that.</summary>
-    /// <param name="freezeTolerance">How long a node may stand still without being taken for dead.</param>
+    /// <summary>
+    /// How long a member's LRM may send no report before the CRM declares its node lost. The node restarts the LRM
+    /// before that.
+    /// </summary>
+    /// <param name="freezeTolerance">How long a node may be suspended without being treated as dead.</param>
     public static TimeSpan LostAfter(TimeSpan freezeTolerance) => 1.5 * LimitOf(freezeTolerance);
 }

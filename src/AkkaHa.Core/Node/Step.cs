@@ -2,14 +2,14 @@ using System.Collections.Immutable;
 
 namespace AkkaHa.Core.Node;
 
-/// <summary>What one event did.</summary>
-/// <typeparam name="TState">What it happened to.</typeparam>
-/// <typeparam name="TEffect">What can be wanted.</typeparam>
-/// <param name="Next">The state from now on.</param>
-/// <param name="Effects">What is to be done, in order.</param>
+/// <summary>The result of handling one event.</summary>
+/// <typeparam name="TState">The state's type.</typeparam>
+/// <typeparam name="TEffect">The effects' base type.</typeparam>
+/// <param name="Next">The next state.</param>
+/// <param name="Effects">The effects to execute, in order.</param>
 public sealed record Step<TState, TEffect>(TState Next, ImmutableList<TEffect> Effects)
 {
-    /// <summary>This step, and what follows from where it led.</summary>
+    /// <summary>Continues from the next state, and appends the resulting effects.</summary>
     public Step<TState, TEffect> Then(Func<TState, Step<TState, TEffect>> follow)
     {
         var (next, effects) = follow(Next);

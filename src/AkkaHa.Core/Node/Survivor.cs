@@ -2,39 +2,42 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Node;
 
-/// <summary>What is done about a guest of an earlier daemon before the first report.</summary>
+/// <summary>What to do about a previous daemon's guest before the first report.</summary>
 public enum SurvivorStep
 {
-    /// <summary>Nothing more: it is as it shall be.</summary>
+    /// <summary>Nothing more.</summary>
     None,
 
-    /// <summary>End its process.</summary>
+    /// <summary>Kill its process.</summary>
     Kill,
 
-    /// <summary>Ask the hypervisor where its migration stands.</summary>
+    /// <summary>Ask the hypervisor for its migration's stage.</summary>
     AskStage,
 
-    /// <summary>Give its migration up.</summary>
+    /// <summary>Abort its migration.</summary>
     CancelMigration,
 }
 
-/// <summary>A guest that lived here before this session began, perhaps in the middle of a start or of a migration.</summary>
-/// <param name="Guest">What the hypervisor says of it.</param>
-/// <param name="Stage">Where its migration away from here stands; null while that is not known.</param>
+/// <summary>A guest that predates this session, possibly in the middle of a start or a migration.</summary>
+/// <param name="Guest">The guest as the hypervisor lists it.</param>
+/// <param name="Stage">The stage of its outgoing migration; null while that is unknown.</param>
 internal sealed record Survivor(RunningGuest Guest, MigrationStage? Stage = null)
 {
-    /// <summary>How long the first report waits for a kill. A node that reports nothing is fenced with all its guests, and a guest's command may hang for longer than that takes.</summary>
+    /// <summary>
+    /// How long the first report waits for a kill. A guest's command may hang, and a node that does not report is
+    /// fenced with all its guests.
+    /// </summary>
     public static readonly TimeSpan KillPatience = TimeSpan.FromSeconds(8);
 
-    /// <summary>Whether its migration was given up; <see cref="Stage"/> tells what came of that.</summary>
+    /// <summary>Whether its migration was aborted. <see cref="Stage"/> is the result.</summary>
     public bool IsCancelled { get; init; }
 
-    /// <summary>Whether its process has ended; null if nobody has tried to end it.</summary>
+    /// <summary>Whether its process has exited; null if no kill was attempted.</summary>
     public bool? IsGone { get; init; }
 
     /// <summary>
-    /// What to do next. Nobody would continue what was spawned and never let run, nor tell what is being copied away to hand over. One that is paused for
-    /// another reason, such as an I/O error, is left as it is.
+    /// The next step. Nothing would resume a copy that was only spawned, or complete an outgoing migration that is
+    /// still copying. A guest that is paused for another reason, such as an I/O error, is left as it is.
     /// </summary>
     public SurvivorStep Next =>
         Guest.Id is null || IsGone is not null ? SurvivorStep.None
@@ -43,7 +46,7 @@ internal sealed record Survivor(RunningGuest Guest, MigrationStage? Stage = null
         : Stage == MigrationStage.Copying && !IsCancelled ? SurvivorStep.CancelMigration
         : SurvivorStep.None;
 
-    /// <summary>Where it stands when nothing more is to be done.</summary>
+    /// <summary>The guest's state once no step remains.</summary>
     public GuestState Stand =>
         Guest.IsUnbegun && IsGone == true ? GuestState.Stopped
         : Guest.IsWaiting ? GuestState.Incoming
@@ -51,6 +54,8 @@ internal sealed record Survivor(RunningGuest Guest, MigrationStage? Stage = null
         : Stage == MigrationStage.AtSwitchOver ? GuestState.AtSwitchOver
         : GuestState.Running;
 
-    // A guest that arrived once still knows of that migration: only one that is stopped has handed over, or one that completed before it could be cancelled.
-    private bool HasLeft => Stage == MigrationStage.Completed && (IsCancelled || (Guest.State == RunState.Stopped && Standstills.MayHaveLeft(Guest.Standstill)));
+    // A guest that arrived by migration also reports it as completed. So it has migrated away only if it is stopped, or
+    // if its migration completed before it could be cancelled.
+    private bool HasLeft => Stage == MigrationStage.Completed
+        && (IsCancelled || (Guest.State == RunState.Stopped && Standstills.MayHaveLeft(Guest.Standstill)));
 }
