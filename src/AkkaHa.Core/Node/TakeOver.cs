@@ -4,37 +4,37 @@ using TakeOverStep = AkkaHa.Core.Node.Step<AkkaHa.Core.Node.TakeOver, AkkaHa.Cor
 
 namespace AkkaHa.Core.Node;
 
-/// <summary>What the taking over of a guest wants done.</summary>
+/// <summary>An action that the adoption of a guest requests.</summary>
 public abstract record TakeOverEffect
 {
-    /// <summary>Ask the guest's hypervisor for a step.</summary>
+    /// <summary>Ask the guest's hypervisor to perform a step.</summary>
     public sealed record Ask(HandOverStep Step) : TakeOverEffect;
 
-    /// <summary>Have the guest added to the log.</summary>
+    /// <summary>Add the guest to the log.</summary>
     public sealed record Add : TakeOverEffect;
 
-    /// <summary>Tell the operator that it is not taken over.</summary>
+    /// <summary>Report to the operator that the guest is not adopted.</summary>
     public sealed record Refuse(string Why) : TakeOverEffect;
 
-    /// <summary>Wait for an answer that comes late after all.</summary>
+    /// <summary>Keep waiting for a late reply.</summary>
     public sealed record Wait : TakeOverEffect;
 
-    /// <summary>Nothing follows any more.</summary>
+    /// <summary>The adoption is over.</summary>
     public sealed record End : TakeOverEffect;
 }
 
 /// <summary>
-/// Gives HA a guest that runs already. At no moment may two start it: its hypervisor promises first not to start it by itself, then the log gets it.
-/// It runs on all the while.
+/// Adopts a running guest into HA without interrupting it. The hypervisor and HA must never both be able to start it,
+/// so the hypervisor's autostart is disabled before the guest is added to the log.
 /// </summary>
 /// <param name="Home">The node where it runs.</param>
 public sealed record TakeOver(NodeName Home)
 {
-    /// <summary>How long a late answer of the hypervisor is waited for.</summary>
+    /// <summary>How long to wait for a late reply from the hypervisor.</summary>
     public static readonly TimeSpan LatestReply = TimeSpan.FromMinutes(1);
 
-    /// <summary>Why a guest cannot be taken over; null if it can.</summary>
-    /// <param name="home">The node where it runs; null where none is named, or the guest is not to be added.</param>
+    /// <summary>Why a guest cannot be adopted; null if it can.</summary>
+    /// <param name="home">The node where it runs; null if none is named, or the guest is not being added.</param>
     /// <param name="configured">All nodes.</param>
     public static string? Refusal(NodeName? home, IEnumerable<NodeName> configured) =>
         home is { } node && configured.Contains(node)
@@ -45,17 +45,20 @@ public sealed record TakeOver(NodeName Home)
 
     private bool WasAutomatic { get; init; }
 
-    /// <summary>The hypervisor has let go of the guest, or says why it does not.</summary>
+    /// <summary>The hypervisor has released the guest, or reports why it has not.</summary>
     public TakeOverStep Held(HandOverOutcome outcome) =>
-        // It has let go of the guest after all, and nobody else would start it after a reboot.
-        IsGivenUp ? outcome.WasAutomatic ? Do(new TakeOverEffect.Ask(HandOverStep.GiveBack), new TakeOverEffect.End()) : Do(new TakeOverEffect.End())
+        // A late release is undone, or nothing would start the guest after a reboot.
+        IsGivenUp
+            ? outcome.WasAutomatic
+                ? Do(new TakeOverEffect.Ask(HandOverStep.GiveBack), new TakeOverEffect.End())
+                : Do(new TakeOverEffect.End())
         : outcome.Problem is { } problem
             ? Do(
                 new TakeOverEffect.Refuse($"the hypervisor on {Home} did not release it: {problem}"),
                 new TakeOverEffect.End())
         : (this with { WasAutomatic = outcome.WasAutomatic }).Do(new TakeOverEffect.Add());
 
-    /// <summary>The same, but gives a guest back whose failover would lose data without consent.</summary>
+    /// <summary>The same, but gives the guest back if a failover would lose data without consent.</summary>
     internal TakeOverStep Held(HandOverOutcome outcome, ResourceDefinition requested) =>
         !IsGivenUp && outcome.Guest?.Driver is { AcceptsDataLoss: true }
         && requested.Driver is not { AcceptsDataLoss: true }
@@ -66,16 +69,22 @@ public sealed record TakeOver(NodeName Home)
                 new TakeOverEffect.End())
             : Held(outcome);
 
-    /// <summary>The hypervisor does not answer in time. A late answer is still waited for, and undone.</summary>
+    /// <summary>The hypervisor has timed out. A late reply is still awaited, so that it can be undone.</summary>
     public TakeOverStep Late() =>
-        IsGivenUp ? Do(new TakeOverEffect.End()) : (this with { IsGivenUp = true }).Do(new TakeOverEffect.Refuse($"{Home} did not answer in time. Nothing was changed"), new TakeOverEffect.Wait());
+        IsGivenUp
+            ? Do(new TakeOverEffect.End())
+            : (this with { IsGivenUp = true }).Do(
+                new TakeOverEffect.Refuse($"{Home} did not answer in time. Nothing was changed"),
+                new TakeOverEffect.Wait());
 
-    /// <summary>The log has the guest.</summary>
+    /// <summary>The guest was added to the log.</summary>
     public TakeOverStep Added() => Do(new TakeOverEffect.Ask(HandOverStep.Take), new TakeOverEffect.End());
 
-    /// <summary>The guest was not added. What may be committed after all must not be started by its hypervisor.</summary>
+    /// <summary>The guest was not added. Autostart is restored only if the entry can no longer be committed.</summary>
     public TakeOverStep Refused(bool mayBeCommitted) =>
-        WasAutomatic && !mayBeCommitted ? Do(new TakeOverEffect.Ask(HandOverStep.GiveBack), new TakeOverEffect.End()) : Do(new TakeOverEffect.End());
+        WasAutomatic && !mayBeCommitted
+            ? Do(new TakeOverEffect.Ask(HandOverStep.GiveBack), new TakeOverEffect.End())
+            : Do(new TakeOverEffect.End());
 
     private TakeOverStep Do(params ImmutableList<TakeOverEffect> effects) => new(this, effects);
 }
