@@ -19,7 +19,10 @@ using Microsoft.Extensions.Hosting;
 
 namespace AkkaHa.Api;
 
-/// <summary>The API of one node while it is served in one place. The socket and the network are served apart, so that none fails with the other.</summary>
+/// <summary>
+/// One listener of a node's API. The Unix socket and the network each have their own server, so they fail
+/// independently.
+/// </summary>
 internal sealed class ApiServer : IAsyncDisposable
 {
     // The largest command describes one guest.
@@ -31,18 +34,16 @@ internal sealed class ApiServer : IAsyncDisposable
 
     private ApiServer(WebApplication web, IDisposable? resource) => (_web, _resource) = (web, resource);
 
-    /// <summary>The address on which it listens for the network.</summary>
+    /// <summary>The network address that it listens on.</summary>
     public string Address => _web.Urls.Single();
 
-    /// <summary>Serves who is on this host.</summary>
-    /// <param name="path">The socket.</param>
-    /// <param name="group">The group that may connect to it; null for that of the process.</param>
-    /// <param name="role">What the members of that group may do.</param>
-    /// <param name="gateway">The way to the node.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="stop">Gives up to begin.</param>
-    /// <exception cref="IOException">It cannot listen there; says why, as a phrase.</exception>
-    public static Task<ApiServer> OnSocket(string path, string? group, Role role, Gateway gateway, TimeProvider time, CancellationToken stop)
+    /// <summary>
+    /// Serves local clients on a Unix socket. Members of <paramref name="group"/> (null for the process's group) may
+    /// connect, and get <paramref name="role"/>.
+    /// </summary>
+    /// <exception cref="IOException">It cannot listen there. The message gives the reason as a phrase.</exception>
+    public static Task<ApiServer> OnSocket(
+        string path, string? group, Role role, Gateway gateway, TimeProvider time, CancellationToken stop)
     {
         var socket = LocalSocket.Make(path, group);
         return Start(
@@ -50,23 +51,21 @@ internal sealed class ApiServer : IAsyncDisposable
             {
                 builder.Services.AddAccessPolicies(typeof(PeerHandler));
                 builder.Services.Configure<SocketTransportOptions>(o => o.CreateBoundListenSocket = _ => socket.Socket);
-                builder.WebHost.ConfigureKestrel(o => o.ListenUnixSocket(path, listen => listen.Use(next => connection => Recognise(connection, role, next))));
+                builder.WebHost.ConfigureKestrel(o => o.ListenUnixSocket(
+                    path, listen => listen.Use(next => connection => Recognise(connection, role, next))));
             },
             socket, gateway, new Neighbours([]), time, stop);
     }
 
-    /// <summary>Serves the network, over TLS.</summary>
-    /// <param name="endpoint">Where it listens.</param>
-    /// <param name="certificate">The node's certificate, and the authority of those who may show one.</param>
-    /// <param name="users">The file with those who sign in with a password; null where nobody does.</param>
-    /// <param name="nodes">Every node of the cluster.</param>
-    /// <param name="gateway">The way to the node.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="stop">Gives up to begin.</param>
+    /// <summary>
+    /// Serves the network over TLS. <paramref name="certificate"/> has the node's certificate and the CA for client
+    /// certificates. <paramref name="users"/> is the password file; null disables password sign-in.
+    /// </summary>
     /// <exception cref="IOException">It cannot listen there.</exception>
     /// <exception cref="InvalidOperationException">The certificate cannot be used.</exception>
     public static Task<ApiServer> OnNetwork(
-        IPEndPoint endpoint, TlsSettings certificate, string? users, IReadOnlyCollection<PeerSettings> nodes, Gateway gateway, TimeProvider time, CancellationToken stop)
+        IPEndPoint endpoint, TlsSettings certificate, string? users, IReadOnlyCollection<PeerSettings> nodes,
+        Gateway gateway, TimeProvider time, CancellationToken stop)
     {
         var tls = new ServerTls(certificate.Files, gateway.Log.Warn);
         var passwords = users is null ? null : new Passwords(users, time, gateway.Log.Warn);
@@ -123,14 +122,14 @@ internal sealed class ApiServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Who is on the other side of a Unix socket is known before anything is read.</summary>
+    /// <summary>Identifies the peer of a Unix socket before anything is read from it.</summary>
     private static Task Recognise(ConnectionContext connection, Role others, ConnectionDelegate next)
     {
         connection.Features.Set(Caller.Of(PeerUser.Of(connection.Features.Get<IConnectionSocketFeature>()!.Socket), others));
         return next(connection);
     }
 
-    /// <summary>The node's own host hears signals and says when it ends.</summary>
+    /// <summary>Does nothing, because the node's own .NET host handles signals and shutdown.</summary>
     private sealed class OuterLifetime : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

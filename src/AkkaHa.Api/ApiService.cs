@@ -10,10 +10,11 @@ using Microsoft.Extensions.Logging;
 namespace AkkaHa.Api;
 
 /// <summary>
-/// Serves the API of a node beside it. It begins once the guests are cared for, and a node goes on without it where it cannot be served.
+/// Serves a node's API. It starts after the node has attended to its guests. If it cannot start, the node keeps running
+/// without it.
 /// </summary>
 /// <param name="settings">The node's configuration.</param>
-/// <param name="node">The way to the node.</param>
+/// <param name="node">The node's gateway.</param>
 /// <param name="time">The clock.</param>
 public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProvider time) : BackgroundService
 {
@@ -37,14 +38,18 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
         {
             await WaitForGuests(stoppingToken).ConfigureAwait(false);
             await using var local = api.Socket is not { } path ? null
-                : await Serve(path, "socket", () => ApiServer.OnSocket(path, api.Group, UserFile.RoleOf(api.GroupRole) ?? Role.Operator, gateway, time, stoppingToken)).ConfigureAwait(false);
+                : await Serve(path, "socket", () => ApiServer.OnSocket(
+                    path, api.Group, UserFile.RoleOf(api.GroupRole) ?? Role.Operator, gateway, time, stoppingToken))
+                    .ConfigureAwait(false);
             await using var network = api.Listen is not { } endpoint || settings.Tls is not { } certificate ? null
-                : await Serve(endpoint.ToString(), "listen", () => ApiServer.OnNetwork(endpoint, certificate, api.Users, peers, gateway, time, stoppingToken)).ConfigureAwait(false);
+                : await Serve(endpoint.ToString(), "listen", () => ApiServer.OnNetwork(
+                    endpoint, certificate, api.Users, peers, gateway, time, stoppingToken))
+                    .ConfigureAwait(false);
             await Task.Delay(Timeout.InfiniteTimeSpan, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // The node ended before its API began.
+            // The node stopped before its API started.
         }
     }
 
@@ -54,7 +59,7 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
         {
             return await start().ConfigureAwait(false);
         }
-        // Whatever it is: the guests need the node, and the node does not need its API.
+        // No failure may stop the node: the guests need the node, and the node does not need its API.
         catch (Exception e) when (e is not (OutOfMemoryException or OperationCanceledException))
         {
             _log.LogError(
@@ -65,7 +70,10 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
         }
     }
 
-    /// <summary>To begin takes processor time, which guests that wait for a lease or for their start need more. A cluster without a CRM has none to wait for.</summary>
+    /// <summary>
+    /// Waits until a CRM answers, because starting the API takes CPU time from guests that wait for a lease or a start.
+    /// The wait is limited: a cluster without a CRM has no such guests.
+    /// </summary>
     private async Task WaitForGuests(CancellationToken stop)
     {
         await node.OpenAsync(stop).ConfigureAwait(false);
@@ -74,7 +82,8 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
         {
             try
             {
-                if (await node.AskAsync(StatusRequest.Instance, GuestsFirst, stop).ConfigureAwait(false) is ClusterStatus { IsStale: false })
+                var status = await node.AskAsync(StatusRequest.Instance, GuestsFirst, stop).ConfigureAwait(false);
+                if (status is ClusterStatus { IsStale: false })
                     return;
             }
             catch (TimeoutException)

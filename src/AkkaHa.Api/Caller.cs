@@ -4,9 +4,9 @@ using AkkaHa.Devices.Network;
 
 namespace AkkaHa.Api;
 
-/// <summary>Who makes a request.</summary>
+/// <summary>The authenticated sender of a request.</summary>
 /// <param name="Name">USER@HOST, recorded with each change.</param>
-/// <param name="Role">What they may do.</param>
+/// <param name="Role">The caller's permissions.</param>
 internal sealed record Caller(string Name, Role Role)
 {
     private const string DelegateClaim = "akkaha:delegate";

@@ -17,7 +17,8 @@ internal static partial class ErrorResponses
         try
         {
             await next(http).ConfigureAwait(false);
-            if (!http.Response.HasStarted && http.Response.StatusCode is >= 400 and var status && http.Response.ContentLength is null)
+            var response = http.Response;
+            if (!response.HasStarted && response.StatusCode is >= 400 and var status && response.ContentLength is null)
                 await Write(http, status, Text(status, http.Request)).ConfigureAwait(false);
         }
         catch (Exception e) when (Status(e) is { } status && !http.Response.HasStarted)
@@ -26,7 +27,7 @@ internal static partial class ErrorResponses
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {
-            // Nobody is there to be told.
+            // The client has disconnected.
         }
     }
 
@@ -35,7 +36,7 @@ internal static partial class ErrorResponses
         RefusedException refused => refused.Status,
         AkkaHaException refused => (int)refused.Status,
         BadHttpRequestException bad => bad.StatusCode,
-        // What people write is read by the same code as on the command line.
+        // User input goes through the same parsers as on the command line.
         FormatException or JsonException => StatusCodes.Status400BadRequest,
         OperationCanceledException => null,
         _ => StatusCodes.Status500InternalServerError,
@@ -46,7 +47,7 @@ internal static partial class ErrorResponses
         : e is BadHttpRequestException { StatusCode: StatusCodes.Status400BadRequest } ? Unread
         : e.Message;
 
-    /// <summary>What is wrong with a body, without the names of this program's types, which are in the reader's own words.</summary>
+    /// <summary>Describes what is wrong with a body, without the .NET type names in the serializer's message.</summary>
     private static string Problem(JsonException json) =>
         json.InnerException is JsonException syntax ? syntax.Message
         : Unknown().Match(json.Message) is { Success: true } unknown
@@ -74,7 +75,7 @@ internal static partial class ErrorResponses
     {
         http.Response.Headers.ContentLength = null;
         http.Response.StatusCode = status;
-        // The page asks for name and password itself; a browser would put up a window of its own.
+        // The web page has its own sign-in form. This header would open the browser's dialog.
         if (status == StatusCodes.Status401Unauthorized && !http.Request.Headers.ContainsKey(PageEndpoints.Header))
             http.Response.Headers.WWWAuthenticate = "Basic realm=\"AkkaHa\", charset=\"UTF-8\"";
         return http.Response.WriteAsJsonAsync(new Refusal(reason), ApiJson.Options, http.RequestAborted);

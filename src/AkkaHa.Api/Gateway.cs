@@ -10,9 +10,9 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaHa.Api;
 
-/// <summary>Asks the node's gateway for who makes a request, as far as they may.</summary>
-/// <param name="ask">Hands a message over, and waits so long for the answer; throws <see cref="TimeoutException"/>.</param>
-/// <param name="record">Has the node record an event.</param>
+/// <summary>Sends requests to the node's gateway on behalf of a caller, if the caller's role allows them.</summary>
+/// <param name="ask">Sends a message and awaits the reply; throws <see cref="TimeoutException"/>.</param>
+/// <param name="record">Records an event on the node.</param>
 internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<object>> ask, Action<RecordEvent> record)
 {
     public ILogger Log { get; init; } = NodeLog.StandardError;
@@ -20,15 +20,14 @@ internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<obj
     /// <summary>Sends messages with the identity and permissions of a request's caller.</summary>
     public NodeRequests For(HttpContext http) => new((message, timeout, _) => Deliver(http, message, timeout));
 
-    /// <summary>What the gateway answers, whatever it is.</summary>
+    /// <summary>Returns the gateway's reply unchanged, even a refusal.</summary>
     public Task<object> Ask(HttpContext http, object message, TimeSpan timeout) =>
         For(http).SendAsync(message, timeout, http.RequestAborted);
 
-    /// <summary>What is asked for.</summary>
     public Task<T> Ask<T>(HttpContext http, IOperatorRequest<T> request) =>
         For(http).AskAsync(() => request, reply => reply, http.RequestAborted);
 
-    /// <summary>Gives an order; returns when it is committed.</summary>
+    /// <summary>Sends a command and returns once it is committed.</summary>
     public async Task<Committed> Order(HttpContext http, IOperatorRequest<CommandAccepted> order) =>
         new((await Ask(http, order).ConfigureAwait(false)).Index);
 
@@ -47,7 +46,7 @@ internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<obj
         };
         var caller = await http.RequireAsync(needed).ConfigureAwait(false);
         var answer = await ask(Signed(message, caller), timeout, http.RequestAborted).ConfigureAwait(false);
-        // Orders about votes carry no name.
+        // Commands about votes have no author field, so their author is recorded here.
         if (answer is CommandAccepted && VoteText(message) is var (subject, text))
             record(new RecordEvent(EventKinds.OperatorCommand, subject, text) { By = caller.Name });
         return caller.Role == Role.Admin ? answer : Redaction.WithoutSecrets(answer);
@@ -62,7 +61,8 @@ internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<obj
         ChangeVoter { Change: VoterChange.Add, Node: var node } => (node.Value, $"{node} gets a vote"),
         ChangeVoter { Change: VoterChange.Remove, Node: var node } => (node.Value, $"{node} loses its vote"),
         ChangeVoter { Node: var node } => (node.Value, $"the vote of {node} moves to its current replica"),
-        ForceExpected forced => ("cluster", FormattableString.Invariant($"{forced.Votes} votes are expected, without {string.Join(", ", forced.Dead)}")),
+        ForceExpected forced => ("cluster", FormattableString.Invariant(
+            $"{forced.Votes} votes are expected, without {string.Join(", ", forced.Dead)}")),
         _ => null,
     };
 

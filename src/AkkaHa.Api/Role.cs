@@ -1,14 +1,17 @@
 namespace AkkaHa.Api;
 
-/// <summary>What somebody may do through the API. Each role may what those before it may.</summary>
+/// <summary>What a caller may do through the API. Each role includes those before it.</summary>
 public enum Role
 {
-    /// <summary>Looks at the cluster.</summary>
+    /// <summary>Has read-only access.</summary>
     Viewer,
 
-    /// <summary>Runs it: starts, stops and moves guests, and takes nodes into maintenance.</summary>
+    /// <summary>Starts, stops and moves guests, and puts nodes into maintenance.</summary>
     Operator,
 
-    /// <summary>Says what it is: guests and their hardware, rules, votes, and which nodes are off. Who may say what a guest is can do anything on its host.</summary>
+    /// <summary>
+    /// Defines guests, their hardware, rules and votes, and confirms that nodes are off. Anyone who can define a guest
+    /// has full control of its host.
+    /// </summary>
     Admin,
 }

@@ -43,9 +43,12 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
             catch (Exception e)
             {
                 connection.Dispose();
-                // .NET's own text for a file that is not there speaks of an address.
+                // .NET's own message for a missing socket file misleadingly mentions an address.
                 if (e is SocketException { SocketErrorCode: SocketError.AddressNotAvailable or SocketError.ConnectionRefused })
-                    throw new HttpRequestException(HttpRequestError.ConnectionError, $"No daemon listens on {socket}. Start it, or wait until it has started.", e);
+                    throw new HttpRequestException(
+                        HttpRequestError.ConnectionError,
+                        $"No daemon listens on {socket}. Start it, or wait until it has started.",
+                        e);
                 throw;
             }
         },
@@ -58,7 +61,8 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
     /// <param name="node">The API address, such as <c>https://10.0.0.1:4480</c>.</param>
     /// <param name="authority">The cluster's CA certificate.</param>
     /// <param name="certificate">The client certificate with its private key.</param>
-    public static AkkaHaClient Remote(Uri node, X509Certificate2 authority, X509Certificate2 certificate) => new(Https(node, authority, certificate));
+    public static AkkaHaClient Remote(Uri node, X509Certificate2 authority, X509Certificate2 certificate) =>
+        new(Https(node, authority, certificate));
 
     /// <summary>Connects to a remote node with a user name and password.</summary>
     /// <param name="node">The API address, such as <c>https://10.0.0.1:4480</c>.</param>
@@ -68,7 +72,8 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
     public static AkkaHaClient Remote(Uri node, X509Certificate2 authority, string name, string password)
     {
         var http = Https(node, authority, null);
-        http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{name}:{password}")));
+        http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue(
+            "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{name}:{password}")));
         return new AkkaHaClient(http);
     }
 
@@ -82,13 +87,16 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
     public Task<StorageReport> GetStoragesAsync(CancellationToken stop = default) => Get<StorageReport>("v1/storages", stop);
 
     /// <inheritdoc />
-    public Task<Resource> GetResourceAsync(string id, CancellationToken stop = default) => Get<Resource>($"v1/resources/{Part(id)}", stop);
+    public Task<Resource> GetResourceAsync(string id, CancellationToken stop = default) =>
+        Get<Resource>($"v1/resources/{Part(id)}", stop);
 
     /// <inheritdoc />
-    public Task<IReadOnlyList<FoundGuest>> GetFoundAsync(CancellationToken stop = default) => Get<IReadOnlyList<FoundGuest>>("v1/found", stop);
+    public Task<IReadOnlyList<FoundGuest>> GetFoundAsync(CancellationToken stop = default) =>
+        Get<IReadOnlyList<FoundGuest>>("v1/found", stop);
 
     /// <inheritdoc />
-    public Task<Committed> AddResourceAsync(NewResource resource, CancellationToken stop = default) => Send(HttpMethod.Post, "v1/resources", resource, stop);
+    public Task<Committed> AddResourceAsync(NewResource resource, CancellationToken stop = default) =>
+        Send(HttpMethod.Post, "v1/resources", resource, stop);
 
     /// <inheritdoc />
     public Task<Committed> ChangeResourceAsync(string id, Guest guest, long digest, CancellationToken stop = default) =>
@@ -99,38 +107,48 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
         Send(HttpMethod.Delete, $"v1/resources/{Part(id)}{(purge ? "?purge=true" : "")}", stop);
 
     /// <inheritdoc />
-    public Task<Committed> SetStateAsync(string id, StateChange change, CancellationToken stop = default) => Send(HttpMethod.Put, $"v1/resources/{Part(id)}/state", change, stop);
+    public Task<Committed> SetStateAsync(string id, StateChange change, CancellationToken stop = default) =>
+        Send(HttpMethod.Put, $"v1/resources/{Part(id)}/state", change, stop);
 
     /// <inheritdoc />
-    public Task<Committed> MigrateAsync(string id, Move move, CancellationToken stop = default) => Send(HttpMethod.Post, $"v1/resources/{Part(id)}/migrate", move, stop);
+    public Task<Committed> MigrateAsync(string id, Move move, CancellationToken stop = default) =>
+        Send(HttpMethod.Post, $"v1/resources/{Part(id)}/migrate", move, stop);
 
     /// <inheritdoc />
-    public Task<Committed> RelocateAsync(string id, Move move, CancellationToken stop = default) => Send(HttpMethod.Post, $"v1/resources/{Part(id)}/relocate", move, stop);
+    public Task<Committed> RelocateAsync(string id, Move move, CancellationToken stop = default) =>
+        Send(HttpMethod.Post, $"v1/resources/{Part(id)}/relocate", move, stop);
 
     /// <inheritdoc />
-    public Task<Committed> ClearAsync(string id, CancellationToken stop = default) => Send(HttpMethod.Post, $"v1/resources/{Part(id)}/clear", stop);
+    public Task<Committed> ClearAsync(string id, CancellationToken stop = default) =>
+        Send(HttpMethod.Post, $"v1/resources/{Part(id)}/clear", stop);
 
     /// <inheritdoc />
-    public Task<Explanation> ExplainAsync(string id, CancellationToken stop = default) => Get<Explanation>($"v1/resources/{Part(id)}/explain", stop);
+    public Task<Explanation> ExplainAsync(string id, CancellationToken stop = default) =>
+        Get<Explanation>($"v1/resources/{Part(id)}/explain", stop);
 
     /// <inheritdoc />
-    public Task<Plan> PlanAsync(IEnumerable<string> fail, CancellationToken stop = default) => Get<Plan>($"v1/plan?{string.Join('&', fail.Select(node => $"fail={Part(node)}"))}", stop);
+    public Task<Plan> PlanAsync(IEnumerable<string> fail, CancellationToken stop = default) =>
+        Get<Plan>($"v1/plan?{string.Join('&', fail.Select(node => $"fail={Part(node)}"))}", stop);
 
     /// <inheritdoc />
     public Task<Committed> SetMaintenanceAsync(string node, bool enabled, CancellationToken stop = default) =>
         Send(HttpMethod.Put, $"v1/nodes/{Part(node)}/maintenance", new Maintenance(enabled), stop);
 
     /// <inheritdoc />
-    public Task<IReadOnlyList<DrillReport>> GetDrillsAsync(CancellationToken stop = default) => Get<IReadOnlyList<DrillReport>>("v1/drills", stop);
+    public Task<IReadOnlyList<DrillReport>> GetDrillsAsync(CancellationToken stop = default) =>
+        Get<IReadOnlyList<DrillReport>>("v1/drills", stop);
 
     /// <inheritdoc />
-    public Task<Committed> BeginDrillAsync(NewDrill drill, CancellationToken stop = default) => Send(HttpMethod.Post, "v1/drills", drill, stop);
+    public Task<Committed> BeginDrillAsync(NewDrill drill, CancellationToken stop = default) =>
+        Send(HttpMethod.Post, "v1/drills", drill, stop);
 
     /// <inheritdoc />
-    public Task<Committed> StopDrillAsync(string why, CancellationToken stop = default) => Send(HttpMethod.Post, "v1/drills/stop", new DrillStop(why), stop);
+    public Task<Committed> StopDrillAsync(string why, CancellationToken stop = default) =>
+        Send(HttpMethod.Post, "v1/drills/stop", new DrillStop(why), stop);
 
     /// <inheritdoc />
-    public Task<IReadOnlyList<ScheduledDrill>> GetDrillSchedulesAsync(CancellationToken stop = default) => Get<IReadOnlyList<ScheduledDrill>>("v1/drills/schedules", stop);
+    public Task<IReadOnlyList<ScheduledDrill>> GetDrillSchedulesAsync(CancellationToken stop = default) =>
+        Get<IReadOnlyList<ScheduledDrill>>("v1/drills/schedules", stop);
 
     /// <inheritdoc />
     public Task<RollingMaintenance> GetRollingAsync(CancellationToken stop = default) =>
@@ -169,16 +187,21 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
 
     /// <inheritdoc />
     public Task<IReadOnlyList<Event>> GetEventsAsync(long? since = null, CancellationToken stop = default) =>
-        Get<IReadOnlyList<Event>>(string.Create(CultureInfo.InvariantCulture, $"v1/events{(since is null ? "" : "?since=")}{since}"), stop);
+        Get<IReadOnlyList<Event>>(
+            string.Create(CultureInfo.InvariantCulture, $"v1/events{(since is null ? "" : "?since=")}{since}"), stop);
 
     /// <inheritdoc />
-    public async IAsyncEnumerable<Event> FollowEventsAsync(long? since = null, [EnumeratorCancellation] CancellationToken stop = default)
+    public async IAsyncEnumerable<Event> FollowEventsAsync(
+        long? since = null, [EnumeratorCancellation] CancellationToken stop = default)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, string.Create(CultureInfo.InvariantCulture, $"v1/events/stream{(since is null ? "" : "?since=")}{since}"));
+        using var request = new HttpRequestMessage(
+            HttpMethod.Get,
+            string.Create(CultureInfo.InvariantCulture, $"v1/events/stream{(since is null ? "" : "?since=")}{since}"));
         using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stop).ConfigureAwait(false);
         await Check(response, stop).ConfigureAwait(false);
         using var stream = await response.Content.ReadAsStreamAsync(stop).ConfigureAwait(false);
-        await foreach (var item in SseParser.Create(stream, (_, data) => JsonSerializer.Deserialize<Event>(data, Replies)!).EnumerateAsync(stop).ConfigureAwait(false))
+        var parser = SseParser.Create(stream, (_, data) => JsonSerializer.Deserialize<Event>(data, Replies)!);
+        await foreach (var item in parser.EnumerateAsync(stop).ConfigureAwait(false))
             yield return item.Data;
     }
 
@@ -240,13 +263,19 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
     /// <inheritdoc />
     public void Dispose() => http.Dispose();
 
-    private static HttpClient Https(Uri node, X509Certificate2 authority, X509Certificate2? certificate) => new(new SocketsHttpHandler
+    private static HttpClient Https(
+        Uri node, X509Certificate2 authority, X509Certificate2? certificate) => new(new SocketsHttpHandler
     {
         SslOptions = new SslClientAuthenticationOptions
         {
-            CertificateChainPolicy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, CustomTrustStore = { authority }, RevocationMode = X509RevocationMode.NoCheck },
+            CertificateChainPolicy = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                CustomTrustStore = { authority },
+                RevocationMode = X509RevocationMode.NoCheck,
+            },
             ClientCertificates = certificate is null ? null : [certificate],
-            // The node names no authorities that it would take.
+            // The node sends no list of accepted CAs, so the certificate must be selected explicitly.
             LocalCertificateSelectionCallback = certificate is null ? null : (_, _, _, _, _) => certificate,
         },
     })
@@ -270,5 +299,6 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
 
     private Task<Committed> Send(HttpMethod method, string path, CancellationToken stop) => Send(method, path, null, stop);
 
-    private Task<Committed> Send(HttpMethod method, string path, object? body, CancellationToken stop) => AskAsync<Committed>(method, path, body, stop);
+    private Task<Committed> Send(HttpMethod method, string path, object? body, CancellationToken stop) =>
+        AskAsync<Committed>(method, path, body, stop);
 }

@@ -16,11 +16,11 @@ public static class ApiJson
     {
         ArgumentNullException.ThrowIfNull(options);
         options.PropertyNamingPolicy = JsonNamingPolicy.CamelCase;
-        // Quotes and letters of all languages stay readable; what is written is JSON alone, and part of no page.
+        // Keeps quotes and non-ASCII letters readable. This is safe because the JSON is never embedded in HTML.
         options.Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping;
         options.NumberHandling = JsonNumberHandling.Strict;
         options.PropertyNameCaseInsensitive = false;
-        // A word that is spelt wrongly would be as if it were not there.
+        // Otherwise a misspelled property would be silently ignored.
         options.UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow;
         options.RespectNullableAnnotations = true;
         options.RespectRequiredConstructorParameters = true;

@@ -21,10 +21,13 @@ public static class DrillText
         Row(text, "Hypervisor", report.Hypervisor);
         Row(text, "Fence device", report.FenceDevice);
         Row(text, "Tester", report.Tester);
-        Row(text, "Total failover", Seconds(report.FailoverSeconds) + (report.RtoSeconds is { } rto ? string.Create(CultureInfo.InvariantCulture, $" of {rto:0.#} s") : ""));
+        Row(text, "Total failover", Seconds(report.FailoverSeconds)
+            + (report.RtoSeconds is { } rto ? string.Create(CultureInfo.InvariantCulture, $" of {rto:0.#} s") : ""));
         Row(text, "Canary conflicts", report.Conflicts?.ToString(CultureInfo.InvariantCulture) ?? "-");
         if (report.Before is { } before)
-            Row(text, "The one before", string.Create(CultureInfo.InvariantCulture, $"{before.Result} on {before.Date.UtcDateTime:yyyy-MM-dd}, total failover {Seconds(before.FailoverSeconds)}"));
+            Row(text, "The one before", string.Create(
+                CultureInfo.InvariantCulture,
+                $"{before.Result} on {before.Date.UtcDateTime:yyyy-MM-dd}, total failover {Seconds(before.FailoverSeconds)}"));
         Row(text, "**Result**", $"**{report.Result}**");
         Line(text, $"");
         Line(text, $"| Offset | Event | Subject | |");
@@ -51,7 +54,8 @@ public static class DrillText
             Line(text, $"| {name} | {value} |");
     }
 
-    private static void Line(StringBuilder text, FormattableString line) => text.Append(line.ToString(CultureInfo.InvariantCulture)).Append('\n');
+    private static void Line(StringBuilder text, FormattableString line) =>
+        text.Append(line.ToString(CultureInfo.InvariantCulture)).Append('\n');
 
     private static string Seconds(double? time) => time is { } t ? string.Create(CultureInfo.InvariantCulture, $"{t:0.00} s") : "-";
 }

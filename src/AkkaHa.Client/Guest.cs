@@ -3,7 +3,8 @@ using System.Text.Json.Serialization;
 
 namespace AkkaHa.Client;
 
-// Setters, not init: what JSON does not name keeps its default. Generated clients write null for a list that is not set.
+// Setters instead of init, so that a property missing from the JSON keeps its default. Generated clients send null for
+// an unset list.
 
 /// <summary>
 /// A guest's definition and placement rules. In an update, omitted fields are kept and null clears a value.
@@ -207,7 +208,15 @@ public sealed record HealthCheck
 /// <param name="MayRunOn">The nodes where a copy may be running.</param>
 /// <param name="Guest">The guest's definition.</param>
 public sealed record Resource(
-    string Id, long Digest, RequestedState Requested, string Actual, string Reason, string? Node, string? LastNode, IReadOnlyList<string> MayRunOn, Guest Guest);
+    string Id,
+    long Digest,
+    RequestedState Requested,
+    string Actual,
+    string Reason,
+    string? Node,
+    string? LastNode,
+    IReadOnlyList<string> MayRunOn,
+    Guest Guest);
 
 /// <summary>A running, unmanaged guest.</summary>
 /// <param name="Name">Its name in the hypervisor.</param>

@@ -44,7 +44,8 @@ public sealed record ClusterStatus(
 /// <param name="Fence">Its fencing status; empty if there is none.</param>
 /// <param name="Crm">Whether it runs the active CRM.</param>
 /// <param name="Reason">Why it is not online; empty if it is.</param>
-public sealed record NodeStatus(string Name, string Condition, string Boot, bool Member, bool Reachable, string Fence, bool Crm, string Reason);
+public sealed record NodeStatus(
+    string Name, string Condition, string Boot, bool Member, bool Reachable, string Fence, bool Crm, string Reason);
 
 /// <summary>A resource's status.</summary>
 /// <param name="Id">Its id: vm:N or ct:N.</param>
@@ -87,7 +88,15 @@ public sealed record ResourceList(string AnsweredBy, bool Stale, IReadOnlyList<R
 /// <param name="TotalBytes">Its size.</param>
 /// <param name="LastError">The last error, kept after recovery; empty if there was none.</param>
 public sealed record StorageStatus(
-    string Node, string Storage, string Type, bool Shared, bool? Available, double? LatencySeconds, long? UsedBytes, long? TotalBytes, string LastError);
+    string Node,
+    string Storage,
+    string Type,
+    bool Shared,
+    bool? Available,
+    double? LatencySeconds,
+    long? UsedBytes,
+    long? TotalBytes,
+    string LastError);
 
 /// <summary>The status of all storages.</summary>
 /// <param name="AnsweredBy">The node that answers.</param>
@@ -145,7 +154,8 @@ public sealed record Event(long Sequence, DateTimeOffset At, string Node, string
 /// <param name="Why">Why the best node ranks first, or why no node is eligible.</param>
 /// <param name="Rules">The rules that affect its placement.</param>
 /// <param name="Nodes">Every node, best first.</param>
-public sealed record Explanation(string Id, string Standing, string Why, IReadOnlyList<string> Rules, IReadOnlyList<ExplainedNode> Nodes);
+public sealed record Explanation(
+    string Id, string Standing, string Why, IReadOnlyList<string> Rules, IReadOnlyList<ExplainedNode> Nodes);
 
 /// <summary>One node in an explanation.</summary>
 /// <param name="Node">The node.</param>
@@ -155,7 +165,8 @@ public sealed record Explanation(string Id, string Standing, string Why, IReadOn
 /// <param name="FreeMemoryMib">Its free memory in MiB.</param>
 /// <param name="Current">Whether the resource is there now.</param>
 /// <param name="Chosen">Whether it would be chosen now.</param>
-public sealed record ExplainedNode(string Node, string Refusal, long? Priority, int Running, long FreeMemoryMib, bool Current, bool Chosen);
+public sealed record ExplainedNode(
+    string Node, string Refusal, long? Priority, int Running, long FreeMemoryMib, bool Current, bool Chosen);
 
 /// <summary>The predicted placement of resources if the given nodes failed.</summary>
 /// <param name="KeepsQuorum">Whether the remaining nodes would keep quorum.</param>
@@ -188,7 +199,8 @@ public sealed record FenceTest(string TestedBy, IReadOnlyList<FenceTestResult> R
 /// <param name="Power">on, off or unknown.</param>
 /// <param name="Works">Whether the device is currently usable.</param>
 /// <param name="Detail">What was read, or what is wrong.</param>
-public sealed record FenceTestResult(string Node, int Level, string Device, string Kind, bool ProvesOff, string Power, bool Works, string Detail);
+public sealed record FenceTestResult(
+    string Node, int Level, string Device, string Kind, bool ProvesOff, string Power, bool Works, string Detail);
 
 /// <summary>
 /// A committed change. It survives the loss of any minority of the voters; its effects may still be pending.

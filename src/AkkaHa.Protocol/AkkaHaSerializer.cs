@@ -5,21 +5,23 @@ using AkkaHa.Protocol.Wire;
 namespace AkkaHa.Protocol;
 
 /// <summary>
-/// Writes and reads every AkkaHa message and journal event as protobuf. What is read is chosen by manifest from a fixed list;
-/// an unknown manifest or a malformed body is an error, and no type named by a peer is ever looked up.
+/// Serializes every AkkaHa message and journal event as protobuf. The manifest selects the type from a fixed list, so a
+/// peer cannot make a node look up a type. An unknown manifest or a malformed body is an error.
 /// </summary>
 internal sealed class AkkaHaSerializer : SerializerWithStringManifest
 {
-    /// <summary>The serializer's number on the wire and in journals.</summary>
+    /// <summary>The serializer id on the wire and in journals.</summary>
     public const int Id = 7300;
 
-    /// <summary>Made by the actor system.</summary>
     public AkkaHaSerializer(ExtendedActorSystem system)
         : base(system)
     {
     }
 
-    /// <summary>The HOCON that registers this serializer, binds all its types, and guards the serializers that go by names of types.</summary>
+    /// <summary>
+    /// The HOCON that registers this serializer, binds its types, and guards the serializers that look up types by
+    /// name.
+    /// </summary>
     public static string Configuration { get; } = string.Join('\n',
     [
         "akka.actor {",

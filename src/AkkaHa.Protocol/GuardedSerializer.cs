@@ -7,54 +7,58 @@ using Akka.Serialization;
 namespace AkkaHa.Protocol;
 
 /// <summary>
-/// Stands in the place of a serializer of Akka.NET that would make, or look up, whatever type a peer names. It lets through what nodes need of it, by
-/// manifest, and refuses the rest in both directions.
+/// Replaces an Akka.NET serializer that would instantiate or look up any type that a peer names. It allows only the
+/// manifests that nodes need, and refuses all others in both directions.
 /// </summary>
 internal sealed class GuardedSerializer : SerializerWithStringManifest
 {
     private const string Remote = "Akka.Remote.Serialization.{0}, Akka.Remote";
     private const string Persistence = "Akka.Persistence.Serialization.{0}, Akka.Persistence";
 
-    // By their names in Akka.NET's configuration. Where nothing is guarded, nothing passes.
+    // Name is the key in Akka.NET's configuration. An entry that wraps no serializer refuses everything.
     private static readonly (string Name, int Id, string Guarded, string[] Manifests)[] _places =
     [
-        // Objects of any type as JSON or as protobuf, actors of any class, and messages over any type.
+        // These accept arbitrary types: JSON, protobuf, actor classes and generic messages.
         ("json", 1, "", []),
         ("proto", 2, "", []),
         ("daemon-create", 3, "", []),
         ("reliable-delivery", 36, "", []),
-        // Without manifests, but a given one would be looked up.
+        // These use no manifest, but would look up the type if a peer sent one.
         ("\"null\"", 0, "Akka.Serialization.NullSerializer, Akka", [""]),
         ("bytes", 4, "Akka.Serialization.ByteArraySerializer, Akka", [""]),
         ("akka-containers", 6, string.Format(null, Remote, "MessageContainerSerializer"), [""]),
-        // Not: failures, which bring any exception; what only actors that are deployed from afar need.
-        ("akka-misc", 16, string.Format(null, Remote, "MiscMessageSerializer"), ["ID", "AID", "AR", "PP", "K", "RWHB", "RWHR", "STS"]),
+        // Excludes failures, which can carry any exception, and messages that only remote deployment needs.
+        ("akka-misc", 16, string.Format(null, Remote, "MiscMessageSerializer"),
+            ["ID", "AID", "AR", "PP", "K", "RWHB", "RWHR", "STS"]),
         ("akka-system-msg", 22, string.Format(null, Remote, "SystemMessageSerializer"),
-            [.. new[] { "Watch", "Unwatch", "DeathWatchNotification", "Terminate" }.Select(name => $"Akka.Dispatch.SysMsg.{name}, Akka")]),
-        // Not: snapshots of state machines, which are over any type.
+            [.. new[] { "Watch", "Unwatch", "DeathWatchNotification", "Terminate" }
+                .Select(name => $"Akka.Dispatch.SysMsg.{name}, Akka")]),
+        // Excludes FSM snapshots, which are generic over any type.
         ("akka-persistence-message", 7, string.Format(null, Persistence, "PersistenceMessageSerializer"),
-            [.. new[] { "Persistent", "AtomicWrite", "AtLeastOnceDeliverySnapshot", "Fsm.PersistentFSM+StateChangeEvent" }.Select(name => $"Akka.Persistence.{name}, Akka.Persistence")]),
-        ("akka-persistence-snapshot", 8, string.Format(null, Persistence, "PersistenceSnapshotSerializer"), ["Akka.Persistence.Serialization.Snapshot, Akka.Persistence"]),
+            [.. new[] { "Persistent", "AtomicWrite", "AtLeastOnceDeliverySnapshot", "Fsm.PersistentFSM+StateChangeEvent" }
+                .Select(name => $"Akka.Persistence.{name}, Akka.Persistence")]),
+        ("akka-persistence-snapshot", 8, string.Format(null, Persistence, "PersistenceSnapshotSerializer"),
+            ["Akka.Persistence.Serialization.Snapshot, Akka.Persistence"]),
     ];
 
     private readonly Serializer? _guarded;
     private readonly FrozenSet<string> _manifests;
 
-    /// <summary>Made by the actor system, with the settings of its place.</summary>
+    /// <summary>Called by the actor system with the settings of the replaced serializer.</summary>
     public GuardedSerializer(ExtendedActorSystem system, Config settings)
         : base(system)
     {
         var place = _places.Single(p => p.Id == settings.GetInt("identifier"));
         Identifier = place.Id;
         _manifests = place.Manifests.ToFrozenSet(StringComparer.Ordinal);
-        // A program without that assembly has no such messages either.
+        // A program without that assembly has none of its messages either.
         _guarded = Type.GetType(place.Guarded) is { } type ? (Serializer?)Activator.CreateInstance(type, system) : null;
     }
 
-    /// <summary>The HOCON that puts these in the places of Akka.NET's own.</summary>
+    /// <summary>The HOCON that substitutes this class for Akka.NET's own serializers.</summary>
     public static string Configuration { get; } = string.Join('\n',
     [
-        // Akka.NET would warn of it at each start.
+        // Akka.NET would warn about the override at each start.
         "akka.log-serializer-override-on-start = off",
         .. _places.Select(p => FormattableString.Invariant($$"""
             akka.actor.serializers.{{p.Name}} = "{{typeof(GuardedSerializer).FullName}}, AkkaHa.Protocol"
@@ -66,7 +70,8 @@ internal sealed class GuardedSerializer : SerializerWithStringManifest
     public override int Identifier { get; }
 
     /// <inheritdoc />
-    public override string Manifest(object o) => Allowed(o, out var manifest) is null ? throw Refused(o.GetType().FullName) : manifest;
+    public override string Manifest(object o) =>
+        Allowed(o, out var manifest) is null ? throw Refused(o.GetType().FullName) : manifest;
 
     /// <inheritdoc />
     public override byte[] ToBinary(object obj) => (Allowed(obj, out _) ?? throw Refused(obj.GetType().FullName)).ToBinary(obj);

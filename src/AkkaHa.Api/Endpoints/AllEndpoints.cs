@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Routing;
 
 namespace AkkaHa.Api.Endpoints;
 
-/// <summary>All that the API can do.</summary>
 internal static class AllEndpoints
 {
     public static void Map(IEndpointRouteBuilder api, Gateway gateway, Neighbours neighbours, TimeProvider time)
@@ -14,7 +13,9 @@ internal static class AllEndpoints
         api.MapGet("/health", () => new Health(true)).AllowAnonymous()
             .WithTags("cluster").WithName("getHealth")
             .WithSummary("Check that the node's API responds. Needs no authentication.");
-        api.MapGet("/v1/openapi.json", () => TypedResults.Stream(typeof(AllEndpoints).Assembly.GetManifestResourceStream("openapi.json")!, "application/json")).ExcludeFromDescription();
+        api.MapGet("/v1/openapi.json", () => TypedResults.Stream(
+                typeof(AllEndpoints).Assembly.GetManifestResourceStream("openapi.json")!, "application/json"))
+            .ExcludeFromDescription();
         Func<HttpContext, NodeClient> client = http => new NodeClient(gateway.For(http), time);
         GatewayEndpoint.Map(api, gateway);
         ClusterEndpoints.Map(api, gateway, client);

@@ -10,7 +10,6 @@ using Microsoft.AspNetCore.Routing;
 
 namespace AkkaHa.Api.Endpoints;
 
-/// <summary>Drills on this cluster, and what earlier ones have shown.</summary>
 internal static class DrillEndpoints
 {
     public static void Map(IEndpointRouteBuilder api, Gateway gateway, Func<HttpContext, NodeClient> client)
@@ -36,10 +35,12 @@ internal static class DrillEndpoints
         drills.MapGet("/schedules", (HttpContext http, CancellationToken stop) =>
                 client(http).GetDrillSchedulesAsync(stop))
             .WithName("listDrillSchedules").WithSummary("List the drill schedules.");
-        drills.MapPut("/schedules/{kind}/{node}", (HttpContext http, string kind, string node, DrillTimes times) => gateway.Give(http, Drills.Taken(kind, node, times)))
+        drills.MapPut("/schedules/{kind}/{node}", (HttpContext http, string kind, string node, DrillTimes times) =>
+                gateway.Give(http, Drills.Taken(kind, node, times)))
             .WithName("scheduleDrill")
             .WithSummary("Schedule a recurring drill. Replaces a schedule for the same kind and node.");
-        drills.MapDelete("/schedules/{kind}/{node}", (HttpContext http, string kind, string node) => gateway.Give(http, new UnscheduleDrill(DrillWords.Kind(kind), new NodeName(node))))
+        drills.MapDelete("/schedules/{kind}/{node}", (HttpContext http, string kind, string node) =>
+                gateway.Give(http, new UnscheduleDrill(DrillWords.Kind(kind), new NodeName(node))))
             .WithName("unscheduleDrill").WithSummary("Remove a drill schedule.");
     }
 }

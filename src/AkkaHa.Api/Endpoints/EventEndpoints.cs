@@ -8,7 +8,6 @@ using Microsoft.AspNetCore.Routing;
 
 namespace AkkaHa.Api.Endpoints;
 
-/// <summary>What the node has recorded, and what it records from now on.</summary>
 internal static class EventEndpoints
 {
     public static void Map(IEndpointRouteBuilder api, Gateway gateway, TimeProvider time)
@@ -24,7 +23,7 @@ internal static class EventEndpoints
             .WithSummary("List the latest events of all reachable nodes, oldest first.");
         events.MapGet("/stream", async (HttpContext http, long? since, string? subject, string? kind) =>
         {
-            // What the client has seen when its connection broke.
+            // The last event that a reconnecting client has received.
             if (http.Request.Headers["Last-Event-ID"].ToString() is { Length: > 0 } last)
                 since = long.Parse(last, NumberStyles.None, CultureInfo.InvariantCulture);
             var log = new NodeEvents(gateway.For(http), subject, kind);

@@ -7,8 +7,8 @@ using Microsoft.AspNetCore.Routing;
 namespace AkkaHa.Api.Endpoints;
 
 /// <summary>
-/// <c>POST /v1/gateway</c>: a message in the wire format of the nodes goes to the gateway, and its answer comes back so. For the commands of this version; other
-/// programs use the endpoints in JSON.
+/// <c>POST /v1/gateway</c>: passes a message to the gateway and returns the reply, both in the nodes' wire format. It
+/// is meant for the CLI of the same version; other programs use the JSON endpoints.
 /// </summary>
 internal static class GatewayEndpoint
 {
@@ -53,7 +53,7 @@ internal static class GatewayEndpoint
         {
             return WireFormat.Read(manifest, body.ToArray());
         }
-        // Whatever a malformed message is taken for on its way.
+        // A malformed message can throw any exception.
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             throw new FormatException($"the message '{manifest}' cannot be read: {e.Message}", e);

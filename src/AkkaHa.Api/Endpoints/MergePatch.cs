@@ -2,10 +2,13 @@ using System.Text.Json.Nodes;
 
 namespace AkkaHa.Api.Endpoints;
 
-/// <summary>JSON merge patch (RFC 7396): what a change does not name stays, null takes away, and objects are merged. What is changed names all that it can have.</summary>
+/// <summary>
+/// JSON merge patch (RFC 7396): omitted properties are kept, null removes one, and objects are merged. The target must
+/// list every property that it can have.
+/// </summary>
 internal static class MergePatch
 {
-    /// <exception cref="FormatException">The change names what there is not.</exception>
+    /// <exception cref="FormatException">The patch has a property that the target lacks.</exception>
     public static void Apply(JsonObject to, JsonObject change)
     {
         foreach (var (name, value) in change)

@@ -5,14 +5,15 @@ using Microsoft.AspNetCore.Routing;
 
 namespace AkkaHa.Api.Endpoints;
 
-/// <summary>The web page. Its files are the same for everybody and tell nothing; what it shows, it asks the API for.</summary>
+/// <summary>Serves the web page. Its files are static and reveal nothing; it gets all data from the API.</summary>
 internal static class PageEndpoints
 {
     /// <summary>Marks the requests of the web page.</summary>
     public const string Header = "X-AkkaHa-Page";
 
-    // Nothing from foreign hosts, no code but its own files, no frame around it. The other nodes of the cluster are asked when this one has died.
-    private const string Policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' https:; frame-ancestors 'none'; base-uri 'none'; form-action 'none'";
+    // Allows only the page's own files and forbids framing. It connects to other nodes if this one fails.
+    private const string Policy =
+        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' https:; frame-ancestors 'none'; base-uri 'none'; form-action 'none'";
 
     public static void Map(IEndpointRouteBuilder api, Neighbours neighbours)
     {
@@ -33,7 +34,7 @@ internal static class PageEndpoints
             return TypedResults.NotFound();
         http.Response.Headers.ContentSecurityPolicy = Policy;
         http.Response.Headers["Referrer-Policy"] = "no-referrer";
-        // Another version of the daemon has another page.
+        // The files change when the daemon is upgraded.
         http.Response.Headers.CacheControl = "no-cache";
         return TypedResults.Stream(file, Path.GetExtension(name) switch
         {

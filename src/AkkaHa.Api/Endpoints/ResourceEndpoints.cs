@@ -13,7 +13,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace AkkaHa.Api.Endpoints;
 
-/// <summary>The guests that HA cares for, and the rules for where they run.</summary>
+/// <summary>The endpoints for managed guests and their placement rules.</summary>
 internal static class ResourceEndpoints
 {
     public static void Map(IEndpointRouteBuilder api, Gateway gateway, Func<HttpContext, NodeClient> client)

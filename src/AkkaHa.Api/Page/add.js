@@ -1,4 +1,4 @@
-// HA → Add: takes over a guest that runs already, or says what a new one is.
+// HA → Add: adopts a running guest, or defines a new one.
 
 import { get, seldom } from './api.js';
 import { field, h, row, select, show, table } from './dom.js';

@@ -1,4 +1,4 @@
-// Speaks to the API of the node that served this page. When that node dies, another one is asked.
+// Calls the API of the node that served this page, and fails over to another node if that one dies.
 
 let base = '';
 let peers = JSON.parse(sessionStorage.getItem('peers') ?? '[]');
@@ -26,13 +26,13 @@ export function remember(others) {
   sessionStorage.setItem('peers', JSON.stringify(others));
 }
 
-// Where the answers come from; empty for the node of this page.
+// The base URL of the node in use; empty for the node that served this page.
 export const answering = () => base;
 
 export const get = (path, timeout = 5000) => call('GET', path, undefined, timeout);
 export const send = (method, path, body) => call(method, path, body ?? {}, 130000);
 
-// For what costs the nodes more than the status: says whether it is time to ask again.
+// Throttles requests that cost more than the status. The returned function says whether one is due.
 export function seldom(pause) {
   let asked = 0;
   return changed => {
@@ -42,7 +42,7 @@ export function seldom(pause) {
   };
 }
 
-// Fetches again when the cluster has changed or the answer is too old. Gives null if there is no answer.
+// Fetches again when the cluster has changed or the answer is too old. Returns null if there is no answer.
 export function cached(path, maxAge, timeout) {
   const isDue = seldom(maxAge);
   let version, answer;
@@ -58,16 +58,16 @@ async function call(method, path, body, timeout) {
   try {
     return await ask(base, method, path, body, timeout);
   } catch (error) {
-    // Only what changes nothing is asked again: an order may have arrived.
+    // Only reads are retried, because a command may already have arrived.
     if (error instanceof Refused || method !== 'GET') throw error instanceof Refused ? error : new Error('The node did not answer. The request may have been accepted, so check the status before you retry.');
-    // The same node at last: a phone that leaves its network has broken off what was asked over it.
+    // The current node is retried last: a phone that switches networks aborts its pending requests.
     for (const other of [...['', ...peers].filter(o => o !== base), base]) {
       try {
         const answer = await ask(other, method, path, body, timeout);
         base = other;
         return answer;
       } catch (again) {
-        // Who came with a certificate shows it to the other node only when its own page is opened.
+        // A browser presents its client certificate to another node only when it opens that node's own page.
         if (again instanceof Refused && again.status === 401 && !hasPassword() && other) location.assign(other + '/' + location.hash);
       }
     }

@@ -1,4 +1,5 @@
-// Draws how long one kind of drill took, over time. A ring passed and a cross did not, so that no colour is needed; the table has the same as text.
+// Plots the duration of one kind of drill over time. A ring marks a pass and a cross a failure, so colour is not
+// needed. The table shows the same data as text.
 
 import { h, row, svg, table, time } from './dom.js';
 
@@ -29,7 +30,7 @@ export function chart(kind, reports) {
       time(r.date), r.node, `${r.failoverSeconds.toFixed(1)} s`, r.rtoSeconds ? `${r.rtoSeconds} s` : '–', r.result])))));
 }
 
-// The next of 2, 4, 10, 20, 40, 100 … seconds: half of it is a whole number.
+// Rounds up to 2, 4, 10, 20, 40, 100 … seconds, so that half of the scale is a whole number.
 function scale(value) {
   for (let power = 1; ; power *= 10) {
     const fits = [2, 4, 10].map(n => n * power).find(n => value <= n);

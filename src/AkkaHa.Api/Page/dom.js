@@ -1,4 +1,4 @@
-// Elements are made here alone. Text is always set as text, so that what users typed is never read as HTML.
+// All elements are created here. Text is always set as text, so user input is never parsed as HTML.
 
 export function h(name, properties = {}, ...children) {
   const element = document.createElement(name);
@@ -14,7 +14,7 @@ export function h(name, properties = {}, ...children) {
   return element;
 }
 
-// The same for what is drawn.
+// The same for SVG elements.
 export function svg(name, attributes, ...children) {
   const element = document.createElementNS('http://www.w3.org/2000/svg', name);
   for (const [key, value] of Object.entries(attributes)) element.setAttribute(key, value);
@@ -22,7 +22,7 @@ export function svg(name, attributes, ...children) {
   return element;
 }
 
-// Shows new content. The keyboard stays with the element that had it, and what somebody has chosen stays chosen.
+// Replaces the content, keeping the keyboard focus and the selected options.
 export function show(root, ...children) {
   const focused = root.contains(document.activeElement) ? document.activeElement.id : '';
   const chosen = new Map([...root.querySelectorAll('select')].map(s => [s.id, s.value]));
@@ -39,7 +39,8 @@ export function table(label, columns, rows, kind = '') {
     h('tbody', {}, rows)));
 }
 
-// Every cell names its column: on a phone a row is a card. There, 'brief' rows take two lines without those names, and 'lines' say the first above the second.
+// Every cell carries its column name, because a phone shows a row as a card. There, the table kinds 'brief' (two lines
+// per row) and 'lines' (stacked cells) omit the names.
 export const row = (columns, cells, properties = {}) => h('tr', properties, cells.map((cell, i) => h('td', { 'data-label': columns[i] }, Array.isArray(cell) ? h('span', {}, cell) : cell)));
 
 export const field = (label, control, hint) => h('label', { class: 'field' }, h('span', {}, label), control, hint && h('small', {}, hint));
@@ -53,7 +54,7 @@ export function select(name, options, value) {
 
 export const count = (number, thing) => `${number} ${thing}${number === 1 ? '' : 's'}`;
 
-// Shows what is made of data again only when the data has changed: what somebody has opened or chosen there stays.
+// Renders only when the data has changed, so whatever the user has expanded or selected is kept.
 export function showNew(root, data, make) {
   const now = JSON.stringify(data);
   if (root.shown === now) return;
@@ -89,11 +90,11 @@ const looks = {
   checking: 'busy', draining: 'busy', executing: 'busy', rebooting: 'busy', verifying: 'busy', returning: 'busy',
 };
 
-// A sign, a word and a colour: each of them is enough. What is only remembered is neither good nor bad.
+// Shows a state as a symbol, a word and a colour, each sufficient alone. A stale state is shown as neutral.
 export function state(word, isOld = false) {
   const look = isOld ? 'old' : looks[word] ?? 'warn';
   return h('span', { class: `state ${look}` }, h('span', { 'aria-hidden': 'true' }, signs[look] + ' '), word);
 }
 
-// A node that is not heard is no good sight, whatever the log has of it.
+// An unreachable node is not shown as online, even if the log still says so.
 export const condition = node => state(node.condition === 'online' && !node.reachable ? 'unreachable' : node.condition);

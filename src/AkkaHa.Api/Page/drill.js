@@ -1,4 +1,4 @@
-// One drill: how it went, moment by moment, and how long each guest was away.
+// One drill: its timeline, and each guest's downtime.
 
 import { get } from './api.js';
 import { h, row, show, showNew, table, time } from './dom.js';
@@ -16,7 +16,7 @@ export function build(root, id) {
       isOver = drill.result !== 'OPEN';
       showNew(report, drill, told);
     } catch (error) {
-      // The node that answers may be the one that is broken: what was seen stays.
+      // The drill may have taken down the answering node, so keep a report that is already shown.
       if (report.childElementCount < 2) show(report, h('p', { class: 'banner warn' }, error.message));
     }
   };

@@ -1,4 +1,4 @@
-// Drills: what they have shown, drawn over time; begin one, and have them done again and again.
+// Drills: charts past results, starts a drill, and schedules recurring ones.
 
 import { get, seldom } from './api.js';
 import { chart } from './chart.js';

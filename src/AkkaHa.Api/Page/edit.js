@@ -1,4 +1,4 @@
-// Changes what a guest is. What somebody else has changed since the form was opened is not overwritten.
+// Edits a guest's definition. Changes that others have made since the form was opened are not overwritten.
 
 import { get } from './api.js';
 import { field, h, select, show } from './dom.js';

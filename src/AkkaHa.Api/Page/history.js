@@ -32,7 +32,7 @@ export function build(root) {
   }
 }
 
-// A failover lasts from the first silence of a node, or the order to switch it off, until the last guest that was recovered from it runs.
+// A failover lasts from when a node becomes unreachable, or is ordered off, until its last recovered guest runs.
 function* found(events) {
   const at = e => new Date(e.at).getTime();
   for (const lost of events.filter(e => e.kind === 'node-lost' || (e.kind === 'fence-power-ordered' && e.text.startsWith(`${e.subject} is to be switched off`)))) {
@@ -46,11 +46,13 @@ function* found(events) {
   }
 }
 
-// The first start elsewhere of each guest that was on the node when it was lost. Once somebody has ordered something for a guest, its start is no recovery.
+// The first start elsewhere of each guest that was on the lost node. A start that follows an operator's command for the
+// guest does not count as a recovery.
 function recovered(events, node, lost, proven) {
   const homes = new Map(events.slice(0, lost).filter(e => ends.includes(e.kind) || places.includes(e.kind)).map(e => [e.subject, place(e)]));
   const since = events.slice(proven + 1).filter(e => [...places, ...ends, 'operator-command'].includes(e.kind));
-  // Where a guest was that has run since before the oldest event is not known: one that is placed soon after the proof was lost with the node.
+  // The node of a guest that started before the oldest event is unknown. If it is placed soon after the proof, assume
+  // that it was on the lost node.
   const wasThere = first => homes.has(first.subject) ? homes.get(first.subject) === node : new Date(first.at) - new Date(events[proven].at) < 60000;
   return [...new Set(since.map(e => e.subject))].map(subject => since.filter(e => e.subject === subject)).filter(([first]) => first.kind === 'resource-placed' && wasThere(first))
     .map(steps => steps.find(e => e.kind === 'resource-started' || e.kind === 'operator-command'))

@@ -1,4 +1,4 @@
-// Chooses the page, and keeps it up to date while somebody looks.
+// Routes to a page, and refreshes it while it is visible.
 
 import { answering, get, hasPassword, Refused, remember, signIn, signOut } from './api.js';
 import { field, h, show } from './dom.js';
@@ -44,7 +44,7 @@ function open() {
 
 async function look(changed = false) {
   clearTimeout(timer);
-  // Nothing is asked while nobody looks.
+  // A hidden tab does not poll.
   if (document.hidden) return;
   try {
     const status = await get('/v1/status');

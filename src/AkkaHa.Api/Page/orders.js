@@ -1,4 +1,4 @@
-// Gives orders, says how it went, and asks before anything that cannot be taken back.
+// Sends commands, shows their results, and asks for confirmation before irreversible ones.
 
 import { Refused, send } from './api.js';
 import { field, h } from './dom.js';
@@ -25,12 +25,12 @@ export async function order(text, method, path, body) {
   }
 }
 
-// A button for those who may press it; null for the others.
+// Returns a button, or null if the user lacks the needed role.
 export function button(id, label, needed, act, kind = '') {
   return may(needed) ? h('button', { id, type: 'button', class: kind, onclick: act }, label) : null;
 }
 
-// With a word, that has to be typed before.
+// Asks for confirmation. If a word is given, the user must type it first.
 export function sure(question, label, word) {
   return new Promise(resolve => {
     const yes = h('button', { value: 'yes', class: 'danger', disabled: word !== undefined }, label);

@@ -1,4 +1,4 @@
-// What would happen if a node failed now: drawn, before it does.
+// Previews what would happen if a node failed now.
 
 import { get } from './api.js';
 import { count, h, show } from './dom.js';

@@ -6,10 +6,10 @@ using Microsoft.AspNetCore.Http;
 
 namespace AkkaHa.Api.SignIn;
 
-/// <summary>Checks names and passwords. That takes processor time on purpose, so only one is checked at a time, and one that was right is remembered.</summary>
-/// <param name="file">The file with the users.</param>
-/// <param name="time">The clock.</param>
-/// <param name="warn">Told when the file cannot be used.</param>
+/// <summary>
+/// Checks user names and passwords. Hashing is deliberately CPU-intensive, so checks run one at a time and correct
+/// passwords are cached. <paramref name="warn"/> is called if the user file is unusable.
+/// </summary>
 internal sealed class Passwords(string file, TimeProvider time, Action<string> warn) : IDisposable
 {
     private const int MostKnown = 1000;
@@ -21,12 +21,11 @@ internal sealed class Passwords(string file, TimeProvider time, Action<string> w
     private readonly byte[] _key = RandomNumberGenerator.GetBytes(32);
     private readonly HashSet<string> _known = new(StringComparer.Ordinal);
 
-    /// <summary>Who it is.</summary>
-    /// <exception cref="RefusedException">Nobody has that name and password, or it has to be tried again later.</exception>
+    /// <exception cref="RefusedException">The credentials are wrong, or the caller must retry later.</exception>
     public async Task<User> Check(string name, string password, IPAddress? from, CancellationToken stop)
     {
         var user = Find(name);
-        // Another password or role in the file is another mark.
+        // The cache key covers the user's hash and role, so changing either in the file invalidates it.
         var mark = Convert.ToBase64String(HMACSHA256.HashData(_key, Encoding.UTF8.GetBytes($"{user}\n{password}")));
         var isKnown = user is not null && IsKnown(mark);
         if (_rateLimit.Attempt(from, isKnown) is { } pause)
@@ -37,7 +36,7 @@ internal sealed class Passwords(string file, TimeProvider time, Action<string> w
             throw Later(_turn);
         try
         {
-            // While this one waited, others from there may have failed.
+            // Other attempts from the same address may have failed while this one waited.
             if (_rateLimit.Attempt(from, isKnown: false) is { } longer)
                 throw Later(longer);
             if (!PasswordHash.Fits(user?.Hash ?? PasswordHash.OfNobody, password) || user is null)
@@ -70,7 +69,7 @@ internal sealed class Passwords(string file, TimeProvider time, Action<string> w
         }
         catch (Exception e) when (e is InvalidOperationException or IOException or UnauthorizedAccessException)
         {
-            // Whoever asks is a stranger yet.
+            // The caller is not authenticated yet, so the reason goes only to the log.
             warn($"akkaha.api.users: password sign-in is unavailable: {e.Message}");
             return null;
         }

@@ -2,8 +2,7 @@ using System.Net;
 
 namespace AkkaHa.Api.SignIn;
 
-/// <summary>Slows down who guesses passwords: each failure doubles the pause before the next try from that place counts.</summary>
-/// <param name="time">The clock.</param>
+/// <summary>Slows down password guessing: each failure doubles the delay for that source address.</summary>
 internal sealed class SignInRateLimit(TimeProvider time)
 {
     private const int MostPlaces = 10_000;
@@ -26,7 +25,7 @@ internal sealed class SignInRateLimit(TimeProvider time)
     {
         lock (_lock)
         {
-            // Where so many fail at once, nobody new is let try.
+            // While the table is full of failing sources, new sources are refused.
             if (!_places.TryGetValue(Place(from), out var place))
                 return _places.Count < MostPlaces || Forget() ? null : _first;
             var left = place.Until - time.GetUtcNow();
@@ -61,7 +60,7 @@ internal sealed class SignInRateLimit(TimeProvider time)
         return _places.Count < MostPlaces;
     }
 
-    // Whoever has one address of IPv6 has all of its network.
+    // Whoever has one IPv6 address controls its whole /64.
     private static string Place(IPAddress? from)
     {
         var bytes = from is null ? [] : (from.IsIPv4MappedToIPv6 ? from.MapToIPv4() : from).GetAddressBytes();

@@ -3,27 +3,24 @@ using AkkaHa.Devices.Security;
 
 namespace AkkaHa.Api.SignIn;
 
-/// <summary>A person who signs in with a password.</summary>
-/// <param name="Name">The name.</param>
-/// <param name="Role">What they may do.</param>
-/// <param name="Hash">Their password, as <see cref="PasswordHash"/> keeps it.</param>
+/// <summary>A user who signs in with a password. The hash has the format of <see cref="PasswordHash"/>.</summary>
 internal sealed record User(string Name, Role Role, string Hash);
 
-/// <summary>The file with those who sign in with a password: a line <c>NAME ROLE HASH</c> for each. It counts as it stands at each sign-in.</summary>
+/// <summary>The password file: one line <c>NAME ROLE HASH</c> per user. It is read at each sign-in.</summary>
 internal static class UserFile
 {
-    /// <summary>Who has that name; null for nobody.</summary>
-    /// <exception cref="InvalidOperationException">The file cannot be used; says why.</exception>
+    /// <summary>Returns null if there is no such user.</summary>
+    /// <exception cref="InvalidOperationException">The file is unusable; the message says why.</exception>
     public static User? Find(string path, string name)
     {
         if (SecretFile.Problem(path) is { } problem)
             throw new InvalidOperationException(problem);
         return File.ReadLines(path).Select(line => line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
-            .Select(words => words is [var who, var role, var hash] && who == name && !who.StartsWith('#') && RoleOf(role) is { } known && PasswordHash.IsOne(hash) ? new User(who, known, hash) : null)
+            .Select(fields => Parse(fields, name))
             .FirstOrDefault(user => user is not null);
     }
 
-    /// <summary>The role that a word names; null for none.</summary>
+    /// <summary>Parses a role name; null if it is unknown.</summary>
     public static Role? RoleOf(string word) => word switch
     {
         "viewer" => Role.Viewer,
@@ -31,4 +28,11 @@ internal static class UserFile
         "admin" => Role.Admin,
         _ => null,
     };
+
+    /// <summary>Returns null unless the line is a valid entry for that name.</summary>
+    private static User? Parse(string[] fields, string name) =>
+        fields is [var who, var role, var hash] && who == name && !who.StartsWith('#')
+        && RoleOf(role) is { } known && PasswordHash.IsOne(hash)
+            ? new User(who, known, hash)
+            : null;
 }

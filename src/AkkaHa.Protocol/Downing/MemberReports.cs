@@ -3,6 +3,8 @@ using AkkaHa.Core.Membership;
 
 namespace AkkaHa.Protocol.Downing;
 
-/// <summary>From resolver to resolver: a member's own report, and while links are cut those of others that it knows.</summary>
-/// <param name="Reports">The reports, dated by their age at sending.</param>
+/// <summary>
+/// Sent between resolvers: a member's own report and, while links are down, the reports it has from other members. Each
+/// carries its age at the time of sending.
+/// </summary>
 internal sealed record MemberReports(ImmutableList<DatedReport> Reports);

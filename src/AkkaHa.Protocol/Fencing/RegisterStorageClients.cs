@@ -3,6 +3,5 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Protocol.Fencing;
 
-/// <summary>The CRM asks a node to record on the storages which clients its running guests are.</summary>
-/// <param name="Instances">The guests.</param>
+/// <summary>The CRM asks a node to record on the storages which storage clients its running guests use.</summary>
 internal sealed record RegisterStorageClients(ImmutableList<GuestInstance> Instances);

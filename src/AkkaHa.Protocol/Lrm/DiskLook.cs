@@ -3,6 +3,8 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Protocol.Lrm;
 
-/// <summary>The CRM asks a node what is behind the names of disks, where its own node does not reach their storage. The answer is a <see cref="DiskSights"/>.</summary>
-/// <param name="Disks">The disks.</param>
+/// <summary>
+/// The CRM asks a node to resolve the identities of disks whose storage the CRM's own node cannot reach; answered with
+/// <see cref="DiskSights"/>.
+/// </summary>
 internal sealed record DiskLookRequest(ImmutableArray<DiskDefinition> Disks);

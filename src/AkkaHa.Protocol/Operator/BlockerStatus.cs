@@ -9,7 +9,7 @@ namespace AkkaHa.Protocol.Operator;
 /// <param name="Probe">The <see cref="BlockerProbe"/> that can clear it.</param>
 /// <param name="Deadline">When the start stops waiting for it; null without a deadline.</param>
 /// <param name="Text">What the guest waits for.</param>
-/// <param name="Remedy">What an operator can do; empty where the cluster clears it without help.</param>
+/// <param name="Remedy">What an operator can do; empty if the cluster clears it automatically.</param>
 public sealed record BlockerStatus(
     string Kind, NodeName? Host, string Probe, DateTimeOffset? Deadline, string Text, string Remedy)
 {

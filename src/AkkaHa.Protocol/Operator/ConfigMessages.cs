@@ -7,7 +7,7 @@ namespace AkkaHa.Protocol.Operator;
 /// <summary>An administrator's request about the configuration files.</summary>
 public interface IConfigRequest;
 
-/// <summary>Asks for the shared file as the node runs it; answered with <see cref="ConfigText"/>.</summary>
+/// <summary>Asks for the shared file that the node is using; answered with <see cref="ConfigText"/>.</summary>
 public sealed record ShowConfig : IConfigRequest, IOperatorRequest<ConfigText>
 {
     TimeSpan IOperatorRequest.Timeout => TimeSpan.FromMinutes(1);
@@ -16,7 +16,7 @@ public sealed record ShowConfig : IConfigRequest, IOperatorRequest<ConfigText>
 /// <summary>The shared file with its secrets hidden.</summary>
 public sealed record ConfigText(long Revision, string Text);
 
-/// <summary>Has one node read its own files again; answered with <see cref="ConfigReport"/>.</summary>
+/// <summary>Asks one node to reload its own files; answered with <see cref="ConfigReport"/>.</summary>
 public sealed record ReloadConfig : IConfigRequest, IOperatorRequest<ConfigReport>
 {
     TimeSpan IOperatorRequest.Timeout => TimeSpan.FromMinutes(1);
@@ -43,7 +43,7 @@ public sealed record ChangeConfig : IConfigRequest, IOperatorRequest<ConfigRepor
     /// <summary>Only validates and compares.</summary>
     public bool IsDryRun { get; init; }
 
-    /// <summary>Who asks.</summary>
+    /// <summary>The requesting operator.</summary>
     public string By { get; init; } = "";
 
     TimeSpan IOperatorRequest.Timeout => TimeSpan.FromMinutes(1);
@@ -60,7 +60,7 @@ public sealed record NodeConfigResult(NodeName Node, ConfigRevision Revision)
     /// <summary>Why the node rejects the change, or could not install it.</summary>
     public string? Error { get; init; }
 
-    /// <summary>The differences to what it runs, without secrets.</summary>
+    /// <summary>The differences from its running configuration, without secrets.</summary>
     public ImmutableList<string> Changes { get; init; } = [];
 
     /// <summary>The settings that take effect only when its daemon restarts.</summary>
@@ -78,7 +78,7 @@ public sealed record ConfigReport(
 public sealed record ChangeNode(NodeName Node, bool Removes)
     : IOperatorRequest<CommandAccepted>, IOperatorRequest<NodeChangeProgress>, IAttributedRequest
 {
-    /// <summary>Who asks.</summary>
+    /// <summary>The requesting operator.</summary>
     public string By { get; init; } = "";
 
     TimeSpan IOperatorRequest.Timeout => TimeSpan.FromMinutes(1);

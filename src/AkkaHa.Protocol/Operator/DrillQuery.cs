@@ -3,14 +3,12 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Protocol.Operator;
 
-/// <summary>Asks the CRM for the drills that the state log remembers.</summary>
+/// <summary>Asks the CRM for the drills stored in the state log.</summary>
 public sealed record DrillQuery : IOperatorQuery<DrillReply>
 {
-    /// <summary>The question has no values.</summary>
+    /// <summary>The shared instance.</summary>
     public static DrillQuery Instance { get; } = new();
 }
 
-/// <summary>The drills, oldest first; only the last one can be open.</summary>
-/// <param name="Drills">The drills.</param>
-/// <param name="Schedules">Those that are done again and again.</param>
+/// <summary>The drills, oldest first, and the drill schedules. Only the last drill can be open.</summary>
 public sealed record DrillReply(ImmutableList<Drill> Drills, ImmutableList<DrillSchedule> Schedules);

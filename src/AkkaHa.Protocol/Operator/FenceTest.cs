@@ -8,7 +8,7 @@ namespace AkkaHa.Protocol.Operator;
 /// <param name="Device">Only this device; null for all.</param>
 public sealed record FenceTestRequest(NodeName? Node, string? Device) : IOperatorRequest<FenceTestReport>
 {
-    /// <summary>Nodes ask each other so who they are: no device has that name, so none is read.</summary>
+    /// <summary>Asks another node only for its system UUID. No device has this name, so none is read.</summary>
     public static FenceTestRequest WhoAreYou { get; } = new(null, "-");
 
     // It contacts the fence devices.
@@ -18,10 +18,10 @@ public sealed record FenceTestRequest(NodeName? Node, string? Device) : IOperato
     TimeSpan IOperatorRequest.Timeout => TimeSpan.FromMinutes(2);
 }
 
-/// <summary>Asks a node for the last test of all its fence devices that it made by itself. Reads no device.</summary>
+/// <summary>Asks a node for its last automatic test of all fence devices. Reads no device.</summary>
 public sealed record LastFenceTestRequest : IOperatorQuery<FenceTestReport>
 {
-    /// <summary>The one request.</summary>
+    /// <summary>The shared instance.</summary>
     public static LastFenceTestRequest Instance { get; } = new();
 
     private LastFenceTestRequest()
@@ -29,25 +29,28 @@ public sealed record LastFenceTestRequest : IOperatorQuery<FenceTestReport>
     }
 }
 
-/// <summary>What one device read of one node.</summary>
+/// <summary>The test result for one device and node.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Level">The device's fence level there, from 1.</param>
+/// <param name="Level">The device's fence level for the node, starting at 1.</param>
 /// <param name="Device">The device.</param>
 /// <param name="Kind">Its type in the configuration.</param>
-/// <param name="ProvesOff">Whether a state of off that it reads back is a proof.</param>
+/// <param name="ProvesOff">Whether an off reading from this device counts as proof.</param>
 /// <param name="Power"><c>on</c>, <c>off</c> or <c>unknown</c>.</param>
-/// <param name="Works">Whether it would be of use now: nothing is wrong with its configuration, and a device that reads power read it.</param>
+/// <param name="Works">
+/// Whether it is usable: its configuration is valid and, if it can read the power state, the read succeeded.
+/// </param>
 /// <param name="Detail">What was read, or what is wrong, as sentences.</param>
-public sealed record FenceTestResult(NodeName Node, int Level, string Device, string Kind, bool ProvesOff, string Power, bool Works, string Detail);
+public sealed record FenceTestResult(
+    NodeName Node, int Level, string Device, string Kind, bool ProvesOff, string Power, bool Works, string Detail);
 
 /// <summary>The results, by node and level.</summary>
-/// <param name="TestedBy">The node that asked its devices.</param>
+/// <param name="TestedBy">The node that queried its devices.</param>
 /// <param name="Results">One entry for each device of each node.</param>
 public sealed record FenceTestReport(NodeName TestedBy, ImmutableList<FenceTestResult> Results)
 {
-    /// <summary>What the firmware of the node that asked its devices calls it; null where that is not known.</summary>
+    /// <summary>The firmware UUID of the node that ran the test; null if unknown.</summary>
     public SystemUuid? SystemUuid { get; init; }
 
-    /// <summary>When that was; null for a test that was just made, and where none has ended yet.</summary>
+    /// <summary>The time of the test; null for a test that was just run, or if none has finished yet.</summary>
     public DateTimeOffset? At { get; init; }
 }

@@ -3,10 +3,10 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Protocol.Operator;
 
-/// <summary>Asks a node for the guests that run on any node and that HA does not care for.</summary>
+/// <summary>Asks a node for the unmanaged guests on all nodes.</summary>
 public sealed record FoundGuestsRequest : IOperatorQuery<FoundGuestsReport>
 {
-    /// <summary>The one request.</summary>
+    /// <summary>The shared instance.</summary>
     public static FoundGuestsRequest Instance { get; } = new();
 
     /// <summary>How long a node's drivers may take to describe or check guests.</summary>
@@ -18,34 +18,27 @@ public sealed record FoundGuestsRequest : IOperatorQuery<FoundGuestsReport>
     TimeSpan IOperatorRequest.Timeout => ClientTimeout;
 }
 
-/// <summary>The guests that HA does not care for.</summary>
+/// <summary>The unmanaged guests on all nodes.</summary>
 /// <param name="Nodes">What each node has found.</param>
 /// <param name="Silent">The nodes that did not answer.</param>
 public sealed record FoundGuestsReport(ImmutableList<OwnGuests> Nodes, ImmutableList<NodeName> Silent);
 
-/// <summary>Asks one node for its own.</summary>
+/// <summary>Asks one node for its own unmanaged guests.</summary>
 public sealed record OwnGuestsRequest
 {
-    /// <summary>The one request.</summary>
+    /// <summary>The shared instance.</summary>
     public static OwnGuestsRequest Instance { get; } = new();
 }
 
-/// <summary>The guests that run on one node and that HA does not care for.</summary>
-/// <param name="Node">The node.</param>
-/// <param name="Guests">The guests.</param>
+/// <summary>The unmanaged guests on one node.</summary>
 public sealed record OwnGuests(NodeName Node, ImmutableList<FoundGuest> Guests)
 {
     /// <summary>Whether the node's version understands a <see cref="DriverDefinition"/>.</summary>
     public bool KnowsDrivers { get; init; }
 }
 
-/// <summary>Asks a node for a step in which its hypervisor hands a guest over to HA.</summary>
-/// <param name="Guest">The guest's UUID.</param>
-/// <param name="Step">The step.</param>
+/// <summary>Asks a node to run one step of handing the guest with this UUID from its hypervisor to HA.</summary>
 public sealed record HandOverRequest(Guid Guest, HandOverStep Step);
 
-/// <summary>How it ended.</summary>
-/// <param name="Guest">The guest's UUID.</param>
-/// <param name="Step">The step.</param>
-/// <param name="Outcome">How it ended.</param>
+/// <summary>The outcome of a <see cref="HandOverRequest"/>.</summary>
 public sealed record HandOverReply(Guid Guest, HandOverStep Step, HandOverOutcome Outcome);

@@ -4,15 +4,16 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Protocol.Operator;
 
-/// <summary>Submits an operator's command; answered once it is committed, or with the reason why it is refused.</summary>
-/// <param name="Command">One of the commands that operators may give.</param>
+/// <summary>Submits an operator's command. The reply comes once it is committed, or explains the refusal.</summary>
+/// <param name="Command">One of the commands that operators may issue.</param>
 public sealed record Submit(LogCommand Command) : IOperatorRequest<CommandAccepted>, IAttributedRequest
 {
-    /// <summary>Who gives it, as USER@HOST: recorded with the command.</summary>
+    /// <summary>The operator, as USER@HOST; recorded with the command.</summary>
     public string By { get; init; } = "";
 
     /// <summary>
-    /// Whether it adds a guest that runs already: the hypervisor of the node that the command names lets go of it first, so that nobody but HA can start it.
+    /// Whether the command adopts a running guest. The hypervisor on the named node first releases the guest, so that
+    /// only HA can start it.
     /// </summary>
     public bool TakesOver { get; init; }
 
@@ -37,9 +38,9 @@ public sealed record CommandAccepted(long Index);
 /// <param name="Reason">Why, as a sentence.</param>
 public sealed record CommandRefused(string Reason)
 {
-    /// <summary>Whether the command itself was wrong: giving it again as it is will not help.</summary>
+    /// <summary>Whether the command itself is invalid, so that retrying it unchanged will not help.</summary>
     public bool IsInputWrong { get; init; }
 
-    /// <summary>Whether it may have been committed all the same: nobody knows yet.</summary>
+    /// <summary>Whether the outcome is unknown: the command may have been committed anyway.</summary>
     public bool MayBeCommitted { get; init; }
 }

@@ -15,13 +15,11 @@ public sealed record ResourceQuery(ResourceId? Id) : IOperatorQuery<ResourceRepl
     public long? DriverDigest { get; init; }
 }
 
-/// <summary>The records asked for.</summary>
-/// <param name="Resources">The resources.</param>
-/// <param name="Groups">All groups.</param>
-/// <param name="Rules">All affinity rules.</param>
-public sealed record ResourceReply(ImmutableList<ResourceRecord> Resources, ImmutableList<ResourceGroup> Groups, ImmutableList<AffinityRule> Rules)
+/// <summary>The requested resource records, with all groups and affinity rules.</summary>
+public sealed record ResourceReply(
+    ImmutableList<ResourceRecord> Resources, ImmutableList<ResourceGroup> Groups, ImmutableList<AffinityRule> Rules)
 {
-    /// <summary>Whether they are what a node without a majority remembers.</summary>
+    /// <summary>Whether they come from the cache of a node without quorum.</summary>
     public bool IsStale { get; init; }
 
     /// <summary>Answers <see cref="ResourceQuery.DriverDigest"/>; 0 if that was not given or not understood.</summary>
@@ -33,15 +31,17 @@ public sealed record ResourceReply(ImmutableList<ResourceRecord> Resources, Immu
 }
 
 /// <summary>Asks the CRM why a resource runs where it does.</summary>
-/// <param name="Id">The resource.</param>
 public sealed record ExplainRequest(ResourceId Id) : IOperatorQuery<ExplainReply>;
 
 /// <summary>One node in an explanation.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Refusal">Why the resource cannot run there; empty where it can.</param>
-/// <param name="Priority">Its priority in the resource's group, summed over what belongs together; null where it is not in the group.</param>
+/// <param name="Refusal">Why the resource cannot run there; empty if it can.</param>
+/// <param name="Priority">
+/// Its priority in the resource's group, summed over the resources that must run together; null if it is not in the
+/// group.
+/// </param>
 /// <param name="Running">How many other guests run there or are bound to it.</param>
-/// <param name="FreeMemoryMib">Memory that is free there, in MiB.</param>
+/// <param name="FreeMemoryMib">Its free memory in MiB.</param>
 /// <param name="IsCurrent">Whether the resource is there now.</param>
 /// <param name="IsChosen">Whether it would be chosen now.</param>
 public sealed record ExplainedNode(
@@ -49,24 +49,24 @@ public sealed record ExplainedNode(
 
 /// <summary>Why a resource runs where it does.</summary>
 /// <param name="Id">The resource.</param>
-/// <param name="Standing">Where it stands, as a sentence.</param>
-/// <param name="Why">Why the best node is the best, or why there is none.</param>
-/// <param name="Rules">What speaks for or against a node.</param>
+/// <param name="Standing">Its status, as a sentence.</param>
+/// <param name="Why">Why the best node ranks first, or why no node is eligible.</param>
+/// <param name="Rules">The rules that affect its placement.</param>
 /// <param name="Nodes">Every node, best first.</param>
-public sealed record ExplainReply(ResourceId Id, string Standing, string Why, ImmutableList<string> Rules, ImmutableList<ExplainedNode> Nodes);
+public sealed record ExplainReply(
+    ResourceId Id, string Standing, string Why, ImmutableList<string> Rules, ImmutableList<ExplainedNode> Nodes);
 
-/// <summary>Asks the CRM what would become of the resources if nodes failed.</summary>
-/// <param name="Fail">The nodes.</param>
+/// <summary>Asks the CRM to predict the placement of resources if the given nodes failed.</summary>
 public sealed record PlanRequest(ImmutableSortedSet<NodeName> Fail) : IOperatorQuery<PlanReply>;
 
-/// <summary>What would become of one resource.</summary>
+/// <summary>The predicted placement of one resource.</summary>
 /// <param name="Id">The resource.</param>
-/// <param name="From">Where it is now; null where it is nowhere.</param>
-/// <param name="To">Where it would go; null where it would not fit.</param>
-/// <param name="Why">Why there, or why nowhere.</param>
+/// <param name="From">Its current node; null if there is none.</param>
+/// <param name="To">The target node; null if it fits on none.</param>
+/// <param name="Why">Why that node was chosen, or why none was.</param>
 public sealed record PlannedResource(ResourceId Id, NodeName? From, NodeName? To, string Why);
 
-/// <summary>What would become of the resources if nodes failed.</summary>
-/// <param name="KeepsQuorum">Whether the others would still have a majority of the votes.</param>
+/// <summary>The predicted placement of resources if the given nodes failed.</summary>
+/// <param name="KeepsQuorum">Whether the remaining nodes would keep quorum.</param>
 /// <param name="Resources">The resources that would have to move.</param>
 public sealed record PlanReply(bool KeepsQuorum, ImmutableList<PlannedResource> Resources);

@@ -4,91 +4,97 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Protocol.Operator;
 
-/// <summary>What operators ask about votes, and order by hand: every node's gateway passes it on.</summary>
+/// <summary>An operator's query or command about votes. Any node's gateway forwards it.</summary>
 public interface IQuorumRequest;
 
-/// <summary>Write the genesis though not every configured voter answered that it is empty; answered as a <see cref="Submit"/>.</summary>
+/// <summary>
+/// Writes the genesis entry although not all configured voters have reported an empty log; answered like a
+/// <see cref="Submit"/>.
+/// </summary>
 public sealed record InitCluster : IQuorumRequest, IOperatorRequest<CommandAccepted>
 {
-    /// <summary>The one request.</summary>
+    /// <summary>The shared instance.</summary>
     public static InitCluster Instance { get; } = new();
 }
 
-/// <summary>What happens to a node's vote.</summary>
+/// <summary>A change to a node's vote.</summary>
 public enum VoterChange
 {
-    /// <summary>It gets one.</summary>
+    /// <summary>The node gets a vote.</summary>
     Add,
 
-    /// <summary>It loses it.</summary>
+    /// <summary>The node loses its vote.</summary>
     Remove,
 
-    /// <summary>The replica that answers on the node now gets the vote.</summary>
+    /// <summary>The vote moves to the node's current replica.</summary>
     Replace,
 }
 
-/// <summary>Change one voter; answered as a <see cref="Submit"/>.</summary>
-/// <param name="Change">What happens.</param>
-/// <param name="Node">The node.</param>
+/// <summary>Changes one node's vote; answered like a <see cref="Submit"/>.</summary>
 public sealed record ChangeVoter(VoterChange Change, NodeName Node)
     : IQuorumRequest, IOperatorRequest<CommandAccepted>;
 
 /// <summary>
-/// Begin a new generation with fewer expected votes, where no majority is left; answered as a <see cref="Submit"/>. Dangerous: whoever was left
-/// out and runs after all may have its own majority.
+/// Starts a new generation with fewer expected votes after the majority is lost; answered like a <see cref="Submit"/>.
+/// Dangerous: excluded voters that are still running may have a majority of their own.
 /// </summary>
-/// <param name="Votes">How many votes are expected from then on: all but those left out. Given twice, so that a slip shows.</param>
-/// <param name="Dead">The voters that are left out.</param>
-/// <param name="OperatorKnowsOff">Whether the operator swears that they are off; otherwise a fence device must prove it for each.</param>
+/// <param name="Votes">The new expected votes: all but the excluded voters. Redundant, to catch mistakes.</param>
+/// <param name="Dead">The voters to exclude.</param>
+/// <param name="OperatorKnowsOff">
+/// Whether the operator confirms that they are off. If not, a fence device must prove it for each.
+/// </param>
 public sealed record ForceExpected(int Votes, ImmutableSortedSet<NodeName> Dead, bool OperatorKnowsOff)
     : IQuorumRequest, IOperatorRequest<CommandAccepted>
 {
-    /// <summary>Whether that holds though a fence device reads one of them as on.</summary>
+    /// <summary>Whether the confirmation overrides a fence device that reads one of them as on.</summary>
     public bool IsForced { get; init; }
 
-    /// <summary>Whether the new generation begins disarmed, so that an operator can correct what the log lacks before a guest starts.</summary>
+    /// <summary>
+    /// Whether the new generation starts disarmed, so that an operator can redo changes missing from the log before any
+    /// guest starts.
+    /// </summary>
     public bool Disarms { get; init; }
 
     // Longer than the node takes to ask fence devices and the remaining voters.
     TimeSpan IOperatorRequest.Timeout => TimeSpan.FromSeconds(25);
 }
 
-/// <summary>Asks how votes, replicas and the resolver stand.</summary>
+/// <summary>Asks for the status of votes, replicas and the resolver.</summary>
 public sealed record QuorumRequest : IQuorumRequest, IOperatorQuery<QuorumStatus>
 {
-    /// <summary>The one request.</summary>
+    /// <summary>The shared instance.</summary>
     public static QuorumRequest Instance { get; } = new();
 }
 
 /// <summary>A voter in the status.</summary>
 /// <param name="Node">Its node.</param>
-/// <param name="IsHeard">Whether the answering node hears it.</param>
+/// <param name="IsHeard">Whether it is reachable from the answering node.</param>
 /// <param name="IsArbiter">Whether it only votes.</param>
-/// <param name="Replica">How its replica stands, as the CRM knows it; empty where no CRM answers.</param>
+/// <param name="Replica">Its replica's status, as seen by the CRM; empty if no CRM answers.</param>
 public sealed record VoterStatus(NodeName Node, bool IsHeard, bool IsArbiter, string Replica);
 
-/// <summary>How votes, replicas and the resolver stand, as one node knows it.</summary>
+/// <summary>The status of votes, replicas and the resolver, as seen by one node.</summary>
 public sealed record QuorumStatus
 {
-    /// <summary>Who answers.</summary>
+    /// <summary>The node that answers.</summary>
     public required NodeName AnsweredBy { get; init; }
 
     /// <summary>The cluster's id; empty before genesis.</summary>
     public Guid ClusterId { get; init; }
 
-    /// <summary>The newest voters that the node knows.</summary>
+    /// <summary>The newest voter set that the node knows.</summary>
     public required Electorate Electorate { get; init; }
 
-    /// <summary>Whether a majority of the votes is here.</summary>
+    /// <summary>Whether a majority of the votes is present.</summary>
     public bool IsQuorate { get; init; }
 
-    /// <summary>How many votes are here.</summary>
+    /// <summary>The number of votes present.</summary>
     public int Votes { get; init; }
 
-    /// <summary>What the node waits for; empty where nothing is missing.</summary>
+    /// <summary>What the node is waiting for; empty if nothing.</summary>
     public string WaitsFor { get; init; } = "";
 
-    /// <summary>What the split-brain resolver made of its last look.</summary>
+    /// <summary>The result of the split-brain resolver's last evaluation.</summary>
     public string Resolver { get; init; } = "";
 
     /// <summary>The node's own replica.</summary>
@@ -98,32 +104,32 @@ public sealed record QuorumStatus
     public ImmutableList<VoterStatus> Voters { get; init; } = [];
 }
 
-/// <summary>Asks the acting CRM what it knows of the voters' replicas.</summary>
+/// <summary>Asks the active CRM for the status of the voters' replicas.</summary>
 public sealed record VotersRequest
 {
-    /// <summary>The one request.</summary>
+    /// <summary>The shared instance.</summary>
     public static VotersRequest Instance { get; } = new();
 }
 
-/// <summary>What the acting CRM knows of the voters' replicas, and what it waits for itself.</summary>
-/// <param name="Replicas">A phrase for each.</param>
-/// <param name="WaitsFor">What it waits for; empty while it leads.</param>
+/// <summary>The active CRM's view of the voters' replicas.</summary>
+/// <param name="Replicas">Each replica's status, as a phrase.</param>
+/// <param name="WaitsFor">What the CRM itself is waiting for; empty while it leads.</param>
 public sealed record VotersReply(ImmutableSortedDictionary<NodeName, string> Replicas, string WaitsFor)
 {
-    /// <summary>The members whose replicas answer nothing: their votes do not count.</summary>
+    /// <summary>The members whose replicas do not respond. Their votes do not count.</summary>
     public ImmutableSortedSet<NodeName> Silent { get; init; } = [];
 }
 
-/// <summary>Asks a node's replica who it is.</summary>
+/// <summary>Asks a node's replica for its identity.</summary>
 public sealed record ReplicaIdentityRequest
 {
-    /// <summary>The one request.</summary>
+    /// <summary>The shared instance.</summary>
     public static ReplicaIdentityRequest Instance { get; } = new();
 }
 
-/// <summary>Who a replica is.</summary>
+/// <summary>A replica's identity.</summary>
 /// <param name="Node">Its node.</param>
 /// <param name="Replica">Its UUID.</param>
-/// <param name="StartCounter">How often it was started.</param>
+/// <param name="StartCounter">How many times it has started.</param>
 /// <param name="ClusterId">The cluster whose log it holds; empty if it holds none.</param>
 public sealed record ReplicaIdentity(NodeName Node, Guid Replica, long StartCounter, Guid ClusterId);

@@ -3,14 +3,14 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Protocol.Operator;
 
-/// <summary>Asks a node how the storages stand on every node.</summary>
+/// <summary>Asks a node for the status of the storages on all nodes.</summary>
 public sealed record StorageStatusRequest : IOperatorQuery<StorageStatusReport>
 {
-    /// <summary>The one request.</summary>
+    /// <summary>The shared instance.</summary>
     public static StorageStatusRequest Instance { get; } = new();
 }
 
-/// <summary>How a storage stands on one node.</summary>
+/// <summary>The status of a storage on one node.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Storage">The storage.</param>
 /// <param name="Type">Its type in the configuration.</param>
@@ -20,33 +20,32 @@ public sealed record StorageStatus(NodeName Node, string Storage, string Type, b
     /// <summary>Whether the node reaches it; null before its first probe.</summary>
     public bool? IsAvailable { get; init; }
 
-    /// <summary>How long the newest good probe took; null before one.</summary>
+    /// <summary>The duration of the last successful probe; null if there was none.</summary>
     public TimeSpan? Latency { get; init; }
 
-    /// <summary>How much of it is used, in bytes; null where that is not known.</summary>
+    /// <summary>The used space in bytes; null if unknown.</summary>
     public long? UsedBytes { get; init; }
 
-    /// <summary>Its size in bytes; null where that is not known.</summary>
+    /// <summary>The size in bytes; null if unknown.</summary>
     public long? TotalBytes { get; init; }
 
-    /// <summary>The newest error, kept when it works again; empty if there was none.</summary>
+    /// <summary>The last error, kept after recovery; empty if there was none.</summary>
     public string LastError { get; init; } = "";
 }
 
-/// <summary>How the storages stand.</summary>
+/// <summary>The status of all storages.</summary>
 /// <param name="AnsweredBy">The node that collected it.</param>
 /// <param name="Storages">One entry for each storage of each node that answered, by node and name.</param>
 /// <param name="Silent">The nodes that did not answer in time.</param>
-public sealed record StorageStatusReport(NodeName AnsweredBy, ImmutableList<StorageStatus> Storages, ImmutableSortedSet<NodeName> Silent);
+public sealed record StorageStatusReport(
+    NodeName AnsweredBy, ImmutableList<StorageStatus> Storages, ImmutableSortedSet<NodeName> Silent);
 
 /// <summary>Asks a node for its own storages.</summary>
 public sealed record OwnStoragesRequest
 {
-    /// <summary>The one request.</summary>
+    /// <summary>The shared instance.</summary>
     public static OwnStoragesRequest Instance { get; } = new();
 }
 
-/// <summary>A node's own storages.</summary>
-/// <param name="Node">The node.</param>
-/// <param name="Storages">How they stand there.</param>
+/// <summary>The status of one node's storages.</summary>
 public sealed record OwnStorages(NodeName Node, ImmutableList<StorageStatus> Storages);

@@ -2,7 +2,7 @@ using Google.Protobuf;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>How one type of message is written and read. The manifest is a fixed short name, never a type's name.</summary>
+/// <summary>Writes and reads one message type. The manifest is a fixed short name, never a type name.</summary>
 internal abstract record Codec(string Manifest, Type Type)
 {
     public abstract byte[] Write(object message);
@@ -13,7 +13,8 @@ internal abstract record Codec(string Manifest, Type Type)
         where T : class
         where TWire : IMessage<TWire> => new Typed<T, TWire>(manifest, write, parser, read);
 
-    private sealed record Typed<T, TWire>(string Manifest, Func<T, TWire> ToWire, MessageParser<TWire> Parser, Func<TWire, T> FromWire)
+    private sealed record Typed<T, TWire>(
+        string Manifest, Func<T, TWire> ToWire, MessageParser<TWire> Parser, Func<TWire, T> FromWire)
         : Codec(Manifest, typeof(T))
         where T : class
         where TWire : IMessage<TWire>

@@ -9,7 +9,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Every message that crosses a wire or enters a journal, by its manifest. A manifest is never given to another type again.</summary>
+/// <summary>The codecs of all messages and journal events. A manifest is never reused for another type.</summary>
 internal static class Codecs
 {
     public static IReadOnlyList<Codec> All { get; } =
@@ -28,7 +28,10 @@ internal static class Codecs
         .. FoundGuestMapping.Codecs,
         .. FenceRelayMapping.Codecs,
         Codec.Of<ReopenSession, ReopenSessionPb>(
-            "lrm.reopen", m => new ReopenSessionPb { Session = m.Session.ToWire() }, ReopenSessionPb.Parser, w => new ReopenSession(w.Session.FromWire())),
+            "lrm.reopen",
+            m => new ReopenSessionPb { Session = m.Session.ToWire() },
+            ReopenSessionPb.Parser,
+            w => new ReopenSession(w.Session.FromWire())),
         Codec.Of<GuestSearch, GuestSearchPb>(
             "lrm.search",
             m =>
@@ -39,28 +42,64 @@ internal static class Codecs
                 return wire;
             },
             GuestSearchPb.Parser,
-            w => new GuestSearch(w.Session.FromWire(), [.. w.Placed.Select(g => g.FromWire())], [.. w.Unwatched.Select(g => g.FromWire())], w.AsOf) { Round = w.Round }),
+            w => new GuestSearch(
+                w.Session.FromWire(),
+                [.. w.Placed.Select(g => g.FromWire())],
+                [.. w.Unwatched.Select(g => g.FromWire())],
+                w.AsOf)
+            {
+                Round = w.Round,
+            }),
         Codec.Of<KnownGuestsRequest, KnownGuestsRequestPb>(
-            "lrm.known?", m => new KnownGuestsRequestPb { Digest = m.Digest }, KnownGuestsRequestPb.Parser, w => new KnownGuestsRequest(w.Digest)),
+            "lrm.known?",
+            m => new KnownGuestsRequestPb { Digest = m.Digest },
+            KnownGuestsRequestPb.Parser,
+            w => new KnownGuestsRequest(w.Digest)),
         Codec.Of<KnownGuests, KnownGuestsPb>(
-            "lrm.known", m => new KnownGuestsPb { Digest = m.Digest, Guests = { m.Guests.Select(g => g.ToWire()) } }, KnownGuestsPb.Parser,
+            "lrm.known",
+            m => new KnownGuestsPb { Digest = m.Digest, Guests = { m.Guests.Select(g => g.ToWire()) } },
+            KnownGuestsPb.Parser,
             w => new KnownGuests(w.Digest, [.. w.Guests.Select(g => g.FromWire())])),
         Codec.Of<LeaseRule, LeaseRulePb>(
-            "lrm.lease", m => new LeaseRulePb { Session = m.Session.ToWire(), Armed = m.IsArmed, Index = m.Index }, LeaseRulePb.Parser,
+            "lrm.lease",
+            m => new LeaseRulePb { Session = m.Session.ToWire(), Armed = m.IsArmed, Index = m.Index },
+            LeaseRulePb.Parser,
             w => new LeaseRule(w.Session.FromWire(), w.Armed, w.Index)),
         Codec.Of<LeaveAccepted, LeaveAcceptedPb>(
-            "lrm.left", m => new LeaveAcceptedPb { Session = m.Session.ToWire() }, LeaveAcceptedPb.Parser, w => new LeaveAccepted(w.Session.FromWire())),
+            "lrm.left",
+            m => new LeaveAcceptedPb { Session = m.Session.ToWire() },
+            LeaveAcceptedPb.Parser,
+            w => new LeaveAccepted(w.Session.FromWire())),
         Codec.Of<NodeReport, NodeReportPb>("lrm.report", m => m.ToWire(), NodeReportPb.Parser, w => w.FromWire()),
         Codec.Of<ReportRequest, ReportRequestPb>(
-            "lrm.report-request", m => new ReportRequestPb { AsOf = m.AsOf, Afresh = m.AuditRound is not null, AuditRound = m.AuditRound ?? 0 }, ReportRequestPb.Parser,
+            "lrm.report-request",
+            m => new ReportRequestPb
+            {
+                AsOf = m.AsOf,
+                Afresh = m.AuditRound is not null,
+                AuditRound = m.AuditRound ?? 0,
+            },
+            ReportRequestPb.Parser,
             w => new ReportRequest(w.AsOf) { AuditRound = w.Afresh ? w.AuditRound : null }),
-        Codec.Of<DiskHolderQuestion, DiskHolderQuestionPb>("lrm.disk?", m => m.ToWire(), DiskHolderQuestionPb.Parser, w => w.FromWire()),
+        Codec.Of<DiskHolderQuestion, DiskHolderQuestionPb>(
+            "lrm.disk?", m => m.ToWire(), DiskHolderQuestionPb.Parser, w => w.FromWire()),
         Codec.Of<DiskHolderAnswer, DiskHolderAnswerPb>(
-            "lrm.disk", m => new DiskHolderAnswerPb { Question = m.Question.ToWire(), MayRun = m.MayRun }, DiskHolderAnswerPb.Parser, w => new DiskHolderAnswer(w.Question.FromWire(), w.MayRun)),
+            "lrm.disk",
+            m => new DiskHolderAnswerPb { Question = m.Question.ToWire(), MayRun = m.MayRun },
+            DiskHolderAnswerPb.Parser,
+            w => new DiskHolderAnswer(w.Question.FromWire(), w.MayRun)),
         Codec.Of<DiskLookRequest, DiskLookRequestPb>("lrm.disk-look?", m => m.ToWire(), DiskLookRequestPb.Parser, w => w.FromWire()),
         Codec.Of<DiskSights, DiskSightsPb>("lrm.disk-look", m => m.ToWire(), DiskSightsPb.Parser, w => w.FromWire()),
-        Codec.Of<Order.Start, OrderPb>("lrm.start", m => m.ToWire(), OrderPb.Parser, w => w.FromWire() as Order.Start ?? throw ModelMapping.Missing("resource definition")),
-        Codec.Of<Order.Stop, OrderPb>("lrm.stop", m => m.ToWire(), OrderPb.Parser, w => w.FromWire() as Order.Stop ?? throw ModelMapping.Missing("kind")),
+        Codec.Of<Order.Start, OrderPb>(
+            "lrm.start",
+            m => m.ToWire(),
+            OrderPb.Parser,
+            w => w.FromWire() as Order.Start ?? throw ModelMapping.Missing("resource definition")),
+        Codec.Of<Order.Stop, OrderPb>(
+            "lrm.stop",
+            m => m.ToWire(),
+            OrderPb.Parser,
+            w => w.FromWire() as Order.Stop ?? throw ModelMapping.Missing("kind")),
         .. MoveMapping.Orders,
         Codec.Of<FormationQuestion, FormationQuestionPb>("form.ask", m => m.ToWire(), FormationQuestionPb.Parser, w => w.FromWire()),
         Codec.Of<FormationAnswer, FormationAnswerPb>("form.answer", m => m.ToWire(), FormationAnswerPb.Parser, w => w.FromWire()),
@@ -69,32 +108,59 @@ internal static class Codecs
         Codec.Of<MemberReports, MemberReportsPb>("down.reports", m => m.ToWire(), MemberReportsPb.Parser, w => w.FromWire()),
         Codec.Of<SetProposal, SetProposalPb>("down.propose", m => m.ToWire(), SetProposalPb.Parser, w => w.FromWire()),
         Codec.Of<SetAnswer, SetAnswerPb>("down.answer", m => m.ToWire(), SetAnswerPb.Parser, w => w.FromWire()),
-        Codec.Of<StatusRequest, StatusRequestPb>("op.status?", _ => new StatusRequestPb(), StatusRequestPb.Parser, _ => StatusRequest.Instance),
+        Codec.Of<StatusRequest, StatusRequestPb>(
+            "op.status?", _ => new StatusRequestPb(), StatusRequestPb.Parser, _ => StatusRequest.Instance),
         Codec.Of<ClusterStatus, ClusterStatusPb>("op.status", m => m.ToWire(), ClusterStatusPb.Parser, w => w.FromWire()),
         Codec.Of<Submit, SubmitPb>(
             "op.submit", m => new SubmitPb { Command = m.Command.ToWire(), By = m.By, TakesOver = m.TakesOver }, SubmitPb.Parser,
             w => new Submit(w.Command.FromWire()) { By = w.By, TakesOver = w.TakesOver }),
         Codec.Of<CommandAccepted, CommandAcceptedPb>(
-            "op.accepted", m => new CommandAcceptedPb { Index = m.Index }, CommandAcceptedPb.Parser, w => new CommandAccepted(w.Index)),
+            "op.accepted",
+            m => new CommandAcceptedPb { Index = m.Index },
+            CommandAcceptedPb.Parser,
+            w => new CommandAccepted(w.Index)),
         Codec.Of<CommandRefused, CommandRefusedPb>(
-            "op.refused", m => new CommandRefusedPb { Reason = m.Reason, InputWrong = m.IsInputWrong, MayBeCommitted = m.MayBeCommitted }, CommandRefusedPb.Parser,
+            "op.refused",
+            m => new CommandRefusedPb
+            {
+                Reason = m.Reason,
+                InputWrong = m.IsInputWrong,
+                MayBeCommitted = m.MayBeCommitted,
+            },
+            CommandRefusedPb.Parser,
             w => new CommandRefused(w.Reason) { IsInputWrong = w.InputWrong, MayBeCommitted = w.MayBeCommitted }),
         Codec.Of<ConfirmOff, ConfirmOffPb>(
-            "op.confirm-off", m => new ConfirmOffPb { Node = m.Node.Value, Boot = m.Boot.Value, By = m.By, Force = m.IsForced }, ConfirmOffPb.Parser,
+            "op.confirm-off",
+            m => new ConfirmOffPb { Node = m.Node.Value, Boot = m.Boot.Value, By = m.By, Force = m.IsForced },
+            ConfirmOffPb.Parser,
             w => new ConfirmOff(ModelMapping.Node(w.Node), new BootId(w.Boot)) { By = w.By, IsForced = w.Force }),
         Codec.Of<ResourceQuery, ResourceQueryPb>("op.resources?", m => m.ToWire(), ResourceQueryPb.Parser, w => w.FromWire()),
         Codec.Of<ResourceReply, ResourceReplyPb>("op.resources", m => m.ToWire(), ResourceReplyPb.Parser, w => w.FromWire()),
         Codec.Of<ExplainRequest, ExplainRequestPb>(
-            "op.explain?", m => new ExplainRequestPb { Id = m.Id.ToString() }, ExplainRequestPb.Parser, w => new ExplainRequest(ResourceId.Parse(w.Id))),
+            "op.explain?",
+            m => new ExplainRequestPb { Id = m.Id.ToString() },
+            ExplainRequestPb.Parser,
+            w => new ExplainRequest(ResourceId.Parse(w.Id))),
         Codec.Of<ExplainReply, ExplainReplyPb>("op.explain", m => m.ToWire(), ExplainReplyPb.Parser, w => w.FromWire()),
         Codec.Of<PlanRequest, PlanRequestPb>("op.plan?", m => m.ToWire(), PlanRequestPb.Parser, w => w.FromWire()),
         Codec.Of<PlanReply, PlanReplyPb>("op.plan", m => m.ToWire(), PlanReplyPb.Parser, w => w.FromWire()),
         Codec.Of<EventsRequest, EventsRequestPb>(
-            "op.events?", m => m.ToWire(), EventsRequestPb.Parser, w => new EventsRequest(w.Since, w.Limit) { From = TimeMapping.Time(w.HasFrom, w.From) }),
+            "op.events?",
+            m => m.ToWire(),
+            EventsRequestPb.Parser,
+            w => new EventsRequest(w.Since, w.Limit) { From = TimeMapping.Time(w.HasFrom, w.From) }),
         Codec.Of<HistoryRequest, HistoryRequestPb>(
-            "op.history?", m => new HistoryRequestPb { From = m.From.UtcTicks, Limit = m.Limit }, HistoryRequestPb.Parser, w => new HistoryRequest(TimeMapping.Time(w.From), w.Limit)),
-        Codec.Of<LastFenceTestRequest, LastFenceTestRequestPb>("op.last-fence-test?", _ => new LastFenceTestRequestPb(), LastFenceTestRequestPb.Parser, _ => LastFenceTestRequest.Instance),
-        Codec.Of<FenceTestRequest, FenceTestRequestPb>("op.fence-test?", m => m.ToWire(), FenceTestRequestPb.Parser, w => w.FromWire()),
+            "op.history?",
+            m => new HistoryRequestPb { From = m.From.UtcTicks, Limit = m.Limit },
+            HistoryRequestPb.Parser,
+            w => new HistoryRequest(TimeMapping.Time(w.From), w.Limit)),
+        Codec.Of<LastFenceTestRequest, LastFenceTestRequestPb>(
+            "op.last-fence-test?",
+            _ => new LastFenceTestRequestPb(),
+            LastFenceTestRequestPb.Parser,
+            _ => LastFenceTestRequest.Instance),
+        Codec.Of<FenceTestRequest, FenceTestRequestPb>(
+            "op.fence-test?", m => m.ToWire(), FenceTestRequestPb.Parser, w => w.FromWire()),
         Codec.Of<FenceTestReport, FenceTestReportPb>("op.fence-test", m => m.ToWire(), FenceTestReportPb.Parser, w => w.FromWire()),
         Codec.Of<EventsReply, EventsReplyPb>("op.events", m => m.ToWire(), EventsReplyPb.Parser, w => w.FromWire()),
     ];

@@ -1,6 +1,9 @@
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Times on the wire: ticks of 100 ns. What is no time throws <see cref="ArgumentException"/> and the message is dropped.</summary>
+/// <summary>
+/// Times on the wire are ticks of 100 ns. An invalid time throws <see cref="ArgumentException"/>, which drops the
+/// message.
+/// </summary>
 internal static class TimeMapping
 {
     public static DateTimeOffset Time(long ticks) => new(ticks, TimeSpan.Zero);

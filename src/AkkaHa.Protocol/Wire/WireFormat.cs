@@ -3,25 +3,22 @@ using System.Collections.Frozen;
 namespace AkkaHa.Protocol.Wire;
 
 /// <summary>
-/// Messages as nodes and their operators write them: protobuf, under a manifest from a fixed list. No type named by a peer is ever looked up.
+/// The message format of nodes and operator tools: protobuf, with a manifest from a fixed list. A type named by a peer
+/// is never looked up.
 /// </summary>
 internal static class WireFormat
 {
     private static readonly FrozenDictionary<Type, Codec> _byType = Codecs.All.ToFrozenDictionary(c => c.Type);
     private static readonly FrozenDictionary<string, Codec> _byManifest = Codecs.All.ToFrozenDictionary(c => c.Manifest);
 
-    /// <summary>The manifest of a message.</summary>
-    /// <exception cref="ArgumentException">It is no message.</exception>
+    /// <exception cref="ArgumentException">The type has no codec.</exception>
     public static string ManifestOf(object message) => Find(message).Manifest;
 
-    /// <summary>The body of a message.</summary>
-    /// <exception cref="ArgumentException">It is no message.</exception>
+    /// <exception cref="ArgumentException">The type has no codec.</exception>
     public static byte[] Write(object message) => Find(message).Write(message);
 
-    /// <summary>Reads a message.</summary>
-    /// <param name="manifest">Which one it is.</param>
-    /// <param name="body">What <see cref="Write"/> gave. A malformed one is an error of whatever kind.</param>
-    /// <exception cref="FormatException">This version does not know it.</exception>
+    /// <summary>Reads what <see cref="Write"/> produced. A malformed body can throw any exception.</summary>
+    /// <exception cref="FormatException">This version does not know the manifest.</exception>
     public static object Read(string manifest, byte[] body) =>
         _byManifest.TryGetValue(manifest, out var codec)
             ? codec.Read(body)

@@ -4,10 +4,9 @@ using AkkaHa.Protocol.Lrm;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>The question what is behind the names of disks, and its answer, between the core and the wire.</summary>
 internal static class DiskLookMapping
 {
-    // With the format as it is: whoever knows this question knows all formats, and reads the images by them.
+    // Sends the real format: any version that knows this request knows all formats, and needs them to read the images.
     public static DiskLookRequestPb ToWire(this DiskLookRequest request) =>
         new() { Disks = { request.Disks.Select(disk => new DiskPb(disk.ToWire()) { Format = (int)disk.Format }) } };
 
@@ -17,11 +16,18 @@ internal static class DiskLookMapping
         new() { Disks = { sights.Real.Select(disk => new DiskSightPb { Path = disk.Key, Real = { disk.Value.Select(ToWire) } }) } };
 
     public static DiskSights FromWire(this DiskSightsPb wire) =>
-        new(wire.Disks.DistinctBy(disk => disk.Path).ToImmutableDictionary(disk => disk.Path, disk => disk.Real.Select(FromWire).ToImmutableArray()));
+        new(wire.Disks.DistinctBy(disk => disk.Path)
+            .ToImmutableDictionary(disk => disk.Path, disk => disk.Real.Select(FromWire).ToImmutableArray()));
 
     private static DiskIdentityPb ToWire(DiskIdentity identity)
     {
-        var wire = new DiskIdentityPb { Key = identity.Key, Servers = { identity.Servers }, Below = identity.IsBelow, Unknown = !identity.IsKnown };
+        var wire = new DiskIdentityPb
+        {
+            Key = identity.Key,
+            Servers = { identity.Servers },
+            Below = identity.IsBelow,
+            Unknown = !identity.IsKnown,
+        };
         if (identity.Path is { } path)
             wire.Path = path;
         return wire;

@@ -4,22 +4,35 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Guests that HA does not care for, between records and the wire.</summary>
+/// <summary>The wire form of the messages that find and adopt unmanaged guests.</summary>
 internal static class FoundGuestMapping
 {
     public static IReadOnlyList<Codec> Codecs { get; } =
     [
-        Codec.Of<FoundGuestsRequest, FoundGuestsRequestPb>("op.guests?", _ => new FoundGuestsRequestPb(), FoundGuestsRequestPb.Parser, _ => FoundGuestsRequest.Instance),
+        Codec.Of<FoundGuestsRequest, FoundGuestsRequestPb>(
+            "op.guests?",
+            _ => new FoundGuestsRequestPb(),
+            FoundGuestsRequestPb.Parser,
+            _ => FoundGuestsRequest.Instance),
         Codec.Of<FoundGuestsReport, FoundGuestsReportPb>(
-            "op.guests", m => new FoundGuestsReportPb { Nodes = { m.Nodes.Select(ToWire) }, Silent = { m.Silent.Select(n => n.Value) } }, FoundGuestsReportPb.Parser,
+            "op.guests",
+            m => new FoundGuestsReportPb
+            {
+                Nodes = { m.Nodes.Select(ToWire) },
+                Silent = { m.Silent.Select(n => n.Value) },
+            },
+            FoundGuestsReportPb.Parser,
             w => new FoundGuestsReport([.. w.Nodes.Select(FromWire)], [.. w.Silent.Select(ModelMapping.Node)])),
-        Codec.Of<OwnGuestsRequest, OwnGuestsRequestPb>("lrm.guests?", _ => new OwnGuestsRequestPb(), OwnGuestsRequestPb.Parser, _ => OwnGuestsRequest.Instance),
+        Codec.Of<OwnGuestsRequest, OwnGuestsRequestPb>(
+            "lrm.guests?", _ => new OwnGuestsRequestPb(), OwnGuestsRequestPb.Parser, _ => OwnGuestsRequest.Instance),
         Codec.Of<OwnGuests, OwnGuestsPb>("lrm.guests", ToWire, OwnGuestsPb.Parser, FromWire),
         Codec.Of<HandOverRequest, HandOverRequestPb>(
             "lrm.hand-over?", m => new HandOverRequestPb { Guest = m.Guest.ToWire(), Step = (int)m.Step }, HandOverRequestPb.Parser,
             w => new HandOverRequest(ModelMapping.Uuid(w.Guest), ModelMapping.Enum<HandOverStep>(w.Step))),
         Codec.Of<HandOverReply, HandOverReplyPb>("lrm.hand-over", ToWire, HandOverReplyPb.Parser, w => new HandOverReply(
-            ModelMapping.Uuid(w.Guest), ModelMapping.Enum<HandOverStep>(w.Step), new HandOverOutcome(w.HasProblem ? w.Problem : null, w.WasAutomatic)
+            ModelMapping.Uuid(w.Guest),
+            ModelMapping.Enum<HandOverStep>(w.Step),
+            new HandOverOutcome(w.HasProblem ? w.Problem : null, w.WasAutomatic)
             {
                 Guest = w.Definition?.FromWire(),
             })),
@@ -52,7 +65,14 @@ internal static class FoundGuestMapping
 
     private static FoundGuestPb ToWire(FoundGuest guest)
     {
-        var wire = new FoundGuestPb { Name = guest.Name, Definition = guest.Definition.ToWire(), HasId = guest.HasId, Partial = guest.IsPartial, Losses = { guest.Losses } };
+        var wire = new FoundGuestPb
+        {
+            Name = guest.Name,
+            Definition = guest.Definition.ToWire(),
+            HasId = guest.HasId,
+            Partial = guest.IsPartial,
+            Losses = { guest.Losses },
+        };
         wire.Off = guest.IsOff;
         wire.Changes.AddRange(guest.Changes);
         if (guest.Obstacle is { } obstacle)
@@ -72,7 +92,12 @@ internal static class FoundGuestMapping
 
     private static HandOverReplyPb ToWire(HandOverReply reply)
     {
-        var wire = new HandOverReplyPb { Guest = reply.Guest.ToWire(), Step = (int)reply.Step, WasAutomatic = reply.Outcome.WasAutomatic };
+        var wire = new HandOverReplyPb
+        {
+            Guest = reply.Guest.ToWire(),
+            Step = (int)reply.Step,
+            WasAutomatic = reply.Outcome.WasAutomatic,
+        };
         wire.Definition = reply.Outcome.Guest?.ToWire();
         if (reply.Outcome.Problem is { } problem)
             wire.Problem = problem;

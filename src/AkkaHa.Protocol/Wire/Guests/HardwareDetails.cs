@@ -4,16 +4,16 @@ using Google.Protobuf;
 namespace AkkaHa.Protocol.Wire;
 
 /// <summary>
-/// What a guest's hardware has that nodes of earlier versions do not know. Such a node drops what it does not know, also as the leader, and would
-/// start the guest without: a disk that is to be read only could be written. So where it matters, the details travel as two arguments for QEMU:
-/// an earlier node keeps them, and its QEMU refuses to start with them.
+/// Carries the guest hardware settings that earlier versions do not know. Such a node drops unknown fields, even as the
+/// leader, and would start the guest without them: a read-only disk could become writable. Settings that matter
+/// therefore travel as two extra QEMU arguments. An earlier node keeps those, and its QEMU refuses to start.
 /// </summary>
 internal static class HardwareDetails
 {
-    // QEMU names it in the reason: "-needs-a-newer-akkaha: invalid option".
+    // QEMU quotes it in its error: "-needs-a-newer-akkaha: invalid option".
     private const string Argument = "-needs-a-newer-akkaha";
 
-    /// <summary>Adds the details to a definition on the wire, whose disks and hardware are there already.</summary>
+    /// <summary>Adds the details to a wire definition whose disks and hardware are already set.</summary>
     public static void Add(ResourceDefinitionPb wire, ResourceDefinition definition)
     {
         var hardware = definition.Hardware;
@@ -25,7 +25,8 @@ internal static class HardwareDetails
         if (hardware.GenerationId is { } generation)
             details.GenerationId = generation.ToWire();
         if (definition.AllDisks.Any(d => d.Options.Length > 0 || d.Format > DiskFormat.Qcow2 || d.Bus > DiskBus.Scsi))
-            details.Disks.AddRange(definition.AllDisks.Select(d => new DiskDetailsPb { Options = d.Options, Format = (int)d.Format, Bus = (int)d.Bus }));
+            details.Disks.AddRange(definition.AllDisks.Select(
+                d => new DiskDetailsPb { Options = d.Options, Format = (int)d.Format, Bus = (int)d.Bus }));
         if (hardware.Nics.Any(n => n.IsUnplugged || n.Options.Length > 0))
             details.Nics.AddRange(hardware.Nics.Select(n => new NicDetailsPb { Unplugged = n.IsUnplugged, Options = n.Options }));
         var matters = details.CalculateSize() > 0;
@@ -46,7 +47,7 @@ internal static class HardwareDetails
         }
     }
 
-    /// <summary>The definition with the details that came with it.</summary>
+    /// <summary>Merges the received details into the definition.</summary>
     public static ResourceDefinition Read(GuestHardwarePb? wire, ResourceDefinition definition)
     {
         var hardware = definition.Hardware;
@@ -65,8 +66,12 @@ internal static class HardwareDetails
             Disks = [.. disks],
             Hardware = hardware with
             {
-                Nics = [.. hardware.Nics.Select((nic, i) => i < details.Nics.Count ? nic with { IsUnplugged = details.Nics[i].Unplugged, Options = details.Nics[i].Options } : nic)],
-                Firmware = hardware.Firmware is { Variables: { } variables } firmware ? firmware with { Variables = Detailed(variables, definition.Disks.Count, details) } : hardware.Firmware,
+                Nics = [.. hardware.Nics.Select((nic, i) => i < details.Nics.Count
+                    ? nic with { IsUnplugged = details.Nics[i].Unplugged, Options = details.Nics[i].Options }
+                    : nic)],
+                Firmware = hardware.Firmware is { Variables: { } variables } firmware
+                    ? firmware with { Variables = Detailed(variables, definition.Disks.Count, details) }
+                    : hardware.Firmware,
                 Machine = details.HasMachine ? details.Machine : null,
                 Cpu = details.HasCpu ? details.Cpu : null,
                 Sockets = details.Sockets > 0 ? details.Sockets : null,

@@ -2,10 +2,12 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Disks and further hardware of guests on the wire and in the journal.</summary>
 internal static class HardwareMapping
 {
-    /// <summary>As far as earlier versions know a disk: a format or bus that they could not read would stop their log. The rest is <see cref="HardwareDetails"/>.</summary>
+    /// <summary>
+    /// Writes only values that earlier versions know, because an unknown format or bus would stall their log.
+    /// <see cref="HardwareDetails"/> carries the rest.
+    /// </summary>
     public static DiskPb ToWire(this DiskDefinition disk) => new()
     {
         Storage = disk.Storage,
@@ -32,7 +34,7 @@ internal static class HardwareMapping
         return wire;
     }
 
-    /// <summary>A definition that was written before there was such hardware has none.</summary>
+    /// <summary>A definition written before this field existed has no extra hardware.</summary>
     public static GuestHardware FromWire(this GuestHardwarePb? wire) => wire is null
         ? GuestHardware.None
         : new GuestHardware

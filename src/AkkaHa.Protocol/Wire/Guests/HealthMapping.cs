@@ -3,14 +3,14 @@ using AkkaHa.Protocol.Lrm;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Health checks of guests, between the core and the wire.</summary>
 internal static class HealthMapping
 {
     public static IReadOnlyList<Codec> Codecs { get; } =
     [
         Codec.Of<GuestChecks, GuestChecksPb>("lrm.checks", ToWire, GuestChecksPb.Parser, w => new GuestChecks(
             w.Session.FromWire(), System.Collections.Immutable.ImmutableSortedDictionary.CreateRange(
-                w.Checks.Select(c => KeyValuePair.Create(ResourceId.Parse(c.Id), c.Check.FromWire() ?? throw ModelMapping.Missing("health check")))))
+                w.Checks.Select(c => KeyValuePair.Create(
+                    ResourceId.Parse(c.Id), c.Check.FromWire() ?? throw ModelMapping.Missing("health check")))))
         {
             LeftAlone = [.. w.LeftAlone.Select(ResourceId.Parse)],
         }),
@@ -28,7 +28,8 @@ internal static class HealthMapping
         WindowTicks = check.Window.Ticks,
     };
 
-    public static HealthCheck? FromWire(this HealthCheckPb? wire) => wire is null ? null : new HealthCheck(ModelMapping.Enum<HealthKind>(wire.Kind), wire.Target)
+    public static HealthCheck? FromWire(this HealthCheckPb? wire) => wire is null ? null : new HealthCheck(
+        ModelMapping.Enum<HealthKind>(wire.Kind), wire.Target)
     {
         Interval = TimeSpan.FromTicks(wire.IntervalTicks),
         Timeout = TimeSpan.FromTicks(wire.TimeoutTicks),

@@ -5,19 +5,24 @@ using Google.Protobuf;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Ids and values between the core and the wire. What does not parse throws <see cref="FormatException"/> and the message is dropped.</summary>
+/// <summary>
+/// The wire form of ids and values. Invalid input throws <see cref="FormatException"/>, which drops the message.
+/// </summary>
 internal static class ModelMapping
 {
     public static BootPb ToWire(this Boot boot) => new() { Node = boot.Node.Value, Id = boot.Id.Value };
 
-    public static Boot FromWire(this BootPb? wire) => wire is null ? throw Missing("boot") : new Boot(Node(wire.Node), new BootId(wire.Id));
+    public static Boot FromWire(this BootPb? wire) =>
+        wire is null ? throw Missing("boot") : new Boot(Node(wire.Node), new BootId(wire.Id));
 
-    public static SessionPb ToWire(this Session session) => new() { Boot = session.Boot.ToWire(), StartedAtNanos = session.StartedAtNanos };
+    public static SessionPb ToWire(this Session session) =>
+        new() { Boot = session.Boot.ToWire(), StartedAtNanos = session.StartedAtNanos };
 
     public static Session FromWire(this SessionPb? wire) =>
         wire is null ? throw Missing("session") : new Session(wire.Boot.FromWire(), wire.StartedAtNanos);
 
-    public static EpochPb ToWire(this Epoch epoch) => new() { Number = epoch.Number, Node = epoch.Node.Value, ProcessUid = epoch.ProcessUid };
+    public static EpochPb ToWire(this Epoch epoch) =>
+        new() { Number = epoch.Number, Node = epoch.Node.Value, ProcessUid = epoch.ProcessUid };
 
     public static Epoch FromWire(this EpochPb? wire) =>
         wire is null ? throw Missing("epoch")
@@ -26,7 +31,8 @@ internal static class ModelMapping
 
     public static TokenPb ToWire(this Token token) => new() { Epoch = token.Epoch.ToWire(), Index = token.Index };
 
-    public static Token FromWire(this TokenPb? wire) => wire is null ? throw Missing("token") : new Token(wire.Epoch.FromWire(), wire.Index);
+    public static Token FromWire(this TokenPb? wire) =>
+        wire is null ? throw Missing("token") : new Token(wire.Epoch.FromWire(), wire.Index);
 
     public static VoterPb ToWire(this Voter voter) =>
         new() { Node = voter.Node.Value, Replica = voter.Replica.ToWire(), StartCounter = voter.StartCounter };
@@ -94,7 +100,8 @@ internal static class ModelMapping
     public static ResourceDefinition FromWire(this ResourceDefinitionPb? wire) =>
         wire is null
             ? throw Missing("resource definition")
-            : HardwareDetails.Read(wire.Hardware, new ResourceDefinition(ResourceId.Parse(wire.Id), Uuid(wire.Uuid), wire.Name, wire.MemoryMib, wire.Cpus,
+            : HardwareDetails.Read(wire.Hardware, new ResourceDefinition(
+                ResourceId.Parse(wire.Id), Uuid(wire.Uuid), wire.Name, wire.MemoryMib, wire.Cpus,
                 [.. wire.Disks.Select(d => d.FromWire())])
             {
                 MaxRestart = wire.MaxRestart,
@@ -104,7 +111,9 @@ internal static class ModelMapping
                 BootOrder = wire.HasBootOrder ? wire.BootOrder : null,
                 StartDelay = TimeSpan.FromTicks(wire.StartDelayTicks),
                 After = [.. wire.After.Select(ResourceId.Parse)],
-                ReadinessTimeout = wire.HasReadinessTimeoutTicks ? TimeSpan.FromTicks(wire.ReadinessTimeoutTicks) : TimeSpan.FromMinutes(5),
+                ReadinessTimeout = wire.HasReadinessTimeoutTicks
+                    ? TimeSpan.FromTicks(wire.ReadinessTimeoutTicks)
+                    : TimeSpan.FromMinutes(5),
                 Rto = TimeMapping.Duration(wire.HasRtoTicks, wire.RtoTicks),
                 StartTimeout = TimeMapping.Duration(wire.HasStartTimeoutTicks, wire.StartTimeoutTicks),
                 StopTimeout = TimeMapping.Duration(wire.HasStopTimeoutTicks, wire.StopTimeoutTicks),
@@ -130,7 +139,12 @@ internal static class ModelMapping
             Freeze = report.Freeze?.ToWire(),
             VotersKnowFreeze = report.VotersKnowFreeze,
             Leaving = report.IsLeaving,
-            Foreign = new ForeignLoadPb { Guests = report.Foreign.Guests, MemoryMib = report.Foreign.MemoryMib, Cpus = report.Foreign.Cpus },
+            Foreign = new ForeignLoadPb
+            {
+                Guests = report.Foreign.Guests,
+                MemoryMib = report.Foreign.MemoryMib,
+                Cpus = report.Foreign.Cpus,
+            },
             MigratesLive = report.MigratesLive,
             Drivers = { report.Drivers },
             Replicas = { report.Replicas.ToDictionary(r => r.Key.ToString(), r => (uint)r.Value.ToUnixTimeSeconds()) },
@@ -151,7 +165,8 @@ internal static class ModelMapping
         wire.Concerns.AddRange(report.Concerns);
         wire.KilledUnjoined.AddRange(report.KilledUnjoined.Select(id => id.ToString()));
         wire.MovedByHand.AddRange(report.MovedByHand.Select(id => id.ToString()));
-        wire.SecondCopies.AddRange(report.SecondCopies.Select(copy => new SecondCopyPb { Id = copy.Id.ToString(), ProcessId = copy.ProcessId }));
+        wire.SecondCopies.AddRange(report.SecondCopies.Select(
+            copy => new SecondCopyPb { Id = copy.Id.ToString(), ProcessId = copy.ProcessId }));
         if (report.Machine is { } machine)
             wire.Machine = machine;
         if (report.Cpu is { } cpu)
@@ -220,7 +235,9 @@ internal static class ModelMapping
                     s => s.Name,
                     s => new StorageSight(s.Up, !s.Local, s.Failed) { IsJustBack = s.JustBack, RecordsFail = s.RecordsFail },
                     StringComparer.Ordinal),
-                Foreign = wire.Foreign is { } foreign ? new ForeignLoad(foreign.Guests, foreign.MemoryMib, foreign.Cpus) : ForeignLoad.None,
+                Foreign = wire.Foreign is { } foreign
+                    ? new ForeignLoad(foreign.Guests, foreign.MemoryMib, foreign.Cpus)
+                    : ForeignLoad.None,
                 MigratesLive = wire.MigratesLive,
                 Drivers = [.. wire.Drivers],
                 Replicas = wire.Replicas.ToImmutableSortedDictionary(
@@ -252,7 +269,7 @@ internal static class ModelMapping
 
     public static NodeName? NodeOrNull(string text) => text.Length == 0 ? null : new NodeName(text);
 
-    /// <summary>Reads an enum by number; an unknown number is a message of a newer version and is refused.</summary>
+    /// <summary>Reads an enum by number. An unknown number comes from a newer version and is refused.</summary>
     public static T Enum<T>(int value)
         where T : struct, Enum
     {
@@ -263,7 +280,11 @@ internal static class ModelMapping
     public static FormatException Missing(string what) => new($"the message lacks its {what}");
 
     private static GuestReport FromWire(GuestReportPb wire) => new(
-        ResourceId.Parse(wire.Id), Uuid(wire.Uuid), Enum<GuestState>(wire.State), wire.Token.FromWire(), wire.HasReason ? wire.Reason : null)
+        ResourceId.Parse(wire.Id),
+        Uuid(wire.Uuid),
+        Enum<GuestState>(wire.State),
+        wire.Token.FromWire(),
+        wire.HasReason ? wire.Reason : null)
     {
         Cause = Enum<FailureCause>(wire.Cause),
         IsStartingUp = wire.StartingUp,
@@ -274,8 +295,10 @@ internal static class ModelMapping
         HasMovedDisk = wire.MovedDisk,
         IsHandedOver = wire.HandedOver,
         IsShutDown = wire.ShutDown,
-        // Earlier versions say no more than that it does, and later ones may know more reasons.
-        Standstill = !wire.Still ? Standstill.None : wire.Standstill > 0 && System.Enum.IsDefined((Standstill)wire.Standstill) ? (Standstill)wire.Standstill : Standstill.Unsaid,
+        // Earlier versions report a pause without its reason, and later ones may add reasons.
+        Standstill = !wire.Still ? Standstill.None
+            : HasKnownPauseReason(wire) ? (Standstill)wire.Standstill
+            : Standstill.Unsaid,
         Address = wire.HasAddress ? wire.Address : null,
         SentPercent = wire.HasSentPercent ? wire.SentPercent : null,
         SearchedAsOf = wire.HasSearchedAsOf ? wire.SearchedAsOf : -1,
@@ -283,4 +306,7 @@ internal static class ModelMapping
         DiskWriter = wire.HasDiskWriter ? wire.DiskWriter : null,
         IsWriterPlatform = wire.WriterPlatform,
     };
+
+    private static bool HasKnownPauseReason(GuestReportPb wire) =>
+        wire.Standstill > 0 && System.Enum.IsDefined((Standstill)wire.Standstill);
 }

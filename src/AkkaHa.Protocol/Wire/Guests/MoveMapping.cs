@@ -3,17 +3,40 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Migrations and the orders to their two nodes, between the core and the wire.</summary>
+/// <summary>The wire form of migrations and of the orders to their two nodes.</summary>
 internal static class MoveMapping
 {
     public static IReadOnlyList<Codec> Orders { get; } =
     [
-        Order<Order.Receive>("lrm.receive", m => m.Definition, null, w => new Order.Receive(w.Session.FromWire(), w.Definition.FromWire(), w.Token.FromWire())),
+        Order<Order.Receive>(
+            "lrm.receive",
+            m => m.Definition,
+            null,
+            w => new Order.Receive(w.Session.FromWire(), w.Definition.FromWire(), w.Token.FromWire())),
         Order<Order.Send>("lrm.send", m => m.ReceivedAs, m => m.Address, ReadSend),
-        Order<Order.Complete>("lrm.complete", null, null, w => new Order.Complete(w.Session.FromWire(), ResourceId.Parse(w.Id), w.Token.FromWire())),
-        Order<Order.Continue>("lrm.continue", m => m.Definition, null, w => new Order.Continue(w.Session.FromWire(), w.Definition.FromWire(), w.Token.FromWire())),
-        Order<Order.Resume>("lrm.resume", m => m.RunsAs, null, w => new Order.Resume(w.Session.FromWire(), ResourceId.Parse(w.Id), w.Token.FromWire()) { RunsAs = w.Definition?.FromWire() }),
-        Order<Order.Attest>("lrm.attest", null, null, w => new Order.Attest(w.Session.FromWire(), ResourceId.Parse(w.Id), w.Token.FromWire())),
+        Order<Order.Complete>(
+            "lrm.complete",
+            null,
+            null,
+            w => new Order.Complete(w.Session.FromWire(), ResourceId.Parse(w.Id), w.Token.FromWire())),
+        Order<Order.Continue>(
+            "lrm.continue",
+            m => m.Definition,
+            null,
+            w => new Order.Continue(w.Session.FromWire(), w.Definition.FromWire(), w.Token.FromWire())),
+        Order<Order.Resume>(
+            "lrm.resume",
+            m => m.RunsAs,
+            null,
+            w => new Order.Resume(w.Session.FromWire(), ResourceId.Parse(w.Id), w.Token.FromWire())
+            {
+                RunsAs = w.Definition?.FromWire(),
+            }),
+        Order<Order.Attest>(
+            "lrm.attest",
+            null,
+            null,
+            w => new Order.Attest(w.Session.FromWire(), ResourceId.Parse(w.Id), w.Token.FromWire())),
         Codec.Of<SourceLeft, MoveOrderPb>(
             "lrm.source-left",
             m => new MoveOrderPb { Session = m.Session.ToWire(), Token = m.Token.ToWire(), Id = m.Id.ToString() },
@@ -40,7 +63,8 @@ internal static class MoveMapping
             Target = wire.Target?.FromWire(),
         };
 
-    private static Codec Order<T>(string manifest, Func<T, ResourceDefinition?>? definition, Func<T, string>? address, Func<MoveOrderPb, T> read)
+    private static Codec Order<T>(
+        string manifest, Func<T, ResourceDefinition?>? definition, Func<T, string>? address, Func<MoveOrderPb, T> read)
         where T : Order => Codec.Of(
             manifest,
             (T m) => new MoveOrderPb

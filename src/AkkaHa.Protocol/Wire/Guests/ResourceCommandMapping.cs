@@ -4,14 +4,24 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>The log commands about resources that have more than a few words to say.</summary>
+/// <summary>The wire form of the larger log commands about resources.</summary>
 internal static class ResourceCommandMapping
 {
     public static AddResourcePb ToWire(AddResource command) =>
-        new() { Definition = command.Definition.ToWire(), Requested = (int)command.Requested, Node = command.Node?.Value ?? "", AsksTwice = command.AsksTwice };
+        new()
+        {
+            Definition = command.Definition.ToWire(),
+            Requested = (int)command.Requested,
+            Node = command.Node?.Value ?? "",
+            AsksTwice = command.AsksTwice,
+        };
 
     public static AddResource FromWire(AddResourcePb wire) =>
-        new(wire.Definition.FromWire(), ModelMapping.Enum<RequestedState>(wire.Requested)) { Node = ModelMapping.NodeOrNull(wire.Node), AsksTwice = wire.AsksTwice };
+        new(wire.Definition.FromWire(), ModelMapping.Enum<RequestedState>(wire.Requested))
+        {
+            Node = ModelMapping.NodeOrNull(wire.Node),
+            AsksTwice = wire.AsksTwice,
+        };
 
     public static SetRequestedPb ToWire(SetRequested command)
     {
@@ -57,7 +67,12 @@ internal static class ResourceCommandMapping
 
     public static ConfirmStartPb ToWire(ConfirmStart command)
     {
-        var wire = new ConfirmStartPb { Id = command.Id.ToString(), Session = command.Session.ToWire(), Token = command.Token.ToWire() };
+        var wire = new ConfirmStartPb
+        {
+            Id = command.Id.ToString(),
+            Session = command.Session.ToWire(),
+            Token = command.Token.ToWire(),
+        };
         wire.AwaitsHealth = command.AwaitsHealth;
         if (command.At is { } at)
             wire.AtTicks = at.UtcTicks;

@@ -3,7 +3,6 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>The committed state of a resource between the core and snapshots.</summary>
 internal static class ResourceRecordMapping
 {
     public static ResourceRecordPb ToWire(this ResourceRecord resource)

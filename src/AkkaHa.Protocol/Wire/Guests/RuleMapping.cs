@@ -4,7 +4,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Groups and affinity rules between the core and the wire.</summary>
+/// <summary>The wire form of groups and affinity rules.</summary>
 internal static class RuleMapping
 {
     public static ResourceGroupPb ToWire(this ResourceGroup group)
@@ -16,7 +16,9 @@ internal static class RuleMapping
 
     public static ResourceGroup FromWire(this ResourceGroupPb? wire) => wire is null
         ? throw ModelMapping.Missing("group")
-        : new ResourceGroup(new GroupName(wire.Name), wire.Nodes.ToImmutableSortedDictionary(n => ModelMapping.Node(n.Node), n => n.Priority))
+        : new ResourceGroup(
+            new GroupName(wire.Name),
+            wire.Nodes.ToImmutableSortedDictionary(n => ModelMapping.Node(n.Node), n => n.Priority))
         {
             Restricted = wire.Restricted,
             Failback = wire.Failback,
@@ -32,11 +34,19 @@ internal static class RuleMapping
     public static AffinityRule FromWire(this AffinityRulePb? wire) => wire is null
         ? throw ModelMapping.Missing("affinity rule")
         : new AffinityRule(
-            new RuleName(wire.Name), ModelMapping.Enum<AffinityKind>(wire.Kind), wire.Strict, [.. wire.Resources.Select(ResourceId.Parse)]);
+            new RuleName(wire.Name),
+            ModelMapping.Enum<AffinityKind>(wire.Kind),
+            wire.Strict,
+            [.. wire.Resources.Select(ResourceId.Parse)]);
 
     public static LogCommandPb ToWire(PutGroup command) => new()
     {
-        PutGroup = new PutGroupPb { Group = command.Group.ToWire(), MustBeNew = command.MustBeNew, AllowOffline = command.AllowOffline },
+        PutGroup = new PutGroupPb
+        {
+            Group = command.Group.ToWire(),
+            MustBeNew = command.MustBeNew,
+            AllowOffline = command.AllowOffline,
+        },
     };
 
     public static PutGroup FromWire(PutGroupPb wire) =>

@@ -4,12 +4,17 @@ using AkkaHa.Protocol.Downing;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>The messages of the split-brain resolver between the core and the wire. Names stand in tables: they repeat with every report.</summary>
+/// <summary>
+/// The wire form of the split-brain resolver's messages. Names repeat in every report, so they are sent once, in
+/// tables.
+/// </summary>
 internal static class DowningMapping
 {
     public static MemberReportsPb ToWire(this MemberReports m)
     {
-        var members = m.Reports.SelectMany(r => r.Report.Hears.Union(r.Report.Missing).Union(r.Report.Off).Add(r.Report.From)).ToImmutableSortedSet();
+        var members = m.Reports
+            .SelectMany(r => r.Report.Hears.Union(r.Report.Missing).Union(r.Report.Off).Add(r.Report.From))
+            .ToImmutableSortedSet();
         var electorates = m.Reports.Select(r => r.Report.Electorate).Distinct().ToList();
         var wire = new MemberReportsPb();
         wire.Members.AddRange(members.Select(ToWire));
@@ -41,7 +46,12 @@ internal static class DowningMapping
         return new MemberReports(
         [
             .. m.Reports.Select(r => new DatedReport(
-                new HearingReport(At(members, r.From), r.Sequence, [.. r.Hears.Select(h => At(members, h))], r.Votes, At(electorates, r.Electorate))
+                new HearingReport(
+                    At(members, r.From),
+                    r.Sequence,
+                    [.. r.Hears.Select(h => At(members, h))],
+                    r.Votes,
+                    At(electorates, r.Electorate))
                 {
                     Stalled = [.. r.Stalled.Select(h => At(members, h))],
                     Missing = [.. r.Missing.Select(h => At(members, h))],
@@ -53,7 +63,13 @@ internal static class DowningMapping
 
     public static SetProposalPb ToWire(this SetProposal m)
     {
-        var wire = new SetProposalPb { From = m.From.ToWire(), Round = m.Round, Generation = m.Version.Generation, Index = m.Version.Index };
+        var wire = new SetProposalPb
+        {
+            From = m.From.ToWire(),
+            Round = m.Round,
+            Generation = m.Version.Generation,
+            Index = m.Version.Index,
+        };
         wire.Set.AddRange(m.Set.Select(ToWire));
         return wire;
     }
@@ -84,8 +100,12 @@ internal static class DowningMapping
 
     private static PeerPb ToWire(this Peer peer) => new() { Node = peer.Node.Value, Incarnation = peer.Incarnation };
 
-    private static Peer FromWire(this PeerPb? wire) => wire is null ? throw ModelMapping.Missing("member") : new Peer(ModelMapping.Node(wire.Node), wire.Incarnation);
+    private static Peer FromWire(this PeerPb? wire) =>
+        wire is null ? throw ModelMapping.Missing("member") : new Peer(ModelMapping.Node(wire.Node), wire.Incarnation);
 
     private static T At<T>(T[] table, uint place) =>
-        place < table.Length ? table[place] : throw new FormatException(FormattableString.Invariant($"the message names entry {place} of a table of {table.Length}"));
+        place < table.Length
+            ? table[place]
+            : throw new FormatException(
+                FormattableString.Invariant($"the message names entry {place} of a table of {table.Length}"));
 }

@@ -3,7 +3,6 @@ using AkkaHa.Protocol.Fencing;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Fencing by another member's devices, between records and the wire.</summary>
 internal static class FenceRelayMapping
 {
     public static IReadOnlyList<Codec> Codecs { get; } =
@@ -23,7 +22,8 @@ internal static class FenceRelayMapping
             m =>
             {
                 var wire = new FenceRelayedPb { Number = m.Number, Permit = m.Permit };
-                wire.Words.AddRange(m.Words.Select(word => new DeviceWordPb { Off = word.IsOff, On = word.IsOn, Detail = word.Detail }));
+                wire.Words.AddRange(m.Words.Select(
+                    word => new DeviceWordPb { Off = word.IsOff, On = word.IsOn, Detail = word.Detail }));
                 return wire;
             },
             FenceRelayedPb.Parser,

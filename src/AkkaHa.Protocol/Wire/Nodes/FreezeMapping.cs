@@ -4,7 +4,6 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Freeze terms and permits between the core and the wire.</summary>
 internal static class FreezeMapping
 {
     public static Codec Permit { get; } =

@@ -4,13 +4,16 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Leases and the self-fence bound between the core and the wire.</summary>
+/// <summary>The wire form of leases and the self-fence bound.</summary>
 internal static class LeaseMapping
 {
     public static IReadOnlyList<Codec> Codecs { get; } =
     [
         Codec.Of<LeaseRequest, LeaseRequestPb>(
-            "lease.ask", m => new LeaseRequestPb { Boot = m.Boot.ToWire(), Number = m.Number }, LeaseRequestPb.Parser, w => new LeaseRequest(w.Boot.FromWire(), w.Number)),
+            "lease.ask",
+            m => new LeaseRequestPb { Boot = m.Boot.ToWire(), Number = m.Number },
+            LeaseRequestPb.Parser,
+            w => new LeaseRequest(w.Boot.FromWire(), w.Number)),
         Codec.Of<LeaseAnswer, LeaseAnswerPb>("lease.answer", ToWire, LeaseAnswerPb.Parser, FromWire),
         Codec.Of<BoundQuestion, BoundQuestionPb>("bound.ask", ToWire, BoundQuestionPb.Parser, FromWire),
         Codec.Of<BoundAnswer, BoundAnswerPb>("bound.answer", ToWire, BoundAnswerPb.Parser, FromWire),
@@ -20,7 +23,12 @@ internal static class LeaseMapping
 
     public static LeaseTermsPb ToWire(this LeaseTerms terms)
     {
-        var wire = new LeaseTermsPb { NodeTtlTicks = terms.NodeTtl.Ticks, WatchdogTimeoutTicks = terms.WatchdogTimeout.Ticks, Armed = terms.IsArmed };
+        var wire = new LeaseTermsPb
+        {
+            NodeTtlTicks = terms.NodeTtl.Ticks,
+            WatchdogTimeoutTicks = terms.WatchdogTimeout.Ticks,
+            Armed = terms.IsArmed,
+        };
         if (terms.RestartsAt is { } at)
             wire.RestartsAtTicks = at.Ticks;
         return wire;
@@ -54,7 +62,12 @@ internal static class LeaseMapping
     }
 
     private static LeaseAnswer FromWire(LeaseAnswerPb w) => new(
-        w.From.FromWire(), w.Boot.FromWire(), w.Number, ModelMapping.Enum<LeaseRefusal>(w.Refusal), w.Configuration?.FromWire(), w.Promised.FromWire())
+        w.From.FromWire(),
+        w.Boot.FromWire(),
+        w.Number,
+        ModelMapping.Enum<LeaseRefusal>(w.Refusal),
+        w.Configuration?.FromWire(),
+        w.Promised.FromWire())
     {
         Earlier = [.. w.Earlier.Select(c => c.FromWire())],
         NodeTtl = TimeSpan.FromTicks(w.NodeTtlTicks),
@@ -74,7 +87,11 @@ internal static class LeaseMapping
 
     private static BoundQuestion FromWire(BoundQuestionPb? w) => w?.Configuration is null
         ? throw ModelMapping.Missing("question")
-        : new BoundQuestion(w.Boot.FromWire(), w.DenialIndex, new ConfigurationVersion(w.Configuration.Generation, w.Configuration.Index), w.Epoch.FromWire())
+        : new BoundQuestion(
+            w.Boot.FromWire(),
+            w.DenialIndex,
+            new ConfigurationVersion(w.Configuration.Generation, w.Configuration.Index),
+            w.Epoch.FromWire())
         {
             CountsStorage = w.CountsStorage,
         };
@@ -94,7 +111,10 @@ internal static class LeaseMapping
     }
 
     private static BoundAnswer FromWire(BoundAnswerPb w) => new(
-        w.From.FromWire(), FromWire(w.Question), TimeMapping.Duration(w.HasRemainingTicks, w.RemainingTicks), w.HasReason ? w.Reason : null)
+        w.From.FromWire(),
+        FromWire(w.Question),
+        TimeMapping.Duration(w.HasRemainingTicks, w.RemainingTicks),
+        w.HasReason ? w.Reason : null)
     {
         LeaseLeft = TimeMapping.Duration(w.HasLeaseLeftTicks, w.LeaseLeftTicks),
         StorageRemaining = TimeMapping.Duration(w.HasStorageRemainingTicks, w.StorageRemainingTicks),

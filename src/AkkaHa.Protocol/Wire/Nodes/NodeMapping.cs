@@ -6,20 +6,29 @@ using AkkaHa.Protocol.Lrm;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Orders, reports and the forming of a cluster between the core and the wire.</summary>
+/// <summary>The wire form of orders, disk holder questions and cluster formation.</summary>
 internal static class NodeMapping
 {
     public static DiskHolderQuestionPb ToWire(this DiskHolderQuestion question) =>
         new() { Guest = question.Guest.ToString(), Boot = question.Boot.ToWire(), Disk = question.Disk };
 
     public static DiskHolderQuestion FromWire(this DiskHolderQuestionPb? wire) =>
-        wire is null ? throw ModelMapping.Missing("question") : new DiskHolderQuestion(ResourceId.Parse(wire.Guest), wire.Boot.FromWire(), wire.Disk);
+        wire is null
+            ? throw ModelMapping.Missing("question")
+            : new DiskHolderQuestion(ResourceId.Parse(wire.Guest), wire.Boot.FromWire(), wire.Disk);
 
     public static OrderPb ToWire(this Order order)
     {
-        var wire = new OrderPb { Session = order.Session.ToWire(), Token = order.Token.ToWire(), Id = order.Id.ToString(), Epoch = order.Epoch.ToWire() };
+        var wire = new OrderPb
+        {
+            Session = order.Session.ToWire(),
+            Token = order.Token.ToWire(),
+            Id = order.Id.ToString(),
+            Epoch = order.Epoch.ToWire(),
+        };
         if (order is Order.Start start)
-            (wire.Start, wire.IsConfirmation, wire.ClaimsDisks) = (start.Definition.ToWire(), start.IsConfirmation, start.ClaimsDisks);
+            (wire.Start, wire.IsConfirmation, wire.ClaimsDisks) =
+                (start.Definition.ToWire(), start.IsConfirmation, start.ClaimsDisks);
         wire.StopIsRepeated = order is Order.Stop { IsRepeated: true };
         if (order is Order.Stop { Within: { } within })
             wire.StopWithinTicks = within.Ticks;
@@ -32,7 +41,11 @@ internal static class NodeMapping
     public static Order FromWire(this OrderPb wire) => OrderOf(wire) with { Epoch = wire.Epoch.FromWire() };
 
     private static Order OrderOf(OrderPb wire) => wire.Start is { } start
-        ? new Order.Start(wire.Session.FromWire(), start.FromWire(), wire.Token.FromWire()) { IsConfirmation = wire.IsConfirmation, ClaimsDisks = wire.ClaimsDisks }
+        ? new Order.Start(wire.Session.FromWire(), start.FromWire(), wire.Token.FromWire())
+        {
+            IsConfirmation = wire.IsConfirmation,
+            ClaimsDisks = wire.ClaimsDisks,
+        }
         : new Order.Stop(wire.Session.FromWire(), ResourceId.Parse(wire.Id), wire.Token.FromWire())
         {
             Within = TimeMapping.Duration(wire.HasStopWithinTicks, wire.StopWithinTicks),
@@ -42,7 +55,13 @@ internal static class NodeMapping
         };
 
     public static FormationQuestionPb ToWire(this FormationQuestion m) =>
-        new() { Node = m.Node.Value, Incarnation = m.Incarnation, Electorate = m.Electorate?.ToWire(), Committed = m.Committed?.ToWire() };
+        new()
+        {
+            Node = m.Node.Value,
+            Incarnation = m.Incarnation,
+            Electorate = m.Electorate?.ToWire(),
+            Committed = m.Committed?.ToWire(),
+        };
 
     public static FormationQuestion FromWire(this FormationQuestionPb m) =>
         new(ModelMapping.Node(m.Node), m.Incarnation) { Electorate = m.Electorate?.FromWire(), Committed = m.Committed?.FromWire() };
@@ -87,7 +106,8 @@ internal static class NodeMapping
     public static PromiseRequest FromWire(this PromiseRequestPb m) =>
         new(ModelMapping.Node(m.Node), m.Incarnation, m.Round, new ConfigurationVersion(m.Generation, m.Index));
 
-    public static PromiseAnswerPb ToWire(this PromiseAnswer m) => new() { Node = m.Node.Value, Round = m.Round, Granted = m.Granted };
+    public static PromiseAnswerPb ToWire(this PromiseAnswer m) =>
+        new() { Node = m.Node.Value, Round = m.Round, Granted = m.Granted };
 
     public static PromiseAnswer FromWire(this PromiseAnswerPb m) => new(ModelMapping.Node(m.Node), m.Round, m.Granted);
 }

@@ -5,7 +5,6 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Rolling maintenance between the core and the wire.</summary>
 internal static class RollingMapping
 {
     public static IReadOnlyList<Codec> Codecs { get; } =

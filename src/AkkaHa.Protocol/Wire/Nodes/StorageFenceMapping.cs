@@ -4,7 +4,6 @@ using AkkaHa.Protocol.Fencing;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Storage fences between the core and the wire.</summary>
 internal static class StorageFenceMapping
 {
     public static Codec Registration { get; } = Codec.Of<RegisterStorageClients, RegisterStorageClientsPb>(

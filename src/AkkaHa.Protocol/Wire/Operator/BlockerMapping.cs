@@ -2,7 +2,6 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>The blockers in a status, between records and the wire.</summary>
 internal static class BlockerMapping
 {
     public static BlockerStatusPb ToWire(BlockerStatus blocker) => new()

@@ -6,19 +6,32 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Drills between records and the wire.</summary>
 internal static class DrillMapping
 {
     public static IReadOnlyList<Codec> Codecs { get; } =
     [
         Codec.Of<DrillBlow, DrillBlowPb>(
-            "lrm.blow", m => new DrillBlowPb { Session = m.Session.ToWire(), Drill = m.Drill, Kind = (int)m.Kind, LastsTicks = m.Lasts.Ticks }, DrillBlowPb.Parser,
-            w => new DrillBlow(w.Session.FromWire(), w.Drill, ModelMapping.Enum<DrillKind>(w.Kind), TimeSpan.FromTicks(w.LastsTicks))),
+            "lrm.blow",
+            m => new DrillBlowPb
+            {
+                Session = m.Session.ToWire(),
+                Drill = m.Drill,
+                Kind = (int)m.Kind,
+                LastsTicks = m.Lasts.Ticks,
+            },
+            DrillBlowPb.Parser,
+            w => new DrillBlow(
+                w.Session.FromWire(), w.Drill, ModelMapping.Enum<DrillKind>(w.Kind), TimeSpan.FromTicks(w.LastsTicks))),
         Codec.Of<DrillProblem, DrillProblemPb>(
-            "lrm.blow-failed", m => new DrillProblemPb { Drill = m.Drill, Problem = m.Problem }, DrillProblemPb.Parser, w => new DrillProblem(w.Drill, w.Problem)),
+            "lrm.blow-failed",
+            m => new DrillProblemPb { Drill = m.Drill, Problem = m.Problem },
+            DrillProblemPb.Parser,
+            w => new DrillProblem(w.Drill, w.Problem)),
         Codec.Of<DrillQuery, DrillQueryPb>("op.drills?", _ => new DrillQueryPb(), DrillQueryPb.Parser, _ => DrillQuery.Instance),
         Codec.Of<DrillReply, DrillReplyPb>(
-            "op.drills", m => new DrillReplyPb { Drills = { m.Drills.Select(ToWire) }, Schedules = { m.Schedules.Select(ToWire) } }, DrillReplyPb.Parser,
+            "op.drills",
+            m => new DrillReplyPb { Drills = { m.Drills.Select(ToWire) }, Schedules = { m.Schedules.Select(ToWire) } },
+            DrillReplyPb.Parser,
             w => new DrillReply([.. w.Drills.Select(FromWire)], [.. w.Schedules.Select(FromWire)])),
     ];
 
@@ -41,14 +54,25 @@ internal static class DrillMapping
         StopDrill c => new LogCommandPb { StopDrill = new StopDrillPb { Why = c.Why } },
         StepDrill c => new LogCommandPb { StepDrill = ToWire(c) },
         ScheduleDrill c => new LogCommandPb { ScheduleDrill = new ScheduleDrillPb { Schedule = c.Schedule.ToWire() } },
-        UnscheduleDrill c => new LogCommandPb { UnscheduleDrill = new UnscheduleDrillPb { Kind = (int)c.Kind, Node = c.Node.Value } },
-        SkipDrill c => new LogCommandPb { SkipDrill = new SkipDrillPb { Kind = (int)c.Kind, Node = c.Node.Value, AtTicks = c.At.UtcTicks, Why = c.Why } },
+        UnscheduleDrill c =>
+            new LogCommandPb { UnscheduleDrill = new UnscheduleDrillPb { Kind = (int)c.Kind, Node = c.Node.Value } },
+        SkipDrill c => new LogCommandPb
+        {
+            SkipDrill = new SkipDrillPb
+            {
+                Kind = (int)c.Kind,
+                Node = c.Node.Value,
+                AtTicks = c.At.UtcTicks,
+                Why = c.Why,
+            },
+        },
         _ => null,
     };
 
     public static LogCommand? FromWire(LogCommandPb? wire) => wire?.CommandCase switch
     {
-        LogCommandPb.CommandOneofCase.BeginDrill => new BeginDrill(ModelMapping.Enum<DrillKind>(wire.BeginDrill.Kind), ModelMapping.Node(wire.BeginDrill.Node))
+        LogCommandPb.CommandOneofCase.BeginDrill => new BeginDrill(
+            ModelMapping.Enum<DrillKind>(wire.BeginDrill.Kind), ModelMapping.Node(wire.BeginDrill.Node))
         {
             Rto = TimeSpan.FromTicks(wire.BeginDrill.RtoTicks),
             RisksAll = wire.BeginDrill.RisksAll,
@@ -59,10 +83,16 @@ internal static class DrillMapping
         },
         LogCommandPb.CommandOneofCase.StopDrill => new StopDrill(wire.StopDrill.Why),
         LogCommandPb.CommandOneofCase.StepDrill => FromWire(wire.StepDrill),
-        LogCommandPb.CommandOneofCase.ScheduleDrill => new ScheduleDrill((wire.ScheduleDrill.Schedule ?? throw ModelMapping.Missing("schedule")).FromWire()),
-        LogCommandPb.CommandOneofCase.UnscheduleDrill => new UnscheduleDrill(ModelMapping.Enum<DrillKind>(wire.UnscheduleDrill.Kind), ModelMapping.Node(wire.UnscheduleDrill.Node)),
+        LogCommandPb.CommandOneofCase.ScheduleDrill =>
+            new ScheduleDrill((wire.ScheduleDrill.Schedule ?? throw ModelMapping.Missing("schedule")).FromWire()),
+        LogCommandPb.CommandOneofCase.UnscheduleDrill =>
+            new UnscheduleDrill(
+                ModelMapping.Enum<DrillKind>(wire.UnscheduleDrill.Kind), ModelMapping.Node(wire.UnscheduleDrill.Node)),
         LogCommandPb.CommandOneofCase.SkipDrill => new SkipDrill(
-            ModelMapping.Enum<DrillKind>(wire.SkipDrill.Kind), ModelMapping.Node(wire.SkipDrill.Node), TimeMapping.Time(wire.SkipDrill.AtTicks), wire.SkipDrill.Why),
+            ModelMapping.Enum<DrillKind>(wire.SkipDrill.Kind),
+            ModelMapping.Node(wire.SkipDrill.Node),
+            TimeMapping.Time(wire.SkipDrill.AtTicks),
+            wire.SkipDrill.Why),
         _ => null,
     };
 
@@ -83,7 +113,8 @@ internal static class DrillMapping
         return wire;
     }
 
-    public static DrillSchedule FromWire(this DrillSchedulePb wire) => new(ModelMapping.Enum<DrillKind>(wire.Kind), ModelMapping.Node(wire.Node), wire.Cron)
+    public static DrillSchedule FromWire(this DrillSchedulePb wire) => new(
+        ModelMapping.Enum<DrillKind>(wire.Kind), ModelMapping.Node(wire.Node), wire.Cron)
     {
         Window = TimeSpan.FromTicks(wire.WindowTicks),
         Rto = TimeSpan.FromTicks(wire.RtoTicks),
@@ -166,7 +197,8 @@ internal static class DrillMapping
         return wire;
     }
 
-    private static StepDrill FromWire(StepDrillPb wire) => new(wire.Drill, ModelMapping.Enum<DrillPhase>(wire.Phase), TimeMapping.Time(wire.AtTicks))
+    private static StepDrill FromWire(StepDrillPb wire) => new(
+        wire.Drill, ModelMapping.Enum<DrillPhase>(wire.Phase), TimeMapping.Time(wire.AtTicks))
     {
         Moments = [.. wire.Moments.Select(FromWire)],
         Recovered = [.. wire.Recovered.Select(FromWire)],
@@ -176,9 +208,11 @@ internal static class DrillMapping
         Conflicts = wire.HasConflicts ? wire.Conflicts : null,
     };
 
-    private static DrillMomentPb ToWire(DrillMoment moment) => new() { AtTicks = moment.At.UtcTicks, Event = moment.Event, Subject = moment.Subject, Text = moment.Text };
+    private static DrillMomentPb ToWire(DrillMoment moment) =>
+        new() { AtTicks = moment.At.UtcTicks, Event = moment.Event, Subject = moment.Subject, Text = moment.Text };
 
-    private static DrillMoment FromWire(DrillMomentPb wire) => new(TimeMapping.Time(wire.AtTicks), wire.Event, wire.Subject, wire.Text);
+    private static DrillMoment FromWire(DrillMomentPb wire) =>
+        new(TimeMapping.Time(wire.AtTicks), wire.Event, wire.Subject, wire.Text);
 
     private static DrillGuestPb ToWire(DrillGuest guest)
     {

@@ -3,10 +3,10 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Tests of fence devices, between records and the wire.</summary>
 internal static class FenceTestMapping
 {
-    public static FenceTestRequestPb ToWire(this FenceTestRequest request) => new() { Node = request.Node?.Value ?? "", Device = request.Device ?? "" };
+    public static FenceTestRequestPb ToWire(this FenceTestRequest request) =>
+        new() { Node = request.Node?.Value ?? "", Device = request.Device ?? "" };
 
     public static FenceTestRequest FromWire(this FenceTestRequestPb wire) =>
         new(ModelMapping.NodeOrNull(wire.Node), wire.Device.Length == 0 ? null : wire.Device);
@@ -32,7 +32,8 @@ internal static class FenceTestMapping
 
     public static FenceTestReport FromWire(this FenceTestReportPb wire) => new(
         ModelMapping.Node(wire.TestedBy),
-        [.. wire.Results.Select(r => new FenceTestResult(ModelMapping.Node(r.Node), r.Level, r.Device, r.Kind, r.ProvesOff, r.Power, r.Works, r.Detail))])
+        [.. wire.Results.Select(r => new FenceTestResult(
+            ModelMapping.Node(r.Node), r.Level, r.Device, r.Kind, r.ProvesOff, r.Power, r.Works, r.Detail))])
     {
         SystemUuid = SystemUuid.Parse(wire.SystemUuid),
         At = TimeMapping.Time(wire.HasAtTicks, wire.AtTicks),

@@ -6,7 +6,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Load, balancing and protection between the core and the wire.</summary>
+/// <summary>The wire form of the load, balancing and protection messages.</summary>
 internal static class LoadMapping
 {
     public static IReadOnlyList<Codec> Codecs { get; } =

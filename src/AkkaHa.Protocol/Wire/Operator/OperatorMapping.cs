@@ -4,7 +4,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>What operators ask and are told, between records and the wire.</summary>
+/// <summary>The wire form of the cluster status and of events.</summary>
 internal static class OperatorMapping
 {
     public static ClusterStatusPb ToWire(this ClusterStatus status)
@@ -44,7 +44,8 @@ internal static class OperatorMapping
             Blockers = { r.Blockers.Select(BlockerMapping.ToWire) },
         }));
         wire.Problems.AddRange(status.Problems);
-        wire.Incidents.AddRange(status.Incidents.Select(i => new IncidentPb { Index = i.Index, Subject = i.Subject, Text = i.Text }));
+        wire.Incidents.AddRange(
+            status.Incidents.Select(i => new IncidentPb { Index = i.Index, Subject = i.Subject, Text = i.Text }));
         return wire;
     }
 

@@ -5,7 +5,6 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Questions about placement, and their answers, between records and the wire.</summary>
 internal static class PlacementQueryMapping
 {
     public static ResourceQueryPb ToWire(this ResourceQuery query)
@@ -68,7 +67,13 @@ internal static class PlacementQueryMapping
         ResourceId.Parse(wire.Id), wire.Standing, wire.Why, [.. wire.Rules],
         [
             .. wire.Nodes.Select(n => new ExplainedNode(
-                ModelMapping.Node(n.Node), n.Refusal, n.HasPriority ? n.Priority : null, n.Running, n.FreeMemoryMib, n.Current, n.Chosen)),
+                ModelMapping.Node(n.Node),
+                n.Refusal,
+                n.HasPriority ? n.Priority : null,
+                n.Running,
+                n.FreeMemoryMib,
+                n.Current,
+                n.Chosen)),
         ]);
 
     public static PlanRequestPb ToWire(this PlanRequest request)

@@ -4,7 +4,6 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>The codecs of what concerns votes.</summary>
 internal static class QuorumCodecs
 {
     public static IReadOnlyList<Codec> All { get; } =
@@ -16,9 +15,11 @@ internal static class QuorumCodecs
         Codec.Of<ForceExpected, ForceExpectedPb>("op.expected", ToWire, ForceExpectedPb.Parser, w => new ForceExpected(
             w.Votes, [.. w.Dead.Select(ModelMapping.Node)], w.OperatorKnowsOff)
         { IsForced = w.Force, Disarms = w.Disarms }),
-        Codec.Of<QuorumRequest, QuorumRequestPb>("op.quorum?", _ => new QuorumRequestPb(), QuorumRequestPb.Parser, _ => QuorumRequest.Instance),
+        Codec.Of<QuorumRequest, QuorumRequestPb>(
+            "op.quorum?", _ => new QuorumRequestPb(), QuorumRequestPb.Parser, _ => QuorumRequest.Instance),
         Codec.Of<QuorumStatus, QuorumStatusPb>("op.quorum", ToWire, QuorumStatusPb.Parser, FromWire),
-        Codec.Of<VotersRequest, VotersRequestPb>("crm.voters?", _ => new VotersRequestPb(), VotersRequestPb.Parser, _ => VotersRequest.Instance),
+        Codec.Of<VotersRequest, VotersRequestPb>(
+            "crm.voters?", _ => new VotersRequestPb(), VotersRequestPb.Parser, _ => VotersRequest.Instance),
         Codec.Of<VotersReply, VotersReplyPb>("crm.voters", ToWire, VotersReplyPb.Parser, w => new VotersReply(
             w.Replicas.ToImmutableSortedDictionary(r => ModelMapping.Node(r.Key), r => r.Value), w.WaitsFor)
         { Silent = [.. w.Silent.Select(ModelMapping.Node)] }),
@@ -33,7 +34,13 @@ internal static class QuorumCodecs
 
     private static ForceExpectedPb ToWire(ForceExpected m)
     {
-        var wire = new ForceExpectedPb { Votes = m.Votes, OperatorKnowsOff = m.OperatorKnowsOff, Force = m.IsForced, Disarms = m.Disarms };
+        var wire = new ForceExpectedPb
+        {
+            Votes = m.Votes,
+            OperatorKnowsOff = m.OperatorKnowsOff,
+            Force = m.IsForced,
+            Disarms = m.Disarms,
+        };
         wire.Dead.AddRange(m.Dead.Select(n => n.Value));
         return wire;
     }
@@ -68,7 +75,13 @@ internal static class QuorumCodecs
             Resolver = m.Resolver,
             OwnReplica = m.OwnReplica,
         };
-        wire.Voters.AddRange(m.Voters.Select(v => new VoterStatusPb { Node = v.Node.Value, Heard = v.IsHeard, Arbiter = v.IsArbiter, Replica = v.Replica }));
+        wire.Voters.AddRange(m.Voters.Select(v => new VoterStatusPb
+        {
+            Node = v.Node.Value,
+            Heard = v.IsHeard,
+            Arbiter = v.IsArbiter,
+            Replica = v.Replica,
+        }));
         return wire;
     }
 

@@ -4,7 +4,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>The committed state between the core and snapshots.</summary>
+/// <summary>The form of the committed state in snapshots.</summary>
 internal static class ClusterStateMapping
 {
     public static ClusterStatePb ToWire(this ClusterState state)
@@ -31,7 +31,8 @@ internal static class ClusterStateMapping
         wire.DrillSchedules.AddRange(state.DrillSchedules.Select(s => s.ToWire()));
         if (state.DisarmedSince is { } disarmed)
             wire.DisarmedSince = disarmed;
-        wire.Incidents.AddRange(state.Incidents.Select(i => new IncidentRecordPb { Index = i.Index, Subject = i.Subject, Text = i.Text }));
+        wire.Incidents.AddRange(
+            state.Incidents.Select(i => new IncidentRecordPb { Index = i.Index, Subject = i.Subject, Text = i.Text }));
         return wire;
     }
 
@@ -61,11 +62,21 @@ internal static class ClusterStateMapping
         };
 
     public static ProofPb ToWire(this Proof proof) =>
-        new() { Boot = proof.Boot.ToWire(), Kind = (int)proof.Kind, By = proof.By, DenialIndex = proof.DenialIndex, Forced = proof.IsForced };
+        new()
+        {
+            Boot = proof.Boot.ToWire(),
+            Kind = (int)proof.Kind,
+            By = proof.By,
+            DenialIndex = proof.DenialIndex,
+            Forced = proof.IsForced,
+        };
 
     public static Proof FromWire(this ProofPb? wire) => wire is null
         ? throw ModelMapping.Missing("proof")
-        : new Proof(wire.Boot.FromWire(), ModelMapping.Enum<ProofKind>(wire.Kind), wire.By, wire.DenialIndex) { IsForced = wire.Forced };
+        : new Proof(wire.Boot.FromWire(), ModelMapping.Enum<ProofKind>(wire.Kind), wire.By, wire.DenialIndex)
+        {
+            IsForced = wire.Forced,
+        };
 
     private static NodeRecordPb ToWire(NodeRecord node)
     {
@@ -96,9 +107,16 @@ internal static class ClusterStateMapping
                 ? new FenceAttemptPb { Boot = fence.Boot.ToWire(), StartedIndex = fence.StartedIndex, Open = fence.Open }
                 : null,
             Proof = node.Proof?.ToWire(),
-            Power = node.Power is { } power ? new PowerOrderPb { On = power.IsOn, Index = power.Index, Open = power.Open, WasOn = power.WasOn } : null,
+            Power = node.Power is { } power
+                ? new PowerOrderPb { On = power.IsOn, Index = power.Index, Open = power.Open, WasOn = power.WasOn }
+                : null,
             Condemned = node.Condemned is { } condemned
-                ? new CondemnationPb { Id = condemned.Id.ToString(), SinceTicks = condemned.Since.UtcTicks, Reason = condemned.Reason }
+                ? new CondemnationPb
+                {
+                    Id = condemned.Id.ToString(),
+                    SinceTicks = condemned.Since.UtcTicks,
+                    Reason = condemned.Reason,
+                }
                 : null,
         };
         wire.DoubtedDevices.AddRange(node.DoubtedDevices);

@@ -4,7 +4,6 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>Log commands between the core and the wire.</summary>
 internal static class CommandMapping
 {
     public static LogEntryPb ToWire(this LogEntry entry) =>
@@ -17,10 +16,24 @@ internal static class CommandMapping
         NoOp => new LogCommandPb { NoOp = new NoOpPb() },
         AcknowledgeGuard c => GuardMapping.Write(c),
         MarkRestore c => new LogCommandPb { MarkRestore = new MarkRestorePb { VoidsOrders = c.VoidsOrders, Disarms = c.Disarms } },
-        Genesis c => new LogCommandPb { Genesis = new GenesisPb { ClusterId = c.ClusterId.ToWire(), Voters = { c.Voters.Values.Select(ModelMapping.ToWire) } } },
+        Genesis c => new LogCommandPb
+        {
+            Genesis = new GenesisPb
+            {
+                ClusterId = c.ClusterId.ToWire(),
+                Voters = { c.Voters.Values.Select(ModelMapping.ToWire) },
+            },
+        },
         SetConfiguration c => new LogCommandPb
         {
-            SetConfiguration = new SetConfigurationPb { Generation = c.Generation, Voters = { c.Voters.Values.Select(ModelMapping.ToWire) }, Dead = { c.Dead.Select(node => node.Value) }, VoidsOrders = c.VoidsOrders, Disarms = c.Disarms },
+            SetConfiguration = new SetConfigurationPb
+            {
+                Generation = c.Generation,
+                Voters = { c.Voters.Values.Select(ModelMapping.ToWire) },
+                Dead = { c.Dead.Select(node => node.Value) },
+                VoidsOrders = c.VoidsOrders,
+                Disarms = c.Disarms,
+            },
         },
         AdmitBoot c => new LogCommandPb { AdmitBoot = new AdmitBootPb { Report = c.Report.ToWire() } },
         OpenSession c => new LogCommandPb { OpenSession = new OpenSessionPb { Report = c.Report.ToWire() } },
@@ -39,14 +52,35 @@ internal static class CommandMapping
             },
         },
         LeaveNode c => new LogCommandPb { LeaveNode = ToWire(c) },
-        JudgeDevice c => new LogCommandPb { JudgeDevice = new JudgeDevicePb { Node = c.Node.Value, Device = c.Device, Believed = c.IsBelieved, Why = c.Why } },
+        JudgeDevice c => new LogCommandPb
+        {
+            JudgeDevice = new JudgeDevicePb
+            {
+                Node = c.Node.Value,
+                Device = c.Device,
+                Believed = c.IsBelieved,
+                Why = c.Why,
+            },
+        },
         ApproveFencing c => new LogCommandPb { ApproveFencing = new ApproveFencingPb { Node = c.Node.Value } },
         SwitchPower c => new LogCommandPb { SwitchPower = ToWire(c) },
-        NoticePower c => new LogCommandPb { NoticePower = new NoticePowerPb { Node = c.Node.Value, Device = c.Device, AsOf = c.AsOf } },
-        EndPower c => new LogCommandPb { EndPower = new EndPowerPb { Node = c.Node.Value, OrderIndex = c.OrderIndex, Result = c.Result } },
+        NoticePower c => new LogCommandPb
+        {
+            NoticePower = new NoticePowerPb { Node = c.Node.Value, Device = c.Device, AsOf = c.AsOf },
+        },
+        EndPower c => new LogCommandPb
+        {
+            EndPower = new EndPowerPb { Node = c.Node.Value, OrderIndex = c.OrderIndex, Result = c.Result },
+        },
         CondemnNode c => new LogCommandPb
         {
-            CondemnNode = new CondemnNodePb { Id = c.Id.ToString(), Session = c.Session.ToWire(), Reason = c.Reason, AtTicks = c.At.UtcTicks },
+            CondemnNode = new CondemnNodePb
+            {
+                Id = c.Id.ToString(),
+                Session = c.Session.ToWire(),
+                Reason = c.Reason,
+                AtTicks = c.At.UtcTicks,
+            },
         },
         PardonNode c => new LogCommandPb { PardonNode = new PardonNodePb { Node = c.Node.Value } },
         RearmBoot c => new LogCommandPb { RearmBoot = new RearmBootPb { Session = c.Session.ToWire(), ArmedAt = c.ArmedAt } },
@@ -60,7 +94,10 @@ internal static class CommandMapping
         RemoveResource c => new LogCommandPb { RemoveResource = new RemoveResourcePb { Id = c.Id.ToString(), Purge = c.Purge } },
         SetRequested c => new LogCommandPb { SetRequested = ResourceCommandMapping.ToWire(c) },
         SetResource c => new LogCommandPb { SetResource = ResourceCommandMapping.ToWire(c) },
-        PlaceStart c => new LogCommandPb { PlaceStart = new PlaceStartPb { Id = c.Id.ToString(), Session = c.Session.ToWire(), Why = c.Why } },
+        PlaceStart c => new LogCommandPb
+        {
+            PlaceStart = new PlaceStartPb { Id = c.Id.ToString(), Session = c.Session.ToWire(), Why = c.Why },
+        },
         ConfirmHealthy c => new LogCommandPb { ConfirmStart = ResourceCommandMapping.ToWire(c) },
         ConfirmStart c => new LogCommandPb { ConfirmStart = ResourceCommandMapping.ToWire(c) },
         OrderStop c => new LogCommandPb { OrderStop = new OrderStopPb { Id = c.Id.ToString(), Again = c.IsAgain } },
@@ -74,11 +111,28 @@ internal static class CommandMapping
         RetryError c => new LogCommandPb { RetryError = new RetryErrorPb { Id = c.Id.ToString(), DueTicks = c.Due.UtcTicks } },
         EndRequest c => new LogCommandPb { EndRequest = new EndRequestPb { Id = c.Id.ToString(), UntilTicks = c.Until.UtcTicks } },
         BeginWait c => new LogCommandPb { BeginWait = new BeginWaitPb { Id = c.Id.ToString(), AtTicks = c.At.UtcTicks } },
-        MarkPausedSource c => new LogCommandPb { MarkPausedSource = new MarkPausedSourcePb { Id = c.Id.ToString(), Session = c.Session.ToWire(), Paused = c.IsPaused } },
-        NoteDeparture c => new LogCommandPb { NoteDeparture = new NoteDeparturePb { Id = c.Id.ToString(), Session = c.Session.ToWire() } },
-        NoteCopy c => new LogCommandPb { NoteCopy = new NoteCopyPb { Id = c.Id.ToString(), Session = c.Session.ToWire(), Permit = c.IsPermit } },
+        MarkPausedSource c => new LogCommandPb
+        {
+            MarkPausedSource = new MarkPausedSourcePb
+            {
+                Id = c.Id.ToString(),
+                Session = c.Session.ToWire(),
+                Paused = c.IsPaused,
+            },
+        },
+        NoteDeparture c => new LogCommandPb
+        {
+            NoteDeparture = new NoteDeparturePb { Id = c.Id.ToString(), Session = c.Session.ToWire() },
+        },
+        NoteCopy c => new LogCommandPb
+        {
+            NoteCopy = new NoteCopyPb { Id = c.Id.ToString(), Session = c.Session.ToWire(), Permit = c.IsPermit },
+        },
         EnableExemptions => new LogCommandPb { EnableExemptions = new EnableExemptionsPb() },
-        NoteDiskWriter c => new LogCommandPb { NoteDiskWriter = new NoteDiskWriterPb { Id = c.Id.ToString(), Session = c.Session.ToWire() } },
+        NoteDiskWriter c => new LogCommandPb
+        {
+            NoteDiskWriter = new NoteDiskWriterPb { Id = c.Id.ToString(), Session = c.Session.ToWire() },
+        },
         SeekGuest c => new LogCommandPb { SeekGuest = new SeekGuestPb { Id = c.Id.ToString(), AsksAwaited = c.AsksAwaited } },
         ClearError c => new LogCommandPb { ClearError = new ClearErrorPb { Id = c.Id.ToString() } },
         PutGroup c => RuleMapping.ToWire(c),
@@ -87,23 +141,41 @@ internal static class CommandMapping
         RemoveAffinity c => new LogCommandPb { RemoveAffinity = new RemoveAffinityPb { Name = c.Name.Value } },
         MoveResource c => new LogCommandPb
         {
-            MoveResource = new MoveResourcePb { Id = c.Id.ToString(), Target = c.Target.Value, Kind = (int)c.Kind, Why = c.Why, Evacuation = c.IsEvacuation, Forced = c.IsForced, LiveOnly = c.IsLiveOnly },
+            MoveResource = new MoveResourcePb
+            {
+                Id = c.Id.ToString(),
+                Target = c.Target.Value,
+                Kind = (int)c.Kind,
+                Why = c.Why,
+                Evacuation = c.IsEvacuation,
+                Forced = c.IsForced,
+                LiveOnly = c.IsLiveOnly,
+            },
         },
         HandOver c => new LogCommandPb { HandOver = new HandOverPb { Id = c.Id.ToString() } },
         AbortMigration c => new LogCommandPb
         {
-            AbortMigration = new AbortMigrationPb { Id = c.Id.ToString(), SourceAnswer = c.SourceAnswer.ToWire(), Reason = c.Reason },
+            AbortMigration = new AbortMigrationPb
+            {
+                Id = c.Id.ToString(),
+                SourceAnswer = c.SourceAnswer.ToWire(),
+                Reason = c.Reason,
+            },
         },
-        _ => MaintenanceMapping.ToWire(command) ?? StorageMapping.ToWire(command) ?? DrillMapping.ToWire(command) ?? throw new InvariantViolation($"the log command {command.GetType().Name} has no wire form"),
+        _ => MaintenanceMapping.ToWire(command) ?? StorageMapping.ToWire(command) ?? DrillMapping.ToWire(command)
+            ?? throw new InvariantViolation($"the log command {command.GetType().Name} has no wire form"),
     };
 
     public static LogCommand FromWire(this LogCommandPb? wire) => wire?.CommandCase switch
     {
         LogCommandPb.CommandOneofCase.NoOp when wire.AcknowledgeGuard is { } guard => GuardMapping.Read(guard),
         LogCommandPb.CommandOneofCase.NoOp => new NoOp(),
-        LogCommandPb.CommandOneofCase.MarkRestore => new MarkRestore { VoidsOrders = wire.MarkRestore.VoidsOrders, Disarms = wire.MarkRestore.Disarms },
-        LogCommandPb.CommandOneofCase.Genesis => new Genesis(ModelMapping.Uuid(wire.Genesis.ClusterId), wire.Genesis.Voters.FromWire()),
-        LogCommandPb.CommandOneofCase.SetConfiguration => new SetConfiguration(wire.SetConfiguration.Generation, wire.SetConfiguration.Voters.FromWire())
+        LogCommandPb.CommandOneofCase.MarkRestore =>
+            new MarkRestore { VoidsOrders = wire.MarkRestore.VoidsOrders, Disarms = wire.MarkRestore.Disarms },
+        LogCommandPb.CommandOneofCase.Genesis =>
+            new Genesis(ModelMapping.Uuid(wire.Genesis.ClusterId), wire.Genesis.Voters.FromWire()),
+        LogCommandPb.CommandOneofCase.SetConfiguration => new SetConfiguration(
+            wire.SetConfiguration.Generation, wire.SetConfiguration.Voters.FromWire())
         {
             Dead = [.. wire.SetConfiguration.Dead.Select(ModelMapping.Node)],
             VoidsOrders = wire.SetConfiguration.VoidsOrders,
@@ -122,7 +194,14 @@ internal static class CommandMapping
         },
         LogCommandPb.CommandOneofCase.StartFence => new StartFence(wire.StartFence.Boot.FromWire()),
         LogCommandPb.CommandOneofCase.ProveBoot => new ProveBoot(
-            new Proof(wire.ProveBoot.Boot.FromWire(), ModelMapping.Enum<ProofKind>(wire.ProveBoot.Kind), wire.ProveBoot.By, wire.ProveBoot.DenialIndex) { IsForced = wire.ProveBoot.Forced })
+            new Proof(
+                wire.ProveBoot.Boot.FromWire(),
+                ModelMapping.Enum<ProofKind>(wire.ProveBoot.Kind),
+                wire.ProveBoot.By,
+                wire.ProveBoot.DenialIndex)
+            {
+                IsForced = wire.ProveBoot.Forced,
+            })
         { AsksHosts = wire.ProveBoot.AsksHosts },
         LogCommandPb.CommandOneofCase.LeaveNode => new LeaveNode(wire.LeaveNode.Report.FromWire())
         {
@@ -132,14 +211,20 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.JudgeDevice => new JudgeDevice(
             ModelMapping.Node(wire.JudgeDevice.Node), wire.JudgeDevice.Device, wire.JudgeDevice.Believed, wire.JudgeDevice.Why),
         LogCommandPb.CommandOneofCase.ApproveFencing => new ApproveFencing(ModelMapping.Node(wire.ApproveFencing.Node)),
-        LogCommandPb.CommandOneofCase.SwitchPower => new SwitchPower(ModelMapping.Node(wire.SwitchPower.Node), wire.SwitchPower.On, wire.SwitchPower.Why)
+        LogCommandPb.CommandOneofCase.SwitchPower => new SwitchPower(
+            ModelMapping.Node(wire.SwitchPower.Node), wire.SwitchPower.On, wire.SwitchPower.Why)
         {
             At = TimeMapping.Time(wire.SwitchPower.HasAtTicks, wire.SwitchPower.AtTicks),
         },
-        LogCommandPb.CommandOneofCase.NoticePower => new NoticePower(ModelMapping.Node(wire.NoticePower.Node), wire.NoticePower.Device, wire.NoticePower.AsOf),
-        LogCommandPb.CommandOneofCase.EndPower => new EndPower(ModelMapping.Node(wire.EndPower.Node), wire.EndPower.OrderIndex, wire.EndPower.Result),
+        LogCommandPb.CommandOneofCase.NoticePower =>
+            new NoticePower(ModelMapping.Node(wire.NoticePower.Node), wire.NoticePower.Device, wire.NoticePower.AsOf),
+        LogCommandPb.CommandOneofCase.EndPower =>
+            new EndPower(ModelMapping.Node(wire.EndPower.Node), wire.EndPower.OrderIndex, wire.EndPower.Result),
         LogCommandPb.CommandOneofCase.CondemnNode => new CondemnNode(
-            ResourceId.Parse(wire.CondemnNode.Id), wire.CondemnNode.Session.FromWire(), wire.CondemnNode.Reason, TimeMapping.Time(wire.CondemnNode.AtTicks)),
+            ResourceId.Parse(wire.CondemnNode.Id),
+            wire.CondemnNode.Session.FromWire(),
+            wire.CondemnNode.Reason,
+            TimeMapping.Time(wire.CondemnNode.AtTicks)),
         LogCommandPb.CommandOneofCase.PardonNode => new PardonNode(ModelMapping.Node(wire.PardonNode.Node)),
         LogCommandPb.CommandOneofCase.RearmBoot => new RearmBoot(wire.RearmBoot.Session.FromWire(), wire.RearmBoot.ArmedAt),
         LogCommandPb.CommandOneofCase.SetFreezeTerms => wire.SetFreezeTerms.FromWire(),
@@ -149,35 +234,50 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.RemoveNode => new RemoveNode(ModelMapping.Node(wire.RemoveNode.Node)),
         LogCommandPb.CommandOneofCase.RecordIncident => new RecordIncident(wire.RecordIncident.Subject, wire.RecordIncident.Text),
         LogCommandPb.CommandOneofCase.AddResource => ResourceCommandMapping.FromWire(wire.AddResource),
-        LogCommandPb.CommandOneofCase.RemoveResource => new RemoveResource(ResourceId.Parse(wire.RemoveResource.Id)) { Purge = wire.RemoveResource.Purge },
+        LogCommandPb.CommandOneofCase.RemoveResource =>
+            new RemoveResource(ResourceId.Parse(wire.RemoveResource.Id)) { Purge = wire.RemoveResource.Purge },
         LogCommandPb.CommandOneofCase.SetRequested => ResourceCommandMapping.FromWire(wire.SetRequested),
         LogCommandPb.CommandOneofCase.SetResource => ResourceCommandMapping.FromWire(wire.SetResource),
         LogCommandPb.CommandOneofCase.PlaceStart => new PlaceStart(
             ResourceId.Parse(wire.PlaceStart.Id), wire.PlaceStart.Session.FromWire(), wire.PlaceStart.Why),
         LogCommandPb.CommandOneofCase.ConfirmStart => ResourceCommandMapping.FromWire(wire.ConfirmStart),
-        LogCommandPb.CommandOneofCase.OrderStop => new OrderStop(ResourceId.Parse(wire.OrderStop.Id)) { IsAgain = wire.OrderStop.Again },
+        LogCommandPb.CommandOneofCase.OrderStop =>
+            new OrderStop(ResourceId.Parse(wire.OrderStop.Id)) { IsAgain = wire.OrderStop.Again },
         LogCommandPb.CommandOneofCase.ReleaseGuest => ResourceCommandMapping.FromWire(wire.ReleaseGuest),
         LogCommandPb.CommandOneofCase.ReleaseUnheard => ResourceCommandMapping.FromWire(wire.ReleaseUnheard),
         LogCommandPb.CommandOneofCase.AdoptGuest => new AdoptGuest(
             ResourceId.Parse(wire.AdoptGuest.Id), wire.AdoptGuest.Session.FromWire(), wire.AdoptGuest.Token.FromWire()),
-        LogCommandPb.CommandOneofCase.ParkResource => new ParkResource(ResourceId.Parse(wire.ParkResource.Id), wire.ParkResource.Reason),
-        LogCommandPb.CommandOneofCase.RetryError => new RetryError(ResourceId.Parse(wire.RetryError.Id), TimeMapping.Time(wire.RetryError.DueTicks)),
-        LogCommandPb.CommandOneofCase.EndRequest => new EndRequest(ResourceId.Parse(wire.EndRequest.Id), TimeMapping.Time(wire.EndRequest.UntilTicks)),
+        LogCommandPb.CommandOneofCase.ParkResource =>
+            new ParkResource(ResourceId.Parse(wire.ParkResource.Id), wire.ParkResource.Reason),
+        LogCommandPb.CommandOneofCase.RetryError =>
+            new RetryError(ResourceId.Parse(wire.RetryError.Id), TimeMapping.Time(wire.RetryError.DueTicks)),
+        LogCommandPb.CommandOneofCase.EndRequest =>
+            new EndRequest(ResourceId.Parse(wire.EndRequest.Id), TimeMapping.Time(wire.EndRequest.UntilTicks)),
         LogCommandPb.CommandOneofCase.MarkPausedSource => new MarkPausedSource(
             ResourceId.Parse(wire.MarkPausedSource.Id), wire.MarkPausedSource.Session.FromWire(), wire.MarkPausedSource.Paused),
-        LogCommandPb.CommandOneofCase.NoteDeparture => new NoteDeparture(ResourceId.Parse(wire.NoteDeparture.Id), wire.NoteDeparture.Session.FromWire()),
-        LogCommandPb.CommandOneofCase.NoteCopy => new NoteCopy(ResourceId.Parse(wire.NoteCopy.Id), wire.NoteCopy.Session.FromWire()) { IsPermit = wire.NoteCopy.Permit },
+        LogCommandPb.CommandOneofCase.NoteDeparture =>
+            new NoteDeparture(ResourceId.Parse(wire.NoteDeparture.Id), wire.NoteDeparture.Session.FromWire()),
+        LogCommandPb.CommandOneofCase.NoteCopy =>
+            new NoteCopy(ResourceId.Parse(wire.NoteCopy.Id), wire.NoteCopy.Session.FromWire())
+            {
+                IsPermit = wire.NoteCopy.Permit,
+            },
         LogCommandPb.CommandOneofCase.EnableExemptions => new EnableExemptions(),
-        LogCommandPb.CommandOneofCase.NoteDiskWriter => new NoteDiskWriter(ResourceId.Parse(wire.NoteDiskWriter.Id), wire.NoteDiskWriter.Session.FromWire()),
-        LogCommandPb.CommandOneofCase.SeekGuest => new SeekGuest(ResourceId.Parse(wire.SeekGuest.Id)) { AsksAwaited = wire.SeekGuest.AsksAwaited },
-        LogCommandPb.CommandOneofCase.BeginWait => new BeginWait(ResourceId.Parse(wire.BeginWait.Id), TimeMapping.Time(wire.BeginWait.AtTicks)),
+        LogCommandPb.CommandOneofCase.NoteDiskWriter =>
+            new NoteDiskWriter(ResourceId.Parse(wire.NoteDiskWriter.Id), wire.NoteDiskWriter.Session.FromWire()),
+        LogCommandPb.CommandOneofCase.SeekGuest =>
+            new SeekGuest(ResourceId.Parse(wire.SeekGuest.Id)) { AsksAwaited = wire.SeekGuest.AsksAwaited },
+        LogCommandPb.CommandOneofCase.BeginWait =>
+            new BeginWait(ResourceId.Parse(wire.BeginWait.Id), TimeMapping.Time(wire.BeginWait.AtTicks)),
         LogCommandPb.CommandOneofCase.ClearError => new ClearError(ResourceId.Parse(wire.ClearError.Id)),
         LogCommandPb.CommandOneofCase.PutGroup => RuleMapping.FromWire(wire.PutGroup),
         LogCommandPb.CommandOneofCase.RemoveGroup => new RemoveGroup(new GroupName(wire.RemoveGroup.Name)),
         LogCommandPb.CommandOneofCase.PutAffinity => new PutAffinity(wire.PutAffinity.Rule.FromWire()),
         LogCommandPb.CommandOneofCase.RemoveAffinity => new RemoveAffinity(new RuleName(wire.RemoveAffinity.Name)),
         LogCommandPb.CommandOneofCase.MoveResource => new MoveResource(
-            ResourceId.Parse(wire.MoveResource.Id), ModelMapping.Node(wire.MoveResource.Target), ModelMapping.Enum<MoveKind>(wire.MoveResource.Kind),
+            ResourceId.Parse(wire.MoveResource.Id),
+            ModelMapping.Node(wire.MoveResource.Target),
+            ModelMapping.Enum<MoveKind>(wire.MoveResource.Kind),
             wire.MoveResource.Why)
         {
             IsEvacuation = wire.MoveResource.Evacuation,
@@ -187,7 +287,8 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.HandOver => new HandOver(ResourceId.Parse(wire.HandOver.Id)),
         LogCommandPb.CommandOneofCase.AbortMigration => new AbortMigration(
             ResourceId.Parse(wire.AbortMigration.Id), wire.AbortMigration.SourceAnswer.FromWire(), wire.AbortMigration.Reason),
-        _ => MaintenanceMapping.FromWire(wire) ?? StorageMapping.FromWire(wire) ?? DrillMapping.FromWire(wire) ?? throw ModelMapping.Missing("command, or it is of a newer version"),
+        _ => MaintenanceMapping.FromWire(wire) ?? StorageMapping.FromWire(wire) ?? DrillMapping.FromWire(wire)
+            ?? throw ModelMapping.Missing("command, or it is of a newer version"),
     };
 
     private static SwitchPowerPb ToWire(SwitchPower command)
@@ -208,7 +309,16 @@ internal static class CommandMapping
 
     private static LoseNodePb ToWire(LoseNode command)
     {
-        var wire = new LoseNodePb { Boot = command.Boot.ToWire(), Reason = command.Reason, AtTicks = command.At.UtcTicks, Quarantines = command.Quarantines, Fences = command.Fences, HoldsStrangers = command.HoldsStrangers, Untimed = command.IsUntimed };
+        var wire = new LoseNodePb
+        {
+            Boot = command.Boot.ToWire(),
+            Reason = command.Reason,
+            AtTicks = command.At.UtcTicks,
+            Quarantines = command.Quarantines,
+            Fences = command.Fences,
+            HoldsStrangers = command.HoldsStrangers,
+            Untimed = command.IsUntimed,
+        };
         if (command.Since is { } since)
             wire.SinceTicks = since.UtcTicks;
         return wire;

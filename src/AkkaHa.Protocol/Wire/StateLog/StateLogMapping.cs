@@ -7,7 +7,7 @@ using Google.Protobuf.Collections;
 
 namespace AkkaHa.Protocol.Wire;
 
-/// <summary>The state log's messages and journal events between the core and the wire.</summary>
+/// <summary>The wire form of the state log's messages and journal events.</summary>
 internal static class StateLogMapping
 {
     public static PreparePb ToWire(this Prepare m) => new() { Header = m.Header.ToWire() };
@@ -30,13 +30,21 @@ internal static class StateLogMapping
     }
 
     public static Append FromWire(this AppendPb m) => new(
-        m.Header.FromWire(), m.PreviousIndex, m.PreviousEpoch.FromWire(), Entries(m.Entries), m.CommitIndex, m.Round, Acknowledgements(m.Acknowledged));
+        m.Header.FromWire(),
+        m.PreviousIndex,
+        m.PreviousEpoch.FromWire(),
+        Entries(m.Entries),
+        m.CommitIndex,
+        m.Round,
+        Acknowledgements(m.Acknowledged));
 
-    public static FetchPb ToWire(this Fetch m) => new() { Header = m.Header.ToWire(), FromIndex = m.FromIndex, MaxEntries = m.MaxEntries };
+    public static FetchPb ToWire(this Fetch m) =>
+        new() { Header = m.Header.ToWire(), FromIndex = m.FromIndex, MaxEntries = m.MaxEntries };
 
     public static Fetch FromWire(this FetchPb m) => new(m.Header.FromWire(), m.FromIndex, m.MaxEntries);
 
-    public static InstallSnapshotPb ToWire(this InstallSnapshot m) => new() { Header = m.Header.ToWire(), Snapshot = m.Snapshot.ToWire(), Round = m.Round };
+    public static InstallSnapshotPb ToWire(this InstallSnapshot m) =>
+        new() { Header = m.Header.ToWire(), Snapshot = m.Snapshot.ToWire(), Round = m.Round };
 
     public static InstallSnapshot FromWire(this InstallSnapshotPb m) => new(m.Header.FromWire(), m.Snapshot.FromWire(), m.Round);
 
@@ -55,7 +63,9 @@ internal static class StateLogMapping
             AcceptedEpoch = m.AcceptedEpoch.ToWire(),
             CommitIndex = m.CommitIndex,
             Configuration = m.Configuration?.ToWire(),
-            Committed = m.Committed is { } committed ? new ConfigurationVersionPb { Generation = committed.Generation, Index = committed.Index } : null,
+            Committed = m.Committed is { } committed
+                ? new ConfigurationVersionPb { Generation = committed.Generation, Index = committed.Index }
+                : null,
         };
         wire.Remembered.AddRange(m.Remembered.Select(a => a.Value.ToWire(a.Key)));
         wire.Earlier.AddRange(m.Earlier.Select(c => c.ToWire()));
@@ -69,7 +79,8 @@ internal static class StateLogMapping
         Committed = m.Committed is { } committed ? new ConfigurationVersion(committed.Generation, committed.Index) : null,
     };
 
-    public static AppendedPb ToWire(this Appended m) => new() { Header = m.Header.ToWire(), MatchIndex = m.MatchIndex, Round = m.Round };
+    public static AppendedPb ToWire(this Appended m) =>
+        new() { Header = m.Header.ToWire(), MatchIndex = m.MatchIndex, Round = m.Round };
 
     public static Appended FromWire(this AppendedPb m) => new(m.Header.FromWire(), m.MatchIndex, m.Round);
 
@@ -85,7 +96,8 @@ internal static class StateLogMapping
         return wire;
     }
 
-    public static Fetched FromWire(this FetchedPb m) => new(m.Header.FromWire(), m.FromIndex, m.Snapshot?.FromWire(), Entries(m.Entries));
+    public static Fetched FromWire(this FetchedPb m) =>
+        new(m.Header.FromWire(), m.FromIndex, m.Snapshot?.FromWire(), Entries(m.Entries));
 
     public static RefusedPb ToWire(this Refused m)
     {
@@ -129,11 +141,13 @@ internal static class StateLogMapping
 
     public static LogTruncated FromWire(this LogTruncatedPb m) => new(m.Epoch.FromWire(), m.FromIndex);
 
-    public static SnapshotInstalledPb ToWire(this SnapshotInstalled m) => new() { Epoch = m.Epoch.ToWire(), Snapshot = m.Snapshot.ToWire() };
+    public static SnapshotInstalledPb ToWire(this SnapshotInstalled m) =>
+        new() { Epoch = m.Epoch.ToWire(), Snapshot = m.Snapshot.ToWire() };
 
     public static SnapshotInstalled FromWire(this SnapshotInstalledPb m) => new(m.Epoch.FromWire(), m.Snapshot.FromWire());
 
-    public static ReplicaDemotedPb ToWire(this ReplicaDemoted m) => new() { Remembered = m.Remembered.ToWire(null), Disarms = m.Disarms };
+    public static ReplicaDemotedPb ToWire(this ReplicaDemoted m) =>
+        new() { Remembered = m.Remembered.ToWire(null), Disarms = m.Disarms };
 
     public static ReplicaDemoted FromWire(this ReplicaDemotedPb m) => new(Acknowledgement(m.Remembered)) { Disarms = m.Disarms };
 
@@ -153,7 +167,11 @@ internal static class StateLogMapping
     {
         From = header.From.Value,
         Epoch = header.Epoch.ToWire(),
-        Configuration = new ConfigurationVersionPb { Generation = header.Configuration.Generation, Index = header.Configuration.Index },
+        Configuration = new ConfigurationVersionPb
+        {
+            Generation = header.Configuration.Generation,
+            Index = header.Configuration.Index,
+        },
         Addressee = header.Addressee?.ToWire(),
     };
 
