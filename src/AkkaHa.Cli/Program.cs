@@ -2,7 +2,9 @@ using AkkaHa.Cli.Commands;
 using AkkaHa.Cli.Daemon;
 using AkkaHa.Operator;
 
-// A feeder is waited for: it starts without the commands for people.
+// The daemon waits for the feeder to start, so hidden commands skip building the full command tree.
 if (HiddenCommands.All().FirstOrDefault(c => c.Name == args.FirstOrDefault()) is { } hidden)
     return await CommandRunner.Run(() => hidden.Parse(args[1..]).InvokeAsync(CommandLine.Invocation)).ConfigureAwait(false);
-return OwnProgram.Of(args) is { } own ? own.Program.Become(own.Arguments) : await CommandLine.Run(args, NodeRun.Run).ConfigureAwait(false);
+return OwnProgram.Of(args) is { } own
+    ? own.Program.Become(own.Arguments)
+    : await CommandLine.Run(args, NodeRun.Run).ConfigureAwait(false);

@@ -9,6 +9,6 @@ try
 }
 catch (DotNetNeededException)
 {
-    // Nothing was said or done yet: it begins anew there.
+    // Nothing has been printed or changed yet, so the .NET program can start over.
     return DotNetProgram.Become(args);
 }

@@ -5,14 +5,14 @@ using Spectre.Console;
 
 namespace AkkaHa.Operator;
 
-/// <summary>Runs a command's action and turns what went wrong into one sentence on standard error and an exit code.</summary>
+/// <summary>Runs a command's action, and turns an error into a message on standard error and an exit code.</summary>
 internal static class CommandRunner
 {
     /// <summary>Standard error without wrapping or markup in messages.</summary>
     private static TextWriter Error => Console.Error;
 
     /// <param name="action">The command.</param>
-    /// <param name="ifFailed">The exit code of whatever goes wrong; null for the usual ones.</param>
+    /// <param name="ifFailed">The exit code for every error; null for the usual codes.</param>
     public static async Task<int> Run(Func<Task<int>> action, int? ifFailed = null)
     {
         try
@@ -53,23 +53,26 @@ internal static class CommandRunner
                 + "Run the command again with AKKAHA_DEBUG=1 to get details for a bug report.";
     }
 
-    /// <summary>A table as wide as the terminal at most: the longest cells go on in further lines.</summary>
+    /// <summary>A table no wider than the terminal. Long cells wrap.</summary>
     public static Table Table(params string[] columns)
     {
         var table = new Table().Border(TableBorder.Simple).Collapse();
-        // One that may not wrap takes the room of all others: they vanish.
+        // All columns may wrap. A no-wrap column would squeeze the others out.
         foreach (var column in columns)
             table.AddColumn(new TableColumn(column));
         return table;
     }
 
-    /// <summary>What is to be said of a table's rows, beneath it: there it has the whole width. What is the same for several is said once.</summary>
+    /// <summary>
+    /// Writes remarks about a table's rows below it, where they have the full width. Identical remarks are merged.
+    /// </summary>
     public static void WriteRemarks(this IAnsiConsole console, IEnumerable<(string About, string Text)> remarks)
     {
         foreach (var same in remarks.Where(remark => remark.Text.Length > 0).GroupBy(remark => remark.Text, remark => remark.About))
             console.MarkupLineInterpolated($"[bold]{string.Join(", ", same)}:[/] {same.Key}");
     }
 
-    /// <summary>Adds a row of plain text: what looks like markup in it is shown as it is.</summary>
-    public static void AddText(this Table table, params IEnumerable<string> cells) => table.AddRow([.. cells.Select(Markup.Escape)]);
+    /// <summary>Adds a row of plain text, with any markup escaped.</summary>
+    public static void AddText(this Table table, params IEnumerable<string> cells) =>
+        table.AddRow([.. cells.Select(Markup.Escape)]);
 }

@@ -3,7 +3,7 @@ using AkkaHa.Node.Remoting;
 
 namespace AkkaHa.Operator;
 
-/// <summary>Tells an operator who waits for a node's answer that none will come, and why.</summary>
+/// <summary>Detects a failed connection, so that a request fails with the reason instead of timing out.</summary>
 internal sealed class ConnectionWatch : IDisposable
 {
     private readonly TaskCompletionSource<string> _reason = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -17,7 +17,7 @@ internal sealed class ConnectionWatch : IDisposable
         system.EventStream.Subscribe(_listener, typeof(ConnectionFailed));
     }
 
-    /// <summary>Ends with a sentence once the connection has failed.</summary>
+    /// <summary>Completes with an error message when the connection fails.</summary>
     public Task<string> Reason => _reason.Task;
 
     public void Dispose() => _system.Stop(_listener);
@@ -32,6 +32,8 @@ internal sealed class ConnectionWatch : IDisposable
     private sealed class Listener : ReceiveActor
     {
         public Listener(NodeEndpoint node, TaskCompletionSource<string> reason) =>
-            Receive<ConnectionFailed>(failure => failure.Remote.Host == node.Host && failure.Remote.Port == node.Port, failure => reason.TrySetResult(Text(node, failure)));
+            Receive<ConnectionFailed>(
+                failure => failure.Remote.Host == node.Host && failure.Remote.Port == node.Port,
+                failure => reason.TrySetResult(Text(node, failure)));
     }
 }

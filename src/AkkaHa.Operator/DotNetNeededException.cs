@@ -2,10 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaHa.Operator;
 
-/// <summary>What was asked for is not in the native program. The .NET program beside it has it.</summary>
+/// <summary>The native program cannot run this command, and must pass it to the .NET program.</summary>
 internal sealed class DotNetNeededException() : Exception("The .NET program is needed for this.")
 {
-    /// <summary>Before anything that makes an actor system: the native program cannot.</summary>
+    /// <summary>Call this before creating an actor system, which the native program cannot do.</summary>
     /// <exception cref="DotNetNeededException">This is the native program.</exception>
     public static void ThrowIfNative()
     {

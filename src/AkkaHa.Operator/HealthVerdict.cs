@@ -2,18 +2,19 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Operator;
 
-/// <summary>The state of the cluster as monitoring wants it: one line, and the exit code of a monitoring plugin.</summary>
-/// <param name="ExitCode">0 well, 1 to be looked at, 2 guests are down or not protected.</param>
-/// <param name="Line">What is wrong.</param>
+/// <summary>The cluster's health in the format of a monitoring plugin.</summary>
+/// <param name="ExitCode">0: OK. 1: warning. 2: guests are down or unprotected.</param>
+/// <param name="Line">A one-line summary.</param>
 internal sealed record HealthVerdict(int ExitCode, string Line)
 {
-    /// <summary>Nobody answered, so nothing is known.</summary>
+    /// <summary>The exit code if no node answered.</summary>
     public const int Unknown = 3;
 
     public static HealthVerdict Of(ClusterStatus status)
     {
-        var down = status.Resources.Where(r => r.Requested == "started" && r.Actual is not ("started" or "migrating" or "unknown")).ToList();
-        // As after a split brain: its node may run it on.
+        var down = status.Resources
+            .Where(r => r.Requested == "started" && r.Actual is not ("started" or "migrating" or "unknown")).ToList();
+        // A guest in error that has a node may still be running there, for example after a split brain.
         var held = down.FindAll(r => r is { Actual: "error", Node: not null });
         down.RemoveAll(held.Contains);
         var unseen = status.Resources.Where(r => r is { Requested: "started", Actual: "unknown" }).ToList();

@@ -2,10 +2,10 @@ using System.CommandLine;
 
 namespace AkkaHa.Operator;
 
-/// <summary>A command that AkkaHa gives itself, for a process of its own.</summary>
+/// <summary>Builds an internal command with which AkkaHa starts a helper process.</summary>
 internal static class HiddenCommand
 {
-    /// <summary>A command that help does not show, and that takes its arguments as they are.</summary>
+    /// <summary>A command that is not listed in the help, and passes its arguments on unparsed.</summary>
     public static Command Create(string name, string description, Func<IReadOnlyList<string>, CancellationToken, Task<int>> run)
     {
         var arguments = new Argument<string[]>("arguments") { Arity = ArgumentArity.ZeroOrMore };

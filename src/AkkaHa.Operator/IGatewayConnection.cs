@@ -1,9 +1,9 @@
 namespace AkkaHa.Operator;
 
-/// <summary>A way to the gateway of a node.</summary>
+/// <summary>A connection to a node's gateway.</summary>
 internal interface IGatewayConnection : IAsyncDisposable
 {
-    /// <summary>Hands a message over and waits for its answer.</summary>
-    /// <exception cref="OperatorException">No answer came; says why.</exception>
+    /// <summary>Sends a message, and waits for the reply.</summary>
+    /// <exception cref="OperatorException">No reply arrived.</exception>
     Task<object> Ask(NodeEndpoint node, object message, TimeSpan timeout);
 }

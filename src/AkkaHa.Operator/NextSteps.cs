@@ -5,18 +5,22 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Operator;
 
-/// <summary>A command that helps now.</summary>
-/// <param name="Command">What to type.</param>
-/// <param name="Why">What it is good for.</param>
+/// <summary>A suggested command, with its purpose.</summary>
 internal sealed record NextStep(string Command, string Why);
 
-/// <summary>What to type next where something is wrong: the most urgent first, one of each kind before a second of any, and no more than three.</summary>
+/// <summary>
+/// Suggests up to three commands for the cluster's problems: the most urgent first, and one of each kind before a
+/// second of any.
+/// </summary>
 internal static class NextSteps
 {
     private const int Most = 3;
 
     public static IReadOnlyList<NextStep> Of(ClusterStatus status) =>
-        [.. All(status).GroupBy(step => step.Why).SelectMany(kind => kind.Select((step, i) => (Step: step, Place: i))).OrderBy(step => step.Place).Take(Most).Select(step => step.Step)];
+    [
+        .. All(status).GroupBy(step => step.Why).SelectMany(kind => kind.Select((step, i) => (Step: step, Place: i)))
+            .OrderBy(step => step.Place).Take(Most).Select(step => step.Step),
+    ];
 
     private static IEnumerable<NextStep> All(ClusterStatus status)
     {
@@ -39,16 +43,21 @@ internal static class NextSteps
             yield return new NextStep($"akkaha clear {resource.Id}", why);
         }
 
-        foreach (var resource in status.Resources.Where(r => r is { Requested: "started", Actual: not ("started" or "starting" or "migrating" or "error" or "frozen" or "unknown"), Reason.Length: > 0 }))
+        foreach (var resource in status.Resources.Where(IsDownWithReason))
             yield return new NextStep($"akkaha explain {resource.Id}", "show why no node can run it");
         foreach (var node in status.Nodes.Where(n => n.Condition == "quarantined"))
             yield return new NextStep($"akkaha node release {node.Name}", "end its quarantine once it is healthy");
         foreach (var node in status.Nodes.Where(IsReplaced))
-            yield return new NextStep($"akkaha setup --join {status.AnsweredBy} --name {node.Name}", $"on the new machine; {node.Name} waits for it");
-        var fenced = status.Nodes.Where(n => n is { Condition: "offline", IsMember: false } && !IsReplaced(n) && n.Fence.StartsWith("proven off by", StringComparison.Ordinal)).ToList();
+        {
+            yield return new NextStep(
+                $"akkaha setup --join {status.AnsweredBy} --name {node.Name}",
+                $"on the new machine; {node.Name} waits for it");
+        }
+        var fenced = status.Nodes.Where(IsFenced).ToList();
         foreach (var node in fenced)
         {
-            yield return new NextStep($"akkaha fence on {node.Name}", status.Problems.Any(problem => VoteProblems.IsToStayOff(problem, node.Name))
+            var mustStayOff = status.Problems.Any(problem => VoteProblems.IsToStayOff(problem, node.Name));
+            yield return new NextStep($"akkaha fence on {node.Name}", mustStayOff
                 ? "only once it can reach this cluster, and one node at a time"
                 : "power it on once you know why it failed");
         }
@@ -63,5 +72,16 @@ internal static class NextSteps
             yield return new NextStep("akkaha events --since 1d", "show recent events");
     }
 
-    private static bool IsReplaced(NodeStatus node) => node.Fence.EndsWith(NodeStatus.AwaitsMachine, StringComparison.Ordinal);
+    private static bool IsDownWithReason(ResourceStatus resource) => resource is
+    {
+        Requested: "started",
+        Actual: not ("started" or "starting" or "migrating" or "error" or "frozen" or "unknown"),
+        Reason.Length: > 0,
+    };
+
+    private static bool IsFenced(NodeStatus node) => node is { Condition: "offline", IsMember: false }
+        && !IsReplaced(node) && node.Fence.StartsWith("proven off by", StringComparison.Ordinal);
+
+    private static bool IsReplaced(NodeStatus node) =>
+        node.Fence.EndsWith(NodeStatus.AwaitsMachine, StringComparison.Ordinal);
 }

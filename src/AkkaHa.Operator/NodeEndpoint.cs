@@ -6,21 +6,21 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Operator;
 
-/// <summary>A node that operators speak to.</summary>
-/// <param name="Host">Its host name or address; empty where only its socket is known.</param>
+/// <summary>The node that a command connects to.</summary>
+/// <param name="Host">Its host name or address; empty if only its socket is known.</param>
 /// <param name="Port">Its remoting port.</param>
 internal sealed record NodeEndpoint(string Host, int Port)
 {
-    /// <summary>How the operator proves who they are; null where the cluster asks nobody.</summary>
+    /// <summary>The operator's credentials; null if the cluster does not use TLS.</summary>
     public TlsSettings? Tls { get; init; }
 
-    /// <summary>The Unix socket of its API, if it is on this host: an answer over it comes at once.</summary>
+    /// <summary>The Unix socket of its API, if it is on this host. It is much faster than remoting.</summary>
     public string? Socket { get; init; }
 
     /// <summary>Names and addresses of the cluster's nodes, as far as they are known.</summary>
     public ImmutableList<string> Nodes { get; init; } = [Host];
 
-    /// <summary>Whether the node runs on this host, so that what lies here is what it sees.</summary>
+    /// <summary>Whether the node runs on this host, and so sees the same files.</summary>
     public bool IsThisHost
     {
         get
@@ -29,10 +29,11 @@ internal sealed record NodeEndpoint(string Host, int Port)
                 return true;
             try
             {
-                // Nothing is sent: the kernel only says by which address it would go.
+                // Nothing is sent: connecting a UDP socket only selects the source address.
                 using var way = new System.Net.Sockets.Socket(SocketType.Dgram, ProtocolType.Udp);
                 way.Connect(Host, Port);
-                var (from, to) = (((IPEndPoint)way.LocalEndPoint!).Address.MapToIPv6(), ((IPEndPoint)way.RemoteEndPoint!).Address);
+                var from = ((IPEndPoint)way.LocalEndPoint!).Address.MapToIPv6();
+                var to = ((IPEndPoint)way.RemoteEndPoint!).Address;
                 return from.Equals(to.MapToIPv6()) || IPAddress.IsLoopback(to.IsIPv4MappedToIPv6 ? to.MapToIPv4() : to);
             }
             catch (SocketException)
@@ -42,13 +43,13 @@ internal sealed record NodeEndpoint(string Host, int Port)
         }
     }
 
-    /// <summary>The node of a file, spoken to with its own certificate.</summary>
+    /// <summary>The node that the settings describe, using its own certificate.</summary>
     public static NodeEndpoint Of(NodeSettings settings) => Of(ConnectionSettings.Of(settings));
 
     /// <inheritdoc cref="Of(NodeSettings)" />
     public static NodeEndpoint Of(ConnectionSettings settings) => Of(settings, settings.Nodes[settings.Node]);
 
-    /// <summary>A node that a file names, spoken to with the certificate of the file's own.</summary>
+    /// <summary>Any node that the settings list, using the certificate in those settings.</summary>
     public static NodeEndpoint Of(ConnectionSettings settings, PeerSettings node) => new(node.Host, node.Port)
     {
         Tls = settings.Tls,
@@ -56,13 +57,15 @@ internal sealed record NodeEndpoint(string Host, int Port)
         Socket = node.Name == settings.Node ? settings.Socket : null,
     };
 
-    /// <summary>The daemon behind a socket.</summary>
+    /// <summary>The daemon that listens on a Unix socket.</summary>
     public static NodeEndpoint Of(string socket) => new("", 0) { Socket = socket };
 
     public static NodeEndpoint Parse(string text)
     {
         var colon = text.LastIndexOf(':');
-        return colon > 0 && int.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port is > 0 and < 65536
+        return colon > 0
+            && int.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
+            && port is > 0 and < 65536
             ? new NodeEndpoint(text[..colon], port)
             : throw new FormatException(
                 $"Invalid node address '{text}': expected HOST:PORT, for example 10.0.0.1:4400.");

@@ -5,11 +5,11 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Operator;
 
-/// <summary>The options that say which node a command speaks to. Without them it is the daemon of this host.</summary>
+/// <summary>The options that select the node to connect to. The default is the local daemon.</summary>
 internal sealed class NodeOption
 {
     private const string DefaultSocket = "/run/akkaha/api.sock";
-    /// <summary>The file of the node on this host.</summary>
+    /// <summary>The local node's configuration file.</summary>
     public const string DefaultFile = "/etc/akkaha/node.conf";
     private const string Variable = "AKKAHA_NODE";
 
@@ -46,7 +46,9 @@ internal sealed class NodeOption
         if (Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } usual)
             return Named(usual, null, parsed.GetValue(_tls)?.FullName);
         // A daemon that was killed leaves its socket behind.
-        if (File.Exists(DefaultSocket) && LocalSocket.Refusal(DefaultSocket) is not { SocketErrorCode: SocketError.ConnectionRefused })
+        var isListening = File.Exists(DefaultSocket)
+            && LocalSocket.Refusal(DefaultSocket) is not { SocketErrorCode: SocketError.ConnectionRefused };
+        if (isListening)
             return NodeEndpoint.Of(DefaultSocket);
         return File.Exists(DefaultFile)
             ? NodeEndpoint.Of(ConnectionSettings.ReadFile(DefaultFile))
@@ -66,7 +68,9 @@ internal sealed class NodeOption
                 $"Cannot look up node '{node}' because {file} does not exist: expected HOST:PORT.");
         }
         var settings = ConnectionSettings.ReadFile(file);
-        return settings.Nodes.Values.FirstOrDefault(n => n.Name.Value.Equals(node, StringComparison.OrdinalIgnoreCase)) is { } peer
+        var peer = settings.Nodes.Values
+            .FirstOrDefault(n => n.Name.Value.Equals(node, StringComparison.OrdinalIgnoreCase));
+        return peer is not null
             ? NodeEndpoint.Of(settings, peer)
             : throw new FormatException(
                 $"{file} has no node '{node}': expected {string.Join(", ", settings.Nodes.Keys)}, or HOST:PORT.");

@@ -4,7 +4,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Operator;
 
-/// <summary>Asks the gateways of nodes.</summary>
+/// <summary>Sends requests to the gateways of nodes.</summary>
 internal sealed class OperatorClient : IAsyncDisposable
 {
     private static readonly string Me = $"{Environment.UserName}@{Environment.MachineName}";
@@ -13,9 +13,9 @@ internal sealed class OperatorClient : IAsyncDisposable
 
     private OperatorClient(IGatewayConnection connection) => _connection = connection;
 
-    /// <summary>Starts a client: over the API's socket where the node's daemon listens there, else as an actor system of its own.</summary>
-    /// <param name="node">A node that it will speak to: tells by which of this host's addresses it can be answered.</param>
-    /// <exception cref="DotNetNeededException">Only the .NET part of AkkaHa can reach the node, and this is not it.</exception>
+    /// <summary>Connects over the API socket if the daemon listens on it. Otherwise starts an actor system.</summary>
+    /// <param name="node">A node to connect to. The route to it selects the local address for replies.</param>
+    /// <exception cref="DotNetNeededException">An actor system is needed, and this is the native program.</exception>
     public static OperatorClient Start(NodeEndpoint node)
     {
         var problem = "";
@@ -23,8 +23,10 @@ internal sealed class OperatorClient : IAsyncDisposable
             return new OperatorClient(local);
         if (node.Host.Length == 0)
             throw new OperatorException($"Cannot connect to {node}: {problem}");
-        // False in the native program, which is compiled without what follows.
-        return RuntimeFeature.IsDynamicCodeSupported ? new OperatorClient(new RemotingConnection(node)) : throw new DotNetNeededException();
+        // False in the native program, whose compiler then trims away RemotingConnection.
+        return RuntimeFeature.IsDynamicCodeSupported
+            ? new OperatorClient(new RemotingConnection(node))
+            : throw new DotNetNeededException();
     }
 
     /// <summary>Sends a request in the name of this process's user.</summary>
@@ -43,11 +45,11 @@ internal sealed class OperatorClient : IAsyncDisposable
     }
 
     /// <summary>The committed record of a resource, or of all, with the groups and rules.</summary>
-    /// <exception cref="OperatorException">There is no such resource, or nobody answered.</exception>
+    /// <exception cref="OperatorException">There is no such resource, or the node did not respond.</exception>
     public async Task<ResourceReply> Resources(NodeEndpoint node, ResourceId? id, TimeSpan? timeout = null)
     {
         var reply = await Ask(node, new ResourceQuery(id), timeout).ConfigureAwait(false);
-        // On standard error: programs read what follows.
+        // On standard error, because programs parse standard output.
         if (reply.IsStale)
         {
             await Console.Error.WriteLineAsync(

@@ -1,8 +1,8 @@
 namespace AkkaHa.Operator;
 
-/// <summary>A node did not answer, or refused what it was asked.</summary>
+/// <summary>A node did not answer, or refused a request.</summary>
 internal sealed class OperatorException(string message) : Exception(message)
 {
-    /// <summary>Whether what was asked was wrong, and nothing was changed.</summary>
+    /// <summary>Whether the request was invalid, so that nothing was changed.</summary>
     public bool IsInputWrong { get; init; }
 }

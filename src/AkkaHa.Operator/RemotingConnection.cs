@@ -8,7 +8,7 @@ using AkkaHa.Protocol;
 
 namespace AkkaHa.Operator;
 
-/// <summary>Speaks actor messages to the gateways of nodes, as an actor system of its own: reaches every node, and takes some time to begin.</summary>
+/// <summary>Connects to gateways through its own actor system. It reaches any node, but is slow to start.</summary>
 internal sealed class RemotingConnection : IGatewayConnection
 {
     private readonly ActorSystem _system;
@@ -54,7 +54,7 @@ internal sealed class RemotingConnection : IGatewayConnection
                 $"{node} did not answer within {timeout.TotalSeconds:0.#} s. "
                 + $"Check the address, and that the daemon is running. {certificate}"));
         }
-        // What went wrong at the node comes back as what it was thrown as, or as what the wire makes of it.
+        // An error on the node comes back as its original exception, or as the serializer's substitute.
         catch (Exception e) when (e is not (OperationCanceledException or OperatorException))
         {
             throw new OperatorException($"{node} could not answer: {e.Message}");
@@ -68,5 +68,6 @@ internal sealed class RemotingConnection : IGatewayConnection
     }
 
     private ActorSelection Gateway(NodeEndpoint node) =>
-        _system.ActorSelection(new RootActorPath(new Address("akka.tcp", "akkaha", node.Host, node.Port)) / "user" / ActorNames.Gateway);
+        _system.ActorSelection(
+            new RootActorPath(new Address("akka.tcp", "akkaha", node.Host, node.Port)) / "user" / ActorNames.Gateway);
 }

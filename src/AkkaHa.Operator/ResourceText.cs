@@ -5,10 +5,10 @@ using AkkaHa.Node.GuestProperties;
 
 namespace AkkaHa.Operator;
 
-/// <summary>Shows a resource's committed record to people.</summary>
+/// <summary>Formats a resource's committed record as text.</summary>
 internal static class ResourceText
 {
-    /// <summary>What is set and where it stands, line by line.</summary>
+    /// <summary>Its configuration and state, one line each.</summary>
     public static IEnumerable<(string Key, string Value)> Of(ResourceRecord resource, IEnumerable<AffinityRule> rules)
     {
         var d = resource.Definition;
@@ -30,29 +30,33 @@ internal static class ResourceText
             yield return line;
         if (resource.StartedAs is { } started)
         {
-            yield return ("started with", FormattableString.Invariant($"{started.MemoryMib} MiB, {started.Cpus} cpus, {string.Join(", ", started.Disks.Select(disk => $"{disk.Storage}:{disk.Path}"))}")
+            yield return ("started with", FormattableString.Invariant(
+                $"{started.MemoryMib} MiB, {started.Cpus} cpus, {string.Join(", ", started.Disks.Select(disk => $"{disk.Storage}:{disk.Path}"))}")
                 + " (changes apply at its next start)");
         }
 
         foreach (var line in GuestPropertyTable.Policies.SelectMany(property => property.Lines(d)))
             yield return line;
         yield return ("health", d.Health is { } check
-            ? FormattableString.Invariant($"{check.Describe()} every {Time(check.Interval)}, {Time(check.Timeout)} each, grace {Time(check.Grace)}; hung after {check.Failures} failures, at most {check.Resets} resets in {Time(check.Window)}")
+            ? FormattableString.Invariant(
+                $"{check.Describe()} every {Time(check.Interval)}, {Time(check.Timeout)} each, grace {Time(check.Grace)}; hung after {check.Failures} failures, at most {check.Resets} resets in {Time(check.Window)}")
             : "-");
         foreach (var rule in rules.Where(r => r.Resources.Contains(resource.Id)))
             yield return ("affinity", $"{rule.Name}: {rule.Describe()}");
     }
 
-    /// <summary>Its disks, cards and what else it has, as it was given.</summary>
+    /// <summary>Its disks, NICs and other hardware, as configured.</summary>
     public static IEnumerable<(string Key, string Value)> Hardware(ResourceDefinition definition)
     {
         foreach (var disk in definition.Disks)
             yield return ("disk", Disk(disk));
         var hardware = definition.Hardware;
         foreach (var nic in hardware.Nics)
-            yield return ("card", Joined($"{nic.Bridge}, {nic.Mac}, {nic.Model}", nic.IsUnplugged ? "unplugged (no link)" : "", nic.Options));
+            yield return ("card", Joined(
+                $"{nic.Bridge}, {nic.Mac}, {nic.Model}", nic.IsUnplugged ? "unplugged (no link)" : "", nic.Options));
         if (hardware.Firmware is { } firmware)
-            yield return ("firmware", firmware.Code + (firmware.Variables is { } variables ? $", variables on {Disk(variables)}" : ""));
+            yield return ("firmware", firmware.Code
+                + (firmware.Variables is { } variables ? $", variables on {Disk(variables)}" : ""));
         foreach (var line in GuestPropertyTable.Hardware.SelectMany(property => property.Lines(definition)))
             yield return line;
         if (hardware.AgentChannel is AgentChannel.FirstSlot or AgentChannel.SpareSlot)
@@ -60,7 +64,9 @@ internal static class ResourceText
     }
 
     public static string Requested(ResourceRecord resource) => resource.Requested.Word()
-        + (resource.RequestEnd is { } end ? FormattableString.Invariant($" until {end.Until:yyyy-MM-dd HH:mm:ss} UTC, then {end.Then.Word()}") : "");
+        + (resource.RequestEnd is { } end
+            ? FormattableString.Invariant($" until {end.Until:yyyy-MM-dd HH:mm:ss} UTC, then {end.Then.Word()}")
+            : "");
 
     private static string Disk(DiskDefinition disk) =>
         $"{disk.Storage}:{disk.Path} ({Joined($"{disk.Bus.Word()}, {disk.Format.Word()}", disk.Cache == DiskCache.DirectSync ? "directsync" : "", disk.Options)})";

@@ -7,21 +7,19 @@ using AkkaHa.Protocol.Wire;
 
 namespace AkkaHa.Operator;
 
-/// <summary>Speaks to the daemon of this host over its API's Unix socket.</summary>
+/// <summary>Connects to the local daemon over the Unix socket of its API.</summary>
 internal sealed class SocketConnection : IGatewayConnection
 {
     private const string MessageHeader = "AkkaHa-Message";
 
-    // The node answers late itself; this is for one that stands still.
+    // The node enforces the timeout itself. Ours is a little longer, and only catches a hung daemon.
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(2);
 
     private readonly HttpClient _http;
 
     private SocketConnection(HttpClient http) => _http = http;
 
-    /// <summary>A connection to a daemon that listens; null where none does.</summary>
-    /// <param name="path">The socket's file.</param>
-    /// <param name="problem">Why there is none.</param>
+    /// <summary>Connects to a daemon. If that fails, returns null and the reason.</summary>
     public static SocketConnection? TryOpen(string path, out string problem)
     {
         problem = LocalSocket.Refusal(path) switch
@@ -34,7 +32,8 @@ internal sealed class SocketConnection : IGatewayConnection
         return problem.Length > 0 ? null : new SocketConnection(new HttpClient(new SocketsHttpHandler
         {
             UseProxy = false,
-            ConnectCallback = (_, _) => ValueTask.FromResult<Stream>(new NetworkStream(LocalSocket.Connect(path), ownsSocket: true)),
+            ConnectCallback = (_, _) =>
+                ValueTask.FromResult<Stream>(new NetworkStream(LocalSocket.Connect(path), ownsSocket: true)),
         })
         {
             BaseAddress = new Uri("http://localhost/"),
@@ -45,7 +44,10 @@ internal sealed class SocketConnection : IGatewayConnection
     public async Task<object> Ask(NodeEndpoint node, object message, TimeSpan timeout)
     {
         using var patience = new CancellationTokenSource(timeout + Grace, SystemClock.Instance);
-        using var request = new HttpRequestMessage(HttpMethod.Post, "v1/gateway") { Content = new ByteArrayContent(WireFormat.Write(message)) };
+        using var request = new HttpRequestMessage(HttpMethod.Post, "v1/gateway")
+        {
+            Content = new ByteArrayContent(WireFormat.Write(message)),
+        };
         request.Headers.Add(MessageHeader, WireFormat.ManifestOf(message));
         request.Headers.Add("AkkaHa-Timeout", ((long)timeout.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
         try
@@ -82,7 +84,7 @@ internal sealed class SocketConnection : IGatewayConnection
         }
         catch (JsonException)
         {
-            // Not an answer of AkkaHa's: its number is all that is known.
+            // The response is not from AkkaHa, so only its status code is known.
         }
 
         return string.Create(CultureInfo.InvariantCulture, $"The node answered with HTTP {(int)status}.");

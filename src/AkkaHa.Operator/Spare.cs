@@ -3,7 +3,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Operator;
 
-/// <summary>Whether a cluster can do without one of its nodes.</summary>
+/// <summary>Describes whether a cluster can tolerate the loss of a node.</summary>
 internal static class Spare
 {
     /// <summary>The guests that are down now and may need an operator, one line for each cause.</summary>
@@ -14,7 +14,7 @@ internal static class Spare
         group guest.Id by (blocker.Text, blocker.Remedy) into cause
         select $"{string.Join(", ", cause)} cannot start: {cause.Key.Text.TrimEnd('.')}; {cause.Key.Remedy}";
 
-    /// <summary>What would be lost with a node; null where the others can do without it.</summary>
+    /// <summary>What the node's failure would cost; null if the others could run everything.</summary>
     public static string? Problem(NodeName node, PlanReply reply)
     {
         if (!reply.KeepsQuorum)

@@ -4,7 +4,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Operator;
 
-/// <summary>Shows a status to programs.</summary>
+/// <summary>Formats the cluster status as JSON.</summary>
 internal static class StatusJson
 {
     public static JsonSerializerOptions Indented { get; } = new() { WriteIndented = true };

@@ -4,10 +4,10 @@ using Spectre.Console;
 
 namespace AkkaHa.Operator;
 
-/// <summary>Shows a status to people.</summary>
+/// <summary>Formats the cluster status for a terminal.</summary>
 internal static class StatusText
 {
-    // What a hypervisor says can fill a screen. It names the guest first and the cause last.
+    // A hypervisor's error can fill a screen. It names the guest first and the cause last, so the middle is cut.
     private const int LongestReason = 220;
     private const int ReasonEnd = 120;
 
@@ -16,7 +16,8 @@ internal static class StatusText
         var quorum = string.Create(CultureInfo.InvariantCulture, $"{status.Votes} of {status.ExpectedVotes} votes");
         if (!status.IsQuorate && 2 * status.Votes > status.ExpectedVotes)
             quorum += $" answer, but {status.AnsweredBy} is in no cluster with them";
-        console.MarkupLineInterpolated($"[bold]{(status.IsQuorate ? "quorate" : "NO QUORUM")}[/] ({quorum}); CRM {status.CrmNode?.Value ?? "none"}; answered by {status.AnsweredBy}");
+        console.MarkupLineInterpolated(
+            $"[bold]{(status.IsQuorate ? "quorate" : "NO QUORUM")}[/] ({quorum}); CRM {status.CrmNode?.Value ?? "none"}; answered by {status.AnsweredBy}");
         if (status.IsStale)
         {
             console.MarkupLineInterpolated(
@@ -26,14 +27,26 @@ internal static class StatusText
             console.MarkupLineInterpolated($"[yellow]waits:[/] {status.WaitsFor}");
         var nodes = CommandRunner.Table("node", "condition", "member");
         foreach (var node in status.Nodes)
-            nodes.AddText($"{node.Name}{(node.IsCrm ? " (CRM)" : "")}", node.Condition, !node.IsMember ? "no" : node.IsReachable ? "yes" : "unreachable");
+        {
+            nodes.AddText(
+                $"{node.Name}{(node.IsCrm ? " (CRM)" : "")}", node.Condition,
+                !node.IsMember ? "no" : node.IsReachable ? "yes" : "unreachable");
+        }
         console.Write(nodes);
-        console.WriteRemarks(status.Nodes.SelectMany(n => new[] { (n.Name.Value, n.Reason), (n.Condition == "offline" ? n.Name.Value : $"fencing of {n.Name}", n.Fence) }));
+        console.WriteRemarks(status.Nodes.SelectMany(n => new[]
+        {
+            (n.Name.Value, n.Reason),
+            (n.Condition == "offline" ? n.Name.Value : $"fencing of {n.Name}", n.Fence),
+        }));
         if (!status.Resources.IsEmpty)
         {
             var resources = CommandRunner.Table("resource", "name", "requested", "actual", "node");
             foreach (var resource in status.Resources)
-                resources.AddText(resource.Id.ToString(), resource.Name, resource.Requested, resource.Actual, resource.Node?.Value ?? "-");
+            {
+                resources.AddText(
+                    resource.Id.ToString(), resource.Name, resource.Requested, resource.Actual,
+                    resource.Node?.Value ?? "-");
+            }
             console.Write(resources);
             console.WriteRemarks(status.Resources.Select(r => (r.Id.ToString(), Short(r))));
         }
@@ -46,7 +59,7 @@ internal static class StatusText
             console.MarkupLine("[green]all is well[/]");
         foreach (var step in NextSteps.Of(status))
         {
-            // A command stays on one line, to be copied.
+            // Keep each command on one line, so that it can be copied.
             var isLong = $"next: {step.Command}   # {step.Why}".Length > console.Profile.Width;
             console.MarkupLineInterpolated($"[bold]next:[/] {step.Command}{(isLong ? "\n     " : "  ")} # {step.Why}");
         }
@@ -56,8 +69,14 @@ internal static class StatusText
         ? resource.Reason
         : $"{Beginning(resource.Reason)} … {End(resource.Reason)} (details: akkaha explain {resource.Id})";
 
-    // No word is cut, unless it is longer than all that is left.
-    private static string Beginning(string text) => text[..(LongestReason - ReasonEnd)] is var part && part.LastIndexOf(' ') is > 0 and var end ? part[..end].TrimEnd() : part;
+    // Cuts at a word boundary, if there is one.
+    private static string Beginning(string text) =>
+        text[..(LongestReason - ReasonEnd)] is var part && part.LastIndexOf(' ') is > 0 and var end
+            ? part[..end].TrimEnd()
+            : part;
 
-    private static string End(string text) => text[^ReasonEnd..] is var part && part.IndexOf(' ') is >= 0 and < ReasonEnd - 1 and var start ? part[(start + 1)..].TrimStart() : part;
+    private static string End(string text) =>
+        text[^ReasonEnd..] is var part && part.IndexOf(' ') is >= 0 and < ReasonEnd - 1 and var start
+            ? part[(start + 1)..].TrimStart()
+            : part;
 }

@@ -1,6 +1,6 @@
 namespace AkkaHa.Operator;
 
-/// <summary>The place where this program's time comes from.</summary>
+/// <summary>This program's only source of real time.</summary>
 internal static class SystemClock
 {
 #pragma warning disable RS0030 // the composition root of the command

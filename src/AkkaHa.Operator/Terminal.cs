@@ -2,15 +2,15 @@ using Spectre.Console;
 
 namespace AkkaHa.Operator;
 
-/// <summary>What people read this program's words on.</summary>
+/// <summary>Console output and prompts.</summary>
 internal static class Terminal
 {
     private const int PageWidth = 80;
 
-    /// <summary>Whether somebody reads this program's questions and can answer them.</summary>
+    /// <summary>Whether the session is interactive, so that a user can answer prompts.</summary>
     public static bool CanAsk => !Console.IsInputRedirected && !Console.IsOutputRedirected;
 
-    /// <summary>Writes plain, whole lines where the output goes into a pipe or a file.</summary>
+    /// <summary>Turns off colors and line wrapping if output is redirected.</summary>
     public static void Adapt()
     {
         if (!Console.IsOutputRedirected)
@@ -19,7 +19,7 @@ internal static class Terminal
         AnsiConsole.Profile.Capabilities.Ansi = false;
     }
 
-    /// <summary>For what must fit a page wherever it goes: as wide as the terminal, or as most of them are.</summary>
+    /// <summary>A console that always wraps: at the terminal's width, or at 80 columns if redirected.</summary>
     public static IAnsiConsole Page
     {
         get
@@ -30,7 +30,11 @@ internal static class Terminal
         }
     }
 
-    /// <summary>Asks for something that nobody may read on the screen. Standard output stays free for the answer of the command.</summary>
+    /// <summary>Prompts for a secret without echo. It uses standard error, to keep standard output clean.</summary>
     public static string AskSecret(string question) =>
-        AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(Console.Error), Interactive = InteractionSupport.Yes }).Prompt(new TextPrompt<string>(question).Secret());
+        AnsiConsole.Create(new AnsiConsoleSettings
+        {
+            Out = new AnsiConsoleOutput(Console.Error),
+            Interactive = InteractionSupport.Yes,
+        }).Prompt(new TextPrompt<string>(question).Secret());
 }

@@ -2,18 +2,14 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Operator;
 
-/// <summary>Asks for the status again and again until it is as wanted.</summary>
-/// <param name="client">Speaks to the node.</param>
-/// <param name="node">The node that is asked.</param>
-/// <param name="patience">How long at most.</param>
-/// <param name="time">The clock.</param>
+/// <summary>Polls the cluster status until it meets a condition.</summary>
 internal sealed class Waiting(OperatorClient client, NodeEndpoint node, TimeSpan patience, TimeProvider time)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>The first status of an acting CRM that is as wanted. A node that does not answer for a while is asked again.</summary>
-    /// <exception cref="OperatorException">The time ran out.</exception>
+    /// <summary>The first status from an active CRM that meets the condition. Failed requests are retried.</summary>
+    /// <exception cref="OperatorException">The timeout expired.</exception>
     public async Task<ClusterStatus> Until(Func<ClusterStatus, bool> wanted, string what, CancellationToken stop)
     {
         var started = time.GetTimestamp();

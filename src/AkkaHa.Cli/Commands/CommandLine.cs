@@ -8,20 +8,20 @@ namespace AkkaHa.Cli.Commands;
 /// <summary>All commands of <c>akkaha</c>, the same in the .NET program and in the native one.</summary>
 internal static class CommandLine
 {
-    /// <summary>What is told to stop puts things back first: a node leaves its cluster. The default of 2 s would cut that off.</summary>
+    /// <summary>
+    /// An interrupted command cleans up first: a node leaves its cluster, for example. The default timeout of 2 s would
+    /// cut that short.
+    /// </summary>
     public static InvocationConfiguration Invocation { get; } = new()
     {
         ProcessTerminationTimeout = TimeSpan.FromMinutes(1),
         EnableDefaultExceptionHandler = false,
     };
 
-    // A daemon whose host is shut down sees to its guests first: HostShutdown.Limit, and what a clean leave takes.
+    // At host shutdown the daemon first handles its guests. This covers HostShutdown.Limit plus a clean leave.
     private static readonly TimeSpan NodePatience = TimeSpan.FromMinutes(13);
 
-    /// <summary>Carries out what somebody typed.</summary>
-    /// <param name="args">What was typed.</param>
-    /// <param name="runNode">The node's daemon.</param>
-    /// <returns>The exit code.</returns>
+    /// <summary>Runs a command line, and returns the exit code.</summary>
     public static Task<int> Run(string[] args, Func<FileInfo, CancellationToken, Task<int>> runNode)
     {
         Terminal.Adapt();
@@ -29,10 +29,13 @@ internal static class CommandLine
         return CommandRunner.Run(async () =>
         {
             var parsed = root.Parse(ProxmoxWords.Translate(args));
-            // Who has typed a group of commands alone wants to see them.
-            if (parsed.Action is not ParseErrorAction || (parsed.UnmatchedTokens.Count == 0 && parsed.CommandResult.Command.Subcommands.Count > 0))
+            // A command group without a subcommand prints its help instead of a usage error.
+            var isBareGroup = parsed.UnmatchedTokens.Count == 0 && parsed.CommandResult.Command.Subcommands.Count > 0;
+            if (parsed.Action is not ParseErrorAction || isBareGroup)
             {
-                if (parsed.CommandResult.Command is { Name: "run" } command && command.Parents.Any(parent => parent.Name == "node"))
+                var isNodeRun = parsed.CommandResult.Command is { Name: "run" } command
+                    && command.Parents.Any(parent => parent.Name == "node");
+                if (isNodeRun)
                     Invocation.ProcessTerminationTimeout = NodePatience;
                 return await parsed.InvokeAsync(Invocation).ConfigureAwait(false);
             }
@@ -42,8 +45,7 @@ internal static class CommandLine
         });
     }
 
-    /// <summary>The commands.</summary>
-    /// <param name="runNode">The node's daemon.</param>
+    /// <summary>Builds the command tree. <paramref name="runNode"/> runs the daemon for <c>node run</c>.</summary>
     public static RootCommand Root(Func<FileInfo, CancellationToken, Task<int>> runNode)
     {
         var root = new RootCommand(

@@ -3,7 +3,9 @@ using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary><c>akkaha completion bash | zsh</c>: what a shell asks while somebody types. The answers are those of the command line itself.</summary>
+/// <summary>
+/// <c>akkaha completion bash | zsh</c>: prints a script that gets its completions from the command-line parser.
+/// </summary>
 internal static class CompletionCommand
 {
     private const string Bash = """

@@ -3,7 +3,7 @@ using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary><c>--config</c> of commands that look at this host: on a node its own file is meant.</summary>
+/// <summary><c>--config</c> for commands that work on this host. It defaults to the local node's file.</summary>
 internal static class ConfigOption
 {
     public static Option<FileInfo> Create() => new("--config")

@@ -3,16 +3,22 @@ using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>The .NET program beside the native one: it has the same commands, and runs nodes, labs and simulations.</summary>
+/// <summary>
+/// The .NET program installed next to the native one. It has the same commands, and also runs nodes, labs and
+/// simulations.
+/// </summary>
 internal static class DotNetProgram
 {
     private static string File => Path.Combine(AppContext.BaseDirectory, "akkaha-node");
 
-    /// <summary>Whether it alone can do what is asked for.</summary>
-    public static bool Has(string[] args) => args is ["node", "run", ..] || OwnProgram.Of(args) is not null || HiddenCommands.All().Any(c => c.Name == args.FirstOrDefault());
+    /// <summary>Whether only the .NET program can run this command line.</summary>
+    public static bool Has(string[] args) => args is ["node", "run", ..]
+        || OwnProgram.Of(args) is not null
+        || HiddenCommands.All().Any(c => c.Name == args.FirstOrDefault());
 
-    /// <summary>Puts it in the place of this process: signals and exit code are its own.</summary>
-    /// <returns>Only if that fails.</returns>
+    /// <summary>
+    /// Replaces this process with it, so that it gets the signals and sets the exit code. Returns only on failure.
+    /// </summary>
     public static int Become(string[] args)
     {
         var problem = ProcessImage.Replace(File, args, Variables());
@@ -23,7 +29,7 @@ internal static class DotNetProgram
     /// <summary>Runs it as a child that shares this process's terminal, and returns its exit code.</summary>
     public static Task<int> RunAsync(params string[] args) => TerminalTool.RunAsync(File, args, Variables());
 
-    // A package brings its own runtime along.
+    // Packages bundle their own .NET runtime.
     private static Dictionary<string, string> Variables()
     {
         var runtime = Path.Combine(AppContext.BaseDirectory, "dotnet");

@@ -5,17 +5,15 @@ using System.CommandLine.Invocation;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>What people type for what they want: help shows it below the commands, and below each command that it is of.</summary>
+/// <summary>Example command lines, shown in the main help and in the help of the commands they concern.</summary>
 internal static class Examples
 {
-    /// <param name="What">What somebody wants.</param>
-    /// <param name="Line">What to type for it.</param>
     internal sealed record Example(string What, string Line)
     {
-        /// <summary>Whether the first help shows it, too.</summary>
+        /// <summary>Whether the main help shows it too.</summary>
         public bool IsEveryday { get; init; } = true;
 
-        /// <summary>Commands beside its own where somebody may look for it.</summary>
+        /// <summary>Other commands whose help shows it.</summary>
         public ImmutableArray<string> AlsoAt { get; init; } = [];
     }
 
@@ -54,12 +52,13 @@ internal static class Examples
         new("back up the state", "akkaha state backup /backup/"),
     ];
 
-    /// <summary>Those that fit a command, by its name with those above it; the everyday ones where it is empty.</summary>
+    /// <summary>The examples for a command path such as "group add"; for the empty path, the everyday ones.</summary>
     public static IEnumerable<Example> Of(string path) => path.Length == 0
         ? All.Where(example => example.IsEveryday)
-        : All.Where(example => $"{example.Line} ".StartsWith($"akkaha {path} ", StringComparison.Ordinal) || example.AlsoAt.Contains(path));
+        : All.Where(example => $"{example.Line} ".StartsWith($"akkaha {path} ", StringComparison.Ordinal)
+            || example.AlsoAt.Contains(path));
 
-    /// <summary>Has the help of every command show its examples.</summary>
+    /// <summary>Adds the examples to the help of every command.</summary>
     public static void AddTo(RootCommand root)
     {
         var help = root.Options.OfType<HelpOption>().Single();

@@ -4,13 +4,14 @@ using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>Commands that AkkaHa gives itself.</summary>
+/// <summary>Internal commands with which AkkaHa starts its helper processes.</summary>
 internal static class HiddenCommands
 {
     public const string WatchdogFeederName = "watchdog-feeder";
 
     public static IEnumerable<Command> All()
     {
-        yield return HiddenCommand.Create(WatchdogFeederName, "the feeder of a watchdog", (arguments, _) => WatchdogFeeder.RunAsync(arguments));
+        yield return HiddenCommand.Create(
+            WatchdogFeederName, "the feeder of a watchdog", (arguments, _) => WatchdogFeeder.RunAsync(arguments));
     }
 }

@@ -5,7 +5,7 @@ using AkkaHa.Client;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary><c>--json</c>: what the API answers, in place of a table.</summary>
+/// <summary><c>--json</c>: prints the API's JSON instead of a table.</summary>
 internal static class JsonOption
 {
     private static readonly JsonSerializerOptions _indented = new(ApiJson.Options) { WriteIndented = true };

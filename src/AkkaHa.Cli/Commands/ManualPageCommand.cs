@@ -4,7 +4,7 @@ using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary><c>akkaha manual-page</c>: akkaha(1), made from the commands themselves when a package is built.</summary>
+/// <summary><c>akkaha manual-page</c>: generates akkaha(1) from the commands when a package is built.</summary>
 internal static class ManualPageCommand
 {
     public static Command Create(RootCommand root)
@@ -22,7 +22,8 @@ internal static class ManualPageCommand
     {
         var page = new StringBuilder()
             .Append(".TH AKKAHA 1\n.SH NAME\nakkaha \\- keep virtual machines running when nodes die\n")
-            .Append(".SH SYNOPSIS\n.B akkaha\n.I command\n[options]\n.SH DESCRIPTION\n").Append(Text(root.Description)).Append('\n')
+            .Append(".SH SYNOPSIS\n.B akkaha\n.I command\n[options]\n.SH DESCRIPTION\n")
+            .Append(Text(root.Description)).Append('\n')
             .Append(
                 "Commands connect to the local daemon, or to the node given by \\-\\-node, "
                 + "\\-\\-config or the variable AKKAHA_NODE.\n")
@@ -49,7 +50,8 @@ internal static class ManualPageCommand
         foreach (var argument in command.Arguments.Where(a => !a.Hidden))
             page.Append(" \\fI").Append(Text(argument.Name)).Append("\\fR");
         page.Append('\n').Append(Text(command.Description)).Append('\n');
-        var options = command.Options.Where(o => !o.Hidden && o.Name is not ("--node" or "--config" or "--tls" or "--help")).ToList();
+        var options = command.Options
+            .Where(o => !o.Hidden && o.Name is not ("--node" or "--config" or "--tls" or "--help")).ToList();
         if (options.Count == 0)
             return;
         page.Append(".RS\n");
@@ -58,7 +60,7 @@ internal static class ManualPageCommand
         page.Append(".RE\n");
     }
 
-    /// <summary>A line that begins with a dot or a quote would be an order to the typesetter.</summary>
+    /// <summary>Escapes text for roff, where a line that begins with a dot or a quote is a request.</summary>
     private static string Text(string? text)
     {
         var safe = (text ?? "").Replace("\\", "\\e", StringComparison.Ordinal).Replace("-", "\\-", StringComparison.Ordinal);

@@ -5,15 +5,13 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>A command that speaks to a node: connects, runs, and turns what went wrong into a sentence and an exit code.</summary>
+/// <summary>Builds commands that connect to a node, and that turn errors into a message and an exit code.</summary>
 internal static class OperatorCommand
 {
-    /// <summary>A command whose action speaks to a node.</summary>
-    /// <param name="name">What it is called.</param>
-    /// <param name="description">What it does.</param>
-    /// <param name="arguments">Its arguments.</param>
-    /// <param name="options">Its options, beside those that name the node.</param>
-    /// <param name="read">Reads what was written, before anybody is asked, and says what to do with it.</param>
+    /// <summary>
+    /// A command that also takes the options that select the node. <paramref name="read"/> validates the input before
+    /// connecting, and returns the action to run.
+    /// </summary>
     public static Command Asking(
         string name, string description, Argument[] arguments, Option[] options,
         Func<ParseResult, Func<OperatorClient, NodeEndpoint, CancellationToken, Task<int>>> read)
@@ -36,8 +34,9 @@ internal static class OperatorCommand
         return command;
     }
 
-    /// <summary>A command that gives one log command; it returns when that is committed.</summary>
-    public static Command Giving(string name, string description, Argument[] arguments, Option[] options, Func<ParseResult, LogCommand> make) =>
+    /// <summary>A command that submits one log command, and returns when it is committed.</summary>
+    public static Command Giving(
+        string name, string description, Argument[] arguments, Option[] options, Func<ParseResult, LogCommand> make) =>
         Asking(name, description, arguments, options, parsed =>
         {
             var made = make(parsed);
@@ -48,10 +47,13 @@ internal static class OperatorCommand
             };
         });
 
-    /// <summary>Gives a command and tells where it was committed.</summary>
-    public static Task Give(OperatorClient client, NodeEndpoint endpoint, LogCommand command) => Tell(client.Ask(endpoint, new Submit(command)));
+    /// <summary>Submits a log command, and prints the index of its entry.</summary>
+    public static Task Give(OperatorClient client, NodeEndpoint endpoint, LogCommand command) =>
+        Tell(client.Ask(endpoint, new Submit(command)));
 
-    /// <summary>Tells where an order was committed.</summary>
+    /// <summary>Waits for a command to be committed, and prints the index of its entry.</summary>
     public static async Task Tell(Task<CommandAccepted> order) =>
-        await Console.Out.WriteLineAsync(FormattableString.Invariant($"committed as entry {(await order.ConfigureAwait(false)).Index}")).ConfigureAwait(false);
+        await Console.Out.WriteLineAsync(
+            FormattableString.Invariant($"committed as entry {(await order.ConfigureAwait(false)).Index}"))
+            .ConfigureAwait(false);
 }

@@ -5,10 +5,10 @@ using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>A command that is a program of its own, in a folder beside <c>akkaha</c>: what runs on nodes holds nothing of it.</summary>
-/// <param name="Name">The command.</param>
-/// <param name="Program">The program, seen from the folder of <c>akkaha</c>.</param>
-/// <param name="Description">For the list of commands.</param>
+/// <summary>
+/// A command that is a separate program, so that the daemon contains none of its code. <paramref name="Program"/> is
+/// its path relative to the directory of <c>akkaha</c>.
+/// </summary>
 internal sealed record OwnProgram(string Name, string Program, string Description)
 {
     public static OwnProgram Lab { get; } = new(
@@ -22,28 +22,29 @@ internal sealed record OwnProgram(string Name, string Program, string Descriptio
 
     private string File => Path.Combine(AppContext.BaseDirectory, Program);
 
-    /// <summary>The program that a command line asks for, and what it gets; null where it is another command.</summary>
+    /// <summary>The program that a command line selects, with its arguments; null for other commands.</summary>
     public static (OwnProgram Program, string[] Arguments)? Of(string[] args) => args switch
     {
         ["lab", .. var rest] => (Lab, rest),
         ["simulate", .. var rest] => (Simulation, rest),
-        // Scripts switch a lab's machines by it.
+        // Scripts use it to power a lab's machines on and off.
         ["power-client", ..] => (Lab, args),
         _ => null,
     };
 
-    /// <summary>For the list of commands.</summary>
+    /// <summary>A placeholder that lists the command in the help.</summary>
     public Command Create() => new(Name, Description);
 
-    /// <summary>The command line that starts it beside this process; null where this installation does not have it.</summary>
+    /// <summary>The command line that starts it as another process; null if it is not installed.</summary>
     public IReadOnlyList<string>? CommandLine(params IEnumerable<string> arguments) =>
         System.IO.File.Exists(File) ? [.. SelfCommand.Beside(Program), .. arguments] : null;
 
-    /// <summary>Puts it in the place of this process: signals and exit code are its own.</summary>
-    /// <returns>Only if that fails.</returns>
+    /// <summary>
+    /// Replaces this process with it, so that it gets the signals and sets the exit code. Returns only on failure.
+    /// </summary>
     public int Become(string[] arguments)
     {
-        // Its starter looks for .NET there; this process knows where it runs.
+        // Its app host finds .NET through DOTNET_ROOT, so point that at the runtime of this process.
         var dotnet = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", ".."));
         var problem = ProcessImage.Replace(File, arguments, new Dictionary<string, string> { ["DOTNET_ROOT"] = dotnet });
         Console.Error.WriteLine($"{File} cannot be started: {problem}");

@@ -3,24 +3,29 @@ using System.Globalization;
 namespace AkkaHa.Cli.Commands;
 
 /// <summary>
-/// Takes the commands of Proxmox's <c>ha-manager</c> and <c>pvecm</c> as people type them, with or without the program's name, and says them in the words of
-/// <c>akkaha</c>.
+/// Translates the command lines of Proxmox's <c>ha-manager</c> (with or without the program's name) and <c>pvecm</c>
+/// into those of <c>akkaha</c>.
 /// </summary>
 internal static class ProxmoxWords
 {
     private const string Nodes = "--nodes";
 
-    /// <summary>The command in the words of <c>akkaha</c>; as it was typed if it is none of Proxmox's.</summary>
-    /// <exception cref="FormatException">It is one that has no counterpart, or it lacks something.</exception>
+    /// <summary>The equivalent <c>akkaha</c> arguments. Other command lines are returned unchanged.</summary>
+    /// <exception cref="FormatException">The command has no counterpart, or is incomplete.</exception>
     public static string[] Translate(string[] typed) => typed switch
     {
         ["ha-manager", .. var rest] => HaManager(rest),
         ["pvecm", .. var rest] => Pvecm(rest),
         ["pvesm", "status", .. var rest] => ["storage", "status", .. rest],
         ["pvesm", ..] => throw new FormatException("Only 'pvesm status' has a counterpart. See: akkaha storage --help"),
-        ["groupadd" or "groupset" or "groupremove" or "groupconfig" or "set-maintenance" or "crm-command", ..] => HaManager(typed),
-        // Whoever knows groupadd names the nodes of a group by an option here, too.
-        ["group", "add" or "set", ..] => [.. typed.Where(word => word != Nodes).Select(word => word.StartsWith(Nodes + "=", StringComparison.Ordinal) ? word[(Nodes.Length + 1)..] : word)],
+        ["groupadd" or "groupset" or "groupremove" or "groupconfig" or "set-maintenance" or "crm-command", ..] =>
+            HaManager(typed),
+        // Accept groupadd's --nodes option in our own group commands too.
+        ["group", "add" or "set", ..] =>
+        [
+            .. typed.Where(word => word != Nodes).Select(word =>
+                word.StartsWith(Nodes + "=", StringComparison.Ordinal) ? word[(Nodes.Length + 1)..] : word),
+        ],
         ["help", .. var rest] => [.. rest, "--help"],
         _ => typed,
     };
@@ -33,8 +38,14 @@ internal static class ProxmoxWords
         ["remove", var id, .. var rest] => ["remove", Resource(id), .. rest],
         ["migrate" or "relocate", var id, .. var rest] => [typed[0], Resource(id), .. rest],
         ["config", .. var rest] => ["resource", "list", .. rest],
-        // There guests return to a better node unless the group says no.
-        ["groupadd", var name, .. var rest] => ["group", "add", name, .. Group(rest.Any(word => word.Contains("nofailback", StringComparison.Ordinal)) ? rest : [.. rest, "--nofailback=0"])],
+        // In Proxmox, failback is on unless the group sets nofailback.
+        ["groupadd", var name, .. var rest] =>
+        [
+            "group", "add", name,
+            .. Group(rest.Any(word => word.Contains("nofailback", StringComparison.Ordinal))
+                ? rest
+                : [.. rest, "--nofailback=0"]),
+        ],
         ["groupset", var name, .. var rest] => ["group", "set", name, .. Group(rest)],
         ["groupremove", .. var rest] => ["group", "remove", .. rest],
         ["groupconfig", .. var rest] => ["group", "list", .. rest],
@@ -54,7 +65,8 @@ internal static class ProxmoxWords
         ["arm-ha", .. var rest] => ["arm", .. rest],
         ["disarm-ha", "freeze" or "ignore", .. var rest] => ["disarm", .. rest],
         ["disarm-ha", .. var rest] => ["disarm", .. rest],
-        _ => throw new FormatException($"'crm-command {string.Join(' ', typed)}' is not known: expected migrate, relocate, stop, node-maintenance, arm-ha or disarm-ha."),
+        _ => throw new FormatException(
+            $"'crm-command {string.Join(' ', typed)}' is not known: expected migrate, relocate, stop, node-maintenance, arm-ha or disarm-ha."),
     };
 
     private static string[] Pvecm(string[] typed) => typed switch
@@ -62,12 +74,13 @@ internal static class ProxmoxWords
         [] => ["quorum", "--help"],
         ["status" or "nodes", .. var rest] => ["quorum", "status", .. rest],
         ["expected", .. var rest] => ["quorum", "expected", .. rest],
-        ["add", ..] => throw new FormatException("A node joins with 'akkaha setup --join NODE', typed on the new node, once all others name it under akkaha.nodes. 'akkaha voter add NODE' gives it a vote."),
+        ["add", ..] => throw new FormatException(
+            "A node joins with 'akkaha setup --join NODE', typed on the new node, once all others name it under akkaha.nodes. 'akkaha voter add NODE' gives it a vote."),
         ["delnode", .. var rest] => ["voter", "remove", .. rest],
         _ => throw new FormatException($"'pvecm {typed[0]}' has no counterpart: votes are given with 'akkaha voter'."),
     };
 
-    /// <summary>Proxmox takes a number alone for a VM.</summary>
+    /// <summary>Proxmox treats a bare number as a VM's id.</summary>
     internal static string Resource(string id) => id.Length > 0 && id.All(char.IsAsciiDigit) ? "vm:" + id : id;
 
     private static IEnumerable<string> Options(string[] typed) => Pairs(typed).SelectMany(pair => pair switch
@@ -81,7 +94,7 @@ internal static class ProxmoxWords
         var (name, value) => Two(name, value),
     });
 
-    /// <summary>There the node with the highest priority is preferred, and one without has 0; here it is the lowest.</summary>
+    /// <summary>Proxmox prefers the highest priority and defaults to 0. AkkaHa prefers the lowest.</summary>
     private static IEnumerable<string> Group(string[] typed) => Pairs(typed).SelectMany(pair => pair switch
     {
         (Nodes, { } value) => Members(value),
@@ -95,14 +108,20 @@ internal static class ProxmoxWords
 
     private static IEnumerable<string> Members(string text)
     {
-        var nodes = text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(node => node.Split(':', 2))
-            .Select(node => (Name: node[0], Priority: node.Length == 1 ? 0 : int.TryParse(node[1], NumberStyles.None, CultureInfo.InvariantCulture, out var priority) ? priority
-                : throw new FormatException($"'{node[1]}' is no priority of {node[0]}: expected a whole number from 0 on; higher is preferred here, as in Proxmox."))).ToList();
+        var nodes = text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+            .Select(node => node.Split(':', 2))
+            .Select(node => (Name: node[0], Priority: node.Length == 1 ? 0
+                : int.TryParse(node[1], NumberStyles.None, CultureInfo.InvariantCulture, out var priority) ? priority
+                : throw new FormatException(
+                    $"'{node[1]}' is no priority of {node[0]}: expected a whole number from 0 on; higher is preferred here, as in Proxmox.")))
+            .ToList();
         var highest = nodes.Select(node => node.Priority).DefaultIfEmpty().Max();
         return nodes.Select(node => string.Create(CultureInfo.InvariantCulture, $"{node.Name}={highest - node.Priority}"));
     }
 
-    /// <summary>Options with their values; Proxmox takes <c>-option</c> and <c>--option=value</c>, too.</summary>
+    /// <summary>
+    /// Pairs options with their values. Proxmox also accepts <c>-option</c> and <c>--option=value</c>.
+    /// </summary>
     private static IEnumerable<(string Name, string? Value)> Pairs(string[] typed)
     {
         for (var i = 0; i < typed.Length; i++)

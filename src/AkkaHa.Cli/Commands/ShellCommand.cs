@@ -5,14 +5,14 @@ using AkkaHa.Operator;
 namespace AkkaHa.Cli.Commands;
 
 /// <summary>
-/// <c>akkaha shell</c>: the commands at a prompt of their own, with what happens in the cluster above it. The prompt is bash's: history, completion, editing and
-/// pipes are there already.
+/// <c>akkaha shell</c>: an interactive prompt with live cluster events above it. It runs bash, which provides history,
+/// completion, line editing and pipes.
 /// </summary>
 internal static class ShellCommand
 {
     private const string Shell = "bash";
 
-    // An event is written into a line of its own, which is opened above the one that somebody types in: what is above that moves up.
+    // Each event is printed on a new line inserted above the prompt. Earlier output scrolls up.
     private const string Setup = """
         rm -f -- "$BASH_SOURCE"
         HISTFILE=~/.akkaha_history HISTCONTROL=ignoredups PS1='akkaha> '
@@ -37,7 +37,6 @@ internal static class ShellCommand
         echo "Enter commands without 'akkaha', such as: status. 'help' lists them, Tab completes, 'exit' quits."
         """;
 
-    /// <param name="root">All commands.</param>
     public static Command Create(Command root)
     {
         var node = new Option<string?>("--node") { Description = "The node to connect to: HOST:PORT or a name." };
@@ -51,15 +50,16 @@ internal static class ShellCommand
         return command;
     }
 
-    /// <summary>What bash reads before its first prompt.</summary>
+    /// <summary>The rc file for bash.</summary>
     internal static string Script(Command root, string program, IReadOnlyList<string> options)
     {
         var commands = root.Subcommands.Where(c => !c.Hidden && c.Name != "shell").ToList();
-        var functions = commands.Select(c => $"{c.Name}() {{ \"$AKKAHA\" {c.Name} \"$@\"{(SpeaksToNode(c) ? " \"${AKKAHA_OPTIONS[@]}\"" : "")}; }}");
+        var functions = commands.Select(c =>
+            $"{c.Name}() {{ \"$AKKAHA\" {c.Name} \"$@\"{(SpeaksToNode(c) ? " \"${AKKAHA_OPTIONS[@]}\"" : "")}; }}");
         return string.Join('\n', [
             $"AKKAHA={Quoted(program)} AKKAHA_OPTIONS=({string.Join(' ', options.Select(Quoted))})",
             Setup.Replace("{{names}}", string.Join(' ', commands.Select(c => c.Name)), StringComparison.Ordinal),
-            // Last: some of them are called like what bash has itself, such as 'set'.
+            // These come last, because some shadow bash builtins such as 'set'.
             .. functions, ""]);
     }
 
@@ -76,7 +76,9 @@ internal static class ShellCommand
     }
 
     private static bool SpeaksToNode(Command command) =>
-        command.Subcommands.Count > 0 ? command.Subcommands.Any(SpeaksToNode) : command.Options.Any(o => o.Name == "--node") && command.Options.Any(o => o.Name == "--config");
+        command.Subcommands.Count > 0
+            ? command.Subcommands.Any(SpeaksToNode)
+            : command.Options.Any(o => o.Name == "--node") && command.Options.Any(o => o.Name == "--config");
 
     private static string[] Given(string name, string? value) => value is null ? [] : [name, value];
 

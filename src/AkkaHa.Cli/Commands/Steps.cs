@@ -2,11 +2,11 @@ using System.Collections.Immutable;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>What takes more than one command: the help of the command that people look at tells the steps.</summary>
+/// <summary>Procedures that take several commands, shown in the help of the main one.</summary>
 internal static class Steps
 {
-    /// <param name="When">What has happened, or is wanted.</param>
-    /// <param name="Lines">What to type, each with what it is for; without a command it is done by hand.</param>
+    /// <param name="When">The situation that calls for it.</param>
+    /// <param name="Lines">The commands, each with its purpose. A step without a command is manual.</param>
     internal sealed record Task(string When, ImmutableArray<(string Command, string Why)> Lines);
 
     private static readonly ImmutableDictionary<string, ImmutableArray<Task>> _all = new Dictionary<string, ImmutableArray<Task>>
@@ -51,18 +51,21 @@ internal static class Steps
     }.ToImmutableDictionary();
 
     /// <summary>All commands that the steps name.</summary>
-    public static IEnumerable<string> Commands => _all.Values.SelectMany(tasks => tasks).SelectMany(task => task.Lines).Select(line => line.Command).Where(command => command.StartsWith("akkaha ", StringComparison.Ordinal));
+    public static IEnumerable<string> Commands => _all.Values.SelectMany(tasks => tasks)
+        .SelectMany(task => task.Lines).Select(line => line.Command)
+        .Where(command => command.StartsWith("akkaha ", StringComparison.Ordinal));
 
-    /// <summary>Writes the steps of a command; nothing where it has none.</summary>
-    /// <param name="output">Where to.</param>
-    /// <param name="path">The command's name with those above it.</param>
+    /// <summary>Writes the procedures, if any, for a command path such as "node replace".</summary>
     public static void Write(TextWriter output, string path)
     {
         foreach (var task in _all.GetValueOrDefault(path, []))
         {
             output.WriteLine($"{task.When}:");
             foreach (var (number, (command, why)) in task.Lines.Index())
-                output.WriteLine(FormattableString.Invariant($"  {number + 1}. {command}{(command.Length > 0 && why.Length > 0 ? "   # " : "")}{why}"));
+            {
+                output.WriteLine(FormattableString.Invariant(
+                    $"  {number + 1}. {command}{(command.Length > 0 && why.Length > 0 ? "   # " : "")}{why}"));
+            }
             output.WriteLine();
         }
     }

@@ -3,10 +3,11 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>What is wrong with a command line, in two lines: 80 lines of help would hide it.</summary>
+/// <summary>Describes a command-line error in two lines. The full help would bury it.</summary>
 internal static class UsageError
 {
-    // What other programs call it, with what to type here. {0} and {1} are what followed the word, or else the examples after it.
+    // Command names from other tools, with their equivalents. {0} and {1} are the arguments that were typed, or else
+    // those of the example.
     private static readonly Dictionary<string, (string Line, string Example)> _otherWords = new(StringComparer.OrdinalIgnoreCase)
     {
         ["start"] = ("set {0} --state started", "vm:100"),
@@ -55,20 +56,25 @@ internal static class UsageError
         var command = parsed.CommandResult.Command;
         var path = PathOf(command);
         var program = path.Length == 0 ? "akkaha" : $"akkaha {path}";
-        var problem = parsed.UnmatchedTokens.Count > 0 ? Unknown(parsed.UnmatchedTokens, parsed.Tokens.FirstOrDefault()?.Value == parsed.UnmatchedTokens[0], command, program)
-            : Examples.Of(path).FirstOrDefault() is { } example ? $"{parsed.Errors[0].Message.TrimEnd('.')}. For example: {example.Line}"
-            : parsed.Errors[0].Message;
+        var problem = parsed.UnmatchedTokens.Count > 0
+            ? Unknown(
+                parsed.UnmatchedTokens, parsed.Tokens.FirstOrDefault()?.Value == parsed.UnmatchedTokens[0], command,
+                program)
+            : Examples.Of(path).FirstOrDefault() is { } example
+                ? $"{parsed.Errors[0].Message.TrimEnd('.')}. For example: {example.Line}"
+                : parsed.Errors[0].Message;
         return $"{problem}{Environment.NewLine}Run '{program} --help' for usage.";
     }
 
-    /// <summary>A command's name after those above it; empty for the program itself.</summary>
-    public static string PathOf(Command command) => string.Join(' ', Ancestors(command).Where(c => c is not RootCommand).Reverse().Select(c => c.Name));
+    /// <summary>A command's path, such as "group add"; empty for the root.</summary>
+    public static string PathOf(Command command) =>
+        string.Join(' ', Ancestors(command).Where(c => c is not RootCommand).Reverse().Select(c => c.Name));
 
     private static string Unknown(IReadOnlyList<string> words, bool isFirst, Command command, string program)
     {
         var word = words[0];
         var root = Ancestors(command).Last();
-        // A word that no command has may stand before one that a command has: 'akkaha user add anna'.
+        // The unknown word may precede a known command: 'akkaha user add anna'.
         if ((command == root || isFirst) && _otherWords.TryGetValue(word, out var here))
         {
             var arguments = here.Example.Split(' ').Select((example, i) => words.Count <= i + 1 ? example

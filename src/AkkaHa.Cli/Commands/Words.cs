@@ -5,7 +5,7 @@ using AkkaHa.Node.GuestProperties;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>Reads the words that operators write; what cannot be read is told with what was expected.</summary>
+/// <summary>Parses argument and option values. Each error says what was expected.</summary>
 internal static class Words
 {
     public static RequestedState Requested(string text) =>
@@ -18,7 +18,7 @@ internal static class Words
             ? new DiskDefinition(storage, path) { Format = DiskDefinition.FormatOfName(path) }
             : throw new FormatException($"Invalid disk '{text}': expected STORAGE:PATH.");
 
-    /// <summary>A guest by its id or its name; a number alone is a VM's id.</summary>
+    /// <summary>A guest by its id or its name. A bare number is a VM's id.</summary>
     public static ResourceId Resource(string text)
     {
         var id = text.Trim().ToLowerInvariant();
@@ -31,7 +31,7 @@ internal static class Words
 
     public static NodeName Node(string text) => new(text.Trim());
 
-    /// <summary>The duration given with an option; null where it is not given.</summary>
+    /// <summary>An option's duration; null if the option is omitted.</summary>
     public static TimeSpan? Duration(ParseResult parsed, Option<string?> option) =>
         parsed.GetValue(option) is { } text ? Duration(text, option.Name) : null;
 
@@ -40,9 +40,11 @@ internal static class Words
     {
         var parts = text.Split('=', 2, StringSplitOptions.TrimEntries);
         var priority = 1;
-        if (NodeName.IsValid(parts[0]) && (parts.Length == 1 || int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out priority)))
+        var isValid = NodeName.IsValid(parts[0]) && (parts.Length == 1
+            || int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out priority));
+        if (isValid)
             return new(Node(parts[0]), priority);
-        // There the highest is preferred, so nobody can tell what is meant.
+        // NODE:PRIORITY is refused as ambiguous: Proxmox prefers the highest number, and AkkaHa the lowest.
         var proxmox = text.Contains(':', StringComparison.Ordinal)
             ? " For Proxmox's NODE:PRIORITY syntax, where the highest is preferred, "
                 + "use 'akkaha groupadd NAME --nodes pve1:2,pve2:1'."

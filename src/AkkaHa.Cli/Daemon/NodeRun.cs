@@ -18,7 +18,7 @@ internal static class NodeRun
     // A clean leave of the cluster takes a few seconds.
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Runs the node until it is told to stop; its guests go on.</summary>
+    /// <summary>Runs the node until it is stopped. Its guests keep running.</summary>
     public static async Task<int> Run(FileInfo config, CancellationToken stop)
     {
         var settings = SettingsReader.ReadFile(config.FullName);
@@ -34,7 +34,8 @@ internal static class NodeRun
         await using var registration = stop.Register(() => stopped.TrySetResult());
         var finished = await Task.WhenAny(service.ExecuteTask ?? Task.CompletedTask, stopped.Task).ConfigureAwait(false);
         await finished.ConfigureAwait(false);
-        // A daemon that hangs while it is stopped is to make room for the next one. Guests that end with their host are given time.
+        // The timeout is short, so that a hung daemon does not delay the next one. At host shutdown the guests need
+        // longer.
         if (await devices.HostGoesAsync().ConfigureAwait(false) is not null)
             host.Services.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout = HostShutdown.Limit + StopTimeout;
         await host.StopAsync(CancellationToken.None).ConfigureAwait(false);
@@ -53,7 +54,7 @@ internal static class NodeRun
         {
             o.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.Ignore;
             o.ShutdownTimeout = StopTimeout;
-            // Who still reads from the API does not hold the node up.
+            // Open API connections must not delay the node's stop.
             o.ServicesStopConcurrently = true;
         });
         return builder.Build();

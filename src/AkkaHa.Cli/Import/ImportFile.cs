@@ -2,11 +2,11 @@ using AkkaHa.Node.Hocon;
 
 namespace AkkaHa.Cli.Import;
 
-/// <summary>A Proxmox file, or a copy that someone has saved.</summary>
+/// <summary>Reads a Proxmox configuration file, or a saved copy of one.</summary>
 internal static class ImportFile
 {
     /// <summary>The lines of a file, in whatever encoding it was saved.</summary>
-    /// <exception cref="FormatException">It is not there, or is no text.</exception>
+    /// <exception cref="FormatException">The file does not exist, or is not text.</exception>
     public static string[] Lines(string path)
     {
         try

@@ -6,10 +6,10 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Cli.Import;
 
-/// <summary>Reads a network card of a Proxmox guest.</summary>
+/// <summary>Reads a NIC of a Proxmox guest.</summary>
 internal static class ProxmoxCard
 {
-    // Linux names a card after its PCI slot (ens18): with another one the guest would not find its network settings.
+    // Linux names a NIC after its PCI slot (ens18). In another slot, the guest's network settings would not apply.
     private const int FirstSlot = 18;
     private const int LastWithSlot = 5;
     private const int LeastMtu = 576;
@@ -20,7 +20,7 @@ internal static class ProxmoxCard
         "ne2k_isa", "ne2k_pci", "pcnet", "rtl8139", "vmxnet3",
     ];
 
-    /// <summary>Reads it: <c>virtio=BC:24:11:00:00:01,bridge=vmbr0</c>; the model carries the address.</summary>
+    /// <summary>Parses <c>virtio=BC:24:11:00:00:01,bridge=vmbr0</c>. The model's value is the MAC address.</summary>
     public static NicDefinition Read(ResourceId id, string key, string text, int bootPlace, ImmutableList<string>.Builder notes)
     {
         var value = ProxmoxValue.Parse(text);
@@ -53,7 +53,9 @@ internal static class ProxmoxCard
             yield return string.Create(CultureInfo.InvariantCulture, $"bus=pci.0,addr=0x{FirstSlot + number:x}");
         if (bootPlace >= 0 && model != "ne2k_isa")
             yield return ProxmoxGuest.BootIndex(bootPlace);
-        if (model == "virtio" && int.TryParse(value.Option("mtu"), NumberStyles.None, CultureInfo.InvariantCulture, out var mtu) && mtu >= LeastMtu)
+        if (model == "virtio"
+            && int.TryParse(value.Option("mtu"), NumberStyles.None, CultureInfo.InvariantCulture, out var mtu)
+            && mtu >= LeastMtu)
             yield return string.Create(CultureInfo.InvariantCulture, $"host_mtu={mtu}");
     }
 }

@@ -6,18 +6,18 @@ using AkkaHa.Devices.Hypervisors.Proxmox;
 
 namespace AkkaHa.Cli.Import;
 
-/// <summary>Reads the disks of a Proxmox guest.</summary>
-/// <param name="id">The resource.</param>
-/// <param name="storages">The storages of the cluster.</param>
-/// <param name="notes">Takes what is not kept.</param>
-internal sealed partial class ProxmoxDisks(ResourceId id, ImmutableSortedDictionary<string, ProxmoxStorage> storages, ImmutableList<string>.Builder notes)
+/// <summary>
+/// Reads the disks of a Proxmox guest, and adds a note for each setting that is not imported as it is.
+/// </summary>
+internal sealed partial class ProxmoxDisks(
+    ResourceId id, ImmutableSortedDictionary<string, ProxmoxStorage> storages, ImmutableList<string>.Builder notes)
 {
     private const double BytesPerMib = 1024 * 1024;
 
-    // Proxmox's order, in which a guest without a boot order looks for its disk.
+    // The order in which Proxmox searches for the boot disk of a guest without a boot order.
     private static readonly string[] _buses = ["ide", "scsi", "virtio", "sata"];
 
-    // What QEMU calls the same, or in other words.
+    // Proxmox's disk options, with their names in QEMU.
     private static readonly ImmutableDictionary<string, string> _options = new Dictionary<string, string>
     {
         ["ro"] = "readonly",
@@ -33,22 +33,23 @@ internal sealed partial class ProxmoxDisks(ResourceId id, ImmutableSortedDiction
         ["ssd"] = "rotation_rate",
     }.ToImmutableDictionary();
 
-    /// <summary>Whether a key names a drive, with or without a CD.</summary>
+    /// <summary>Whether a key names a disk or a CD-ROM drive.</summary>
     public static bool IsDrive(string key) => DriveKey().IsMatch(key);
 
-    /// <summary>Whether a drive is one for CDs, which cloud-init's is, too.</summary>
-    public static bool IsCd(string value) => ProxmoxValue.Parse(value) is var drive && (drive.Option("media") == "cdrom" || drive.Main is "none" or "cdrom");
+    /// <summary>Whether a drive is a CD-ROM drive. This includes the cloud-init drive.</summary>
+    public static bool IsCd(string value) => ProxmoxValue.Parse(value) is var drive
+        && (drive.Option("media") == "cdrom" || drive.Main is "none" or "cdrom");
 
-    /// <summary>The names of the disks, the one to boot from first.</summary>
+    /// <summary>The keys of the disks, boot disk first.</summary>
     public static IEnumerable<string> Ordered(ImmutableSortedDictionary<string, string> keys, ImmutableList<string> bootOrder) =>
         keys.Keys.Where(key => IsDrive(key) && !IsCd(keys[key]))
             .OrderBy(key => bootOrder.IndexOf(key) is >= 0 and var place ? place : int.MaxValue)
             .ThenBy(key => Array.IndexOf(_buses, Bus(key))).ThenBy(Number);
 
-    /// <summary>A disk as the guest has it.</summary>
-    /// <param name="key">Its name there: <c>scsi0</c>.</param>
-    /// <param name="text">What is said of it.</param>
-    /// <param name="place">Options for its place among the others.</param>
+    /// <summary>
+    /// Parses the value of a key such as <c>scsi0</c>. <paramref name="place"/> holds the QEMU options for the disk's
+    /// boot index and bus address.
+    /// </summary>
     public DiskDefinition Read(string key, string text, IEnumerable<string> place)
     {
         var value = ProxmoxValue.Parse(text);
@@ -56,13 +57,19 @@ internal sealed partial class ProxmoxDisks(ResourceId id, ImmutableSortedDiction
             notes.Add($"{key}: cache={cache} would lose writes if the node fails; changed to none.");
         return Volume(key, value) with
         {
-            Bus = Bus(key) switch { "virtio" => DiskBus.Virtio, "scsi" => DiskBus.Scsi, "sata" => DiskBus.Sata, _ => DiskBus.Ide },
+            Bus = Bus(key) switch
+            {
+                "virtio" => DiskBus.Virtio,
+                "scsi" => DiskBus.Scsi,
+                "sata" => DiskBus.Sata,
+                _ => DiskBus.Ide,
+            },
             Cache = value.Option("cache") == "directsync" ? DiskCache.DirectSync : DiskCache.None,
             Options = string.Join(',', Options(value).Concat(place)),
         };
     }
 
-    /// <summary>The image of a disk and the storage it lies on.</summary>
+    /// <summary>A disk's image and its storage.</summary>
     public DiskDefinition Volume(string key, ProxmoxValue value)
     {
         var text = value.Main.Length > 0 ? value.Main : value.Option("file") ?? value.Option("volume") ?? "";
@@ -116,7 +123,7 @@ internal sealed partial class ProxmoxDisks(ResourceId id, ImmutableSortedDiction
             }
         }
 
-        // Proxmox gives back to the storage what a guest fills with zeroes.
+        // With discard on, Proxmox also unmaps the blocks that a guest fills with zeroes.
         if (value.Option("discard") == "on" && (value.Option("detect_zeroes") is null || value.Has("detect_zeroes")))
             yield return "detect-zeroes=unmap";
     }
@@ -130,7 +137,8 @@ internal sealed partial class ProxmoxDisks(ResourceId id, ImmutableSortedDiction
         var value = what == "mbps" && double.TryParse(said, NumberStyles.Float, CultureInfo.InvariantCulture, out var mib)
             ? ((long)(mib * BytesPerMib)).ToString(CultureInfo.InvariantCulture)
             : said;
-        return DeviceOptions.Write($"throttling.{(what == "iops" ? "iops" : "bps")}-{way}{(rest == "-length" ? "-max-length" : rest)}", value);
+        return DeviceOptions.Write(
+            $"throttling.{(what == "iops" ? "iops" : "bps")}-{way}{(rest == "-length" ? "-max-length" : rest)}", value);
     }
 
     [GeneratedRegex(@"\A(scsi|virtio|ide|sata)\d+\z", RegexOptions.CultureInvariant)]

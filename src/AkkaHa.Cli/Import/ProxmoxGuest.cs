@@ -8,46 +8,52 @@ namespace AkkaHa.Cli.Import;
 
 /// <summary>A guest that was read from Proxmox.</summary>
 /// <param name="Definition">The resource that it becomes.</param>
-/// <param name="Notes">What is not taken over, for the operator to judge.</param>
+/// <param name="Notes">What was not imported, for the operator to review.</param>
 internal sealed record ImportedGuest(ResourceDefinition Definition, ImmutableList<string> Notes)
 {
-    /// <summary>The group that it is in; null where it is in none.</summary>
+    /// <summary>Its group; null if it has none.</summary>
     public ResourceGroup? Group { get; init; }
 
     /// <summary>The affinity rules that name it, with all their resources.</summary>
     public ImmutableList<AffinityRule> Rules { get; init; } = [];
 }
 
-/// <summary>Makes a resource of a Proxmox guest's file (<c>/etc/pve/qemu-server/100.conf</c>).</summary>
+/// <summary>Converts a Proxmox guest's file (<c>/etc/pve/qemu-server/100.conf</c>) into a resource.</summary>
 internal static class ProxmoxGuest
 {
     private const int DefaultMemoryMib = 512;
     private const int FirstBootIndex = 100;
 
-    // Of these the resource keeps its own, or they mean nothing for where it runs.
+    // Keys that need no note: they are imported, or do not matter here.
     private static readonly string[] _settled =
     [
-        "name", "memory", "cores", "sockets", "smbios1", "bios", "efidisk0", "args", "onboot", "template", "boot", "bootdisk", "scsihw", "ostype", "vmgenid",
-        "meta", "numa", "description", "tags", "balloon", "shares", "digest", "vcpus", "cpu", "machine", "vga", "tablet", "keyboard", "localtime", "hotplug",
-        "protection", "arch", "acpi", "reboot", "rng0", "watchdog", "autostart", "migrate_speed", "migrate_downtime", "vmstatestorage", "spice_enhancements",
+        "name", "memory", "cores", "sockets", "smbios1", "bios", "efidisk0", "args", "onboot", "template", "boot",
+        "bootdisk", "scsihw", "ostype", "vmgenid", "meta", "numa", "description", "tags", "balloon", "shares", "digest",
+        "vcpus", "cpu", "machine", "vga", "tablet", "keyboard", "localtime", "hotplug", "protection", "arch", "acpi",
+        "reboot", "rng0", "watchdog", "autostart", "migrate_speed", "migrate_downtime", "vmstatestorage",
+        "spice_enhancements",
     ];
 
-    private static readonly string[] _cloudInit = ["ciuser", "cipassword", "citype", "ciupgrade", "cicustom", "searchdomain", "nameserver", "sshkeys"];
+    private static readonly string[] _cloudInit =
+        ["ciuser", "cipassword", "citype", "ciupgrade", "cicustom", "searchdomain", "nameserver", "sshkeys"];
 
     /// <summary>Reads a guest.</summary>
     /// <param name="id">The resource.</param>
     /// <param name="newUuid">Its UUID, if the file names none.</param>
     /// <param name="lines">The file.</param>
     /// <param name="storages">The storages of the cluster (<c>/etc/pve/storage.cfg</c>).</param>
-    /// <param name="ha">The settings of Proxmox's HA; null where there are none.</param>
-    /// <param name="without">Keys of the file that the operator leaves out.</param>
-    /// <exception cref="FormatException">It cannot be highly available; the message says why and what to do.</exception>
+    /// <param name="ha">Proxmox's HA settings, if any.</param>
+    /// <param name="without">The keys that the operator skips.</param>
+    /// <exception cref="FormatException">The guest cannot be highly available; says why and what to do.</exception>
     public static ImportedGuest Read(
-        ResourceId id, Guid newUuid, IEnumerable<string> lines, ImmutableSortedDictionary<string, ProxmoxStorage> storages, ProxmoxHa? ha = null, params IReadOnlyCollection<string> without)
+        ResourceId id, Guid newUuid, IEnumerable<string> lines,
+        ImmutableSortedDictionary<string, ProxmoxStorage> storages, ProxmoxHa? ha = null,
+        params IReadOnlyCollection<string> without)
     {
         var all = ProxmoxFile.Guest(lines);
         if (without.FirstOrDefault(key => !all.ContainsKey(key)) is { } unknown)
-            throw new FormatException($"--without {unknown}: {id} has no such key in that file; expected some of {string.Join(", ", all.Keys)}.");
+            throw new FormatException(
+                $"--without {unknown}: {id} has no such key in that file; expected some of {string.Join(", ", all.Keys)}.");
         var keys = all.RemoveRange(without.Where(key => key != "template"));
         if ((ha?.Obstacle(id) ?? ProxmoxObstacles.First(id, keys)) is { } obstacle)
             throw new FormatException(obstacle);
@@ -63,25 +69,40 @@ internal static class ProxmoxGuest
             notes.Add($"{key}: the CD-ROM drive is not imported.");
         var ours = ha?.Of(id) ?? HaSettings.None;
         var definition = new ResourceDefinition(
-            id, Uuid(keys) ?? newUuid, keys.GetValueOrDefault("name") ?? "", Memory(keys), Number(keys, "vcpus", Number(keys, "cores", 1) * Number(keys, "sockets", 1)),
+            id, Uuid(keys) ?? newUuid, keys.GetValueOrDefault("name") ?? "", Memory(keys),
+            Number(keys, "vcpus", Number(keys, "cores", 1) * Number(keys, "sockets", 1)),
             [.. names.Select(key => disks.Read(key, keys[key], Place(key, names, bootOrder, keys, machine)))])
         {
-            BootOrder = int.TryParse(ProxmoxValue.Parse(keys.GetValueOrDefault("startup") ?? "") is var startup ? startup.Option("order") ?? startup.Main : "", NumberStyles.None, CultureInfo.InvariantCulture, out var order) ? order : null,
+            BootOrder = int.TryParse(
+                ProxmoxValue.Parse(keys.GetValueOrDefault("startup") ?? "") is var startup
+                    ? startup.Option("order") ?? startup.Main
+                    : "",
+                NumberStyles.None, CultureInfo.InvariantCulture, out var order) ? order : null,
             Group = ours.Group?.Name,
             Failback = ours.Failback,
             MaxRestart = ours.MaxRestart,
             MaxRelocate = ours.MaxRelocate,
             Hardware = new GuestHardware
             {
-                Nics = [.. keys.Keys.Where(IsCard).OrderBy(ProxmoxDisks.Number).Select(key => ProxmoxCard.Read(id, key, keys[key], bootOrder.IndexOf(key), notes))],
-                Firmware = keys.GetValueOrDefault("bios") == "ovmf" ? ProxmoxHardware.Firmware(keys.GetValueOrDefault("efidisk0"), machine, disks) : null,
+                Nics =
+                [
+                    .. keys.Keys.Where(IsCard).OrderBy(ProxmoxDisks.Number)
+                        .Select(key => ProxmoxCard.Read(id, key, keys[key], bootOrder.IndexOf(key), notes)),
+                ],
+                Firmware = keys.GetValueOrDefault("bios") == "ovmf"
+                    ? ProxmoxHardware.Firmware(keys.GetValueOrDefault("efidisk0"), machine, disks)
+                    : null,
                 ExtraArguments = Arguments(id, keys),
                 Machine = machine,
                 Cpu = ProxmoxHardware.Cpu(keys.GetValueOrDefault("cpu"), notes),
                 Sockets = Number(keys, "sockets", 1),
-                ScsiController = names.Any(key => ProxmoxDisks.Bus(key) == "scsi") ? ProxmoxHardware.ScsiController(keys.GetValueOrDefault("scsihw")) : null,
+                ScsiController = names.Any(key => ProxmoxDisks.Bus(key) == "scsi")
+                    ? ProxmoxHardware.ScsiController(keys.GetValueOrDefault("scsihw"))
+                    : null,
                 Display = ProxmoxHardware.Display(keys.GetValueOrDefault("vga"), keys.GetValueOrDefault("ostype")),
-                HasLocalTime = keys.TryGetValue("localtime", out var local) ? ProxmoxFile.IsOn(local) : ProxmoxHardware.IsWindows(keys.GetValueOrDefault("ostype")),
+                HasLocalTime = keys.TryGetValue("localtime", out var local)
+                    ? ProxmoxFile.IsOn(local)
+                    : ProxmoxHardware.IsWindows(keys.GetValueOrDefault("ostype")),
                 GenerationId = Guid.TryParse(keys.GetValueOrDefault("vmgenid"), out var generation) ? generation : null,
             },
         };
@@ -89,12 +110,12 @@ internal static class ProxmoxGuest
         return new ImportedGuest(definition, notes.ToImmutable()) { Group = ours.Group, Rules = ours.Rules };
     }
 
-    /// <summary>QEMU's word for the place of a device in the boot order.</summary>
+    /// <summary>The QEMU option for a device's position in the boot order.</summary>
     public static string BootIndex(int place) => string.Create(CultureInfo.InvariantCulture, $"bootindex={FirstBootIndex + place}");
 
     private static bool IsCard(string key) => ProxmoxDisks.Bus(key) == "net" && key.Length > "net".Length;
 
-    // "order=ide2;scsi0;net0", or the older "cdn" with "bootdisk: scsi0"; a CD is no disk, and what comes behind it is next.
+    // Parses "order=ide2;scsi0;net0", or the older "cdn" with "bootdisk: scsi0". CD-ROM drives are skipped.
     private static ImmutableList<string> BootOrder(ImmutableSortedDictionary<string, string> keys)
     {
         var boot = ProxmoxValue.Parse(keys.GetValueOrDefault("boot") ?? "");
@@ -106,17 +127,22 @@ internal static class ProxmoxGuest
                 'n' => keys.Keys.Where(IsCard).OrderBy(ProxmoxDisks.Number),
                 _ => Enumerable.Empty<string>(),
             });
-        return [.. order.Where(key => keys.TryGetValue(key, out var value) && (IsCard(key) || (ProxmoxDisks.IsDrive(key) && !ProxmoxDisks.IsCd(value))))];
+        bool IsBootable(string key) => keys.TryGetValue(key, out var value)
+            && (IsCard(key) || (ProxmoxDisks.IsDrive(key) && !ProxmoxDisks.IsCd(value)));
+        return [.. order.Where(IsBootable)];
     }
 
-    // Where the boot disk is not the first of its bus, each disk is told its place: a guest may know its disks by their order.
+    // If the boot order reorders the disks of a bus, each gets an explicit address: the guest may identify its disks by
+    // their order.
     private static IEnumerable<string> Place(
-        string key, List<string> names, ImmutableList<string> bootOrder, ImmutableSortedDictionary<string, string> keys, string machine)
+        string key, List<string> names, ImmutableList<string> bootOrder, ImmutableSortedDictionary<string, string> keys,
+        string machine)
     {
         if (bootOrder.IndexOf(key) is >= 0 and var place)
             yield return BootIndex(place);
         var numbers = names.Where(name => ProxmoxDisks.Bus(name) == ProxmoxDisks.Bus(key)).Select(ProxmoxDisks.Number).ToList();
-        if (!numbers.SequenceEqual(numbers.Order()) && ProxmoxHardware.Place(key, keys.GetValueOrDefault("scsihw"), machine) is { } address)
+        var isReordered = !numbers.SequenceEqual(numbers.Order());
+        if (isReordered && ProxmoxHardware.Place(key, keys.GetValueOrDefault("scsihw"), machine) is { } address)
             yield return address;
     }
 
@@ -124,14 +150,16 @@ internal static class ProxmoxGuest
     {
         var value = ProxmoxValue.Parse(keys.GetValueOrDefault("machine") ?? "");
         var type = value.Option("type") ?? value.Main;
-        return ProxmoxHardware.Machine(type, keys.GetValueOrDefault("ostype"), ProxmoxValue.Parse(keys.GetValueOrDefault("meta") ?? "").Option("creation-qemu"));
+        var createdBy = ProxmoxValue.Parse(keys.GetValueOrDefault("meta") ?? "").Option("creation-qemu");
+        return ProxmoxHardware.Machine(type, keys.GetValueOrDefault("ostype"), createdBy);
     }
 
     private static ImmutableList<string> Arguments(ResourceId id, ImmutableSortedDictionary<string, string> keys)
     {
         try
         {
-            ImmutableList<string> arguments = [.. ProxmoxHardware.Arguments(keys), .. ShellWords.Split(keys.GetValueOrDefault("args") ?? "")];
+            ImmutableList<string> arguments =
+                [.. ProxmoxHardware.Arguments(keys), .. ShellWords.Split(keys.GetValueOrDefault("args") ?? "")];
             return QemuArguments.Refusal(arguments) is { } refusal
                 ? throw new FormatException(
                     $"{refusal} Remove it in Proxmox ('qm set {id.Number} --args …'), "
@@ -154,7 +182,10 @@ internal static class ProxmoxGuest
         }
         foreach (var (key, value) in keys)
         {
-            if (key == "startup" && !value.Contains("up=", StringComparison.Ordinal) && !value.Contains("down=", StringComparison.Ordinal))
+            var isStartupWithoutDelays = key == "startup"
+                && !value.Contains("up=", StringComparison.Ordinal)
+                && !value.Contains("down=", StringComparison.Ordinal);
+            if (isStartupWithoutDelays)
                 continue;
             if (_settled.Contains(key) || cloudInit.Contains(key) || ProxmoxDisks.IsDrive(key) || IsCard(key))
                 continue;

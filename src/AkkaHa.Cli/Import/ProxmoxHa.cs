@@ -5,45 +5,45 @@ using AkkaHa.Devices.Hypervisors.Proxmox;
 
 namespace AkkaHa.Cli.Import;
 
-/// <summary>What Proxmox's HA says of one guest, in the words of this cluster.</summary>
+/// <summary>One guest's Proxmox HA settings, translated for AkkaHa.</summary>
 internal sealed record HaSettings
 {
-    /// <summary>Nothing.</summary>
     public static HaSettings None { get; } = new();
 
-    /// <summary>The nodes that it prefers or is restricted to; null where it has no such.</summary>
+    /// <summary>The nodes that it prefers or is restricted to; null if there are none.</summary>
     public ResourceGroup? Group { get; init; }
 
-    /// <summary>Whether it moves back to a better node by itself; null where the group says it.</summary>
+    /// <summary>Whether it moves back to a preferred node automatically; null to use the group's setting.</summary>
     public bool? Failback { get; init; }
 
-    /// <summary>How often a failed start is tried again on the node.</summary>
+    /// <summary>How many times a failed start is retried on the same node.</summary>
     public int MaxRestart { get; init; } = 1;
 
-    /// <summary>How often another node is tried after that.</summary>
+    /// <summary>How many times another node is tried after that.</summary>
     public int MaxRelocate { get; init; } = 1;
 
     /// <summary>The rules that name it, with all their resources.</summary>
     public ImmutableList<AffinityRule> Rules { get; init; } = [];
 }
 
-/// <summary>The settings of Proxmox's own HA: the folder <c>/etc/pve/ha</c>, with groups up to Proxmox 8 and rules from 9 on.</summary>
-/// <param name="resources">The sections of <c>resources.cfg</c>.</param>
-/// <param name="groups">Those of <c>groups.cfg</c>.</param>
-/// <param name="rules">Those of <c>rules.cfg</c>.</param>
-internal sealed class ProxmoxHa(ImmutableList<ProxmoxSection> resources, ImmutableList<ProxmoxSection> groups, ImmutableList<ProxmoxSection> rules)
+/// <summary>
+/// Proxmox's HA configuration in <c>/etc/pve/ha</c>: <c>resources.cfg</c>, with <c>groups.cfg</c> up to Proxmox 8 and
+/// <c>rules.cfg</c> since Proxmox 9.
+/// </summary>
+internal sealed class ProxmoxHa(
+    ImmutableList<ProxmoxSection> resources, ImmutableList<ProxmoxSection> groups, ImmutableList<ProxmoxSection> rules)
 {
     private const string LeftAlone = "ignored";
 
     /// <summary>The nodes that can run guests. A rule that avoids some becomes a group of the others.</summary>
     public IReadOnlyList<NodeName> Nodes { get; init; } = [];
 
-    /// <summary>What has no counterpart here, a message each.</summary>
+    /// <summary>A message for each setting that has no counterpart in AkkaHa.</summary>
     public IEnumerable<string> Losses => resources
         .Where(resource => !ProxmoxFile.IsOn(resource.Property("auto-rebalance") ?? "1"))
         .Select(resource => $"the exemption of {resource.Type}:{resource.Name} from rebalancing");
 
-    /// <summary>Reads the directory; a file that is not there says nothing.</summary>
+    /// <summary>Reads the directory. A missing file counts as empty.</summary>
     /// <param name="folder">The directory.</param>
     /// <param name="nodes">The <see cref="Nodes"/>; null for those of the Proxmox cluster.</param>
     /// <exception cref="FormatException">A file has an entry that is not understood.</exception>
@@ -70,14 +70,13 @@ internal sealed class ProxmoxHa(ImmutableList<ProxmoxSection> resources, Immutab
         }
     }
 
-    /// <summary>Why a guest is not to be taken yet; null where Proxmox's HA leaves it alone.</summary>
+    /// <summary>Why a guest cannot be imported yet; null if Proxmox HA does not manage it.</summary>
     public string? Obstacle(ResourceId id) => ResourceOf(id) is { } managed && managed.Property("state") != LeftAlone
         ? $"{id} is still managed by Proxmox HA (ha/resources.cfg), so both managers would start it after a failure. "
             + $"Run 'ha-manager set {id} --state ignored', shut the guest down, and repeat the import, "
             + $"which includes its group and rules. Once it runs under AkkaHa, run 'ha-manager remove {id}'."
         : null;
 
-    /// <summary>What is said of a guest.</summary>
     public HaSettings Of(ResourceId id)
     {
         var own = ResourceOf(id);
@@ -120,12 +119,15 @@ internal sealed class ProxmoxHa(ImmutableList<ProxmoxSection> resources, Immutab
     private static ResourceGroup Group(ProxmoxSection group) =>
         Group(group, group.Property("restricted"), !ProxmoxFile.IsOn(group.Property("nofailback")));
 
-    // There the highest priority wins and a node without one has 0; here the lowest wins.
+    // Proxmox prefers the highest priority and defaults to 0. AkkaHa prefers the lowest.
     private static ResourceGroup Group(ProxmoxSection section, string? isStrict, bool failback)
     {
-        var nodes = section.List("nodes").Select(node => node.Split(':', 2)).Select(node => (Name: new NodeName(node[0]), Priority: node.Length > 1 ? Number(node[1]) : 0)).ToList();
+        var nodes = section.List("nodes").Select(node => node.Split(':', 2))
+            .Select(node => (Name: new NodeName(node[0]), Priority: node.Length > 1 ? Number(node[1]) : 0)).ToList();
         var highest = nodes.Select(node => node.Priority).DefaultIfEmpty().Max();
-        return new ResourceGroup(new GroupName(section.Name), nodes.ToImmutableSortedDictionary(node => node.Name, node => highest - node.Priority))
+        return new ResourceGroup(
+            new GroupName(section.Name),
+            nodes.ToImmutableSortedDictionary(node => node.Name, node => highest - node.Priority))
         {
             Restricted = ProxmoxFile.IsOn(isStrict),
             Failback = failback,
@@ -133,10 +135,12 @@ internal sealed class ProxmoxHa(ImmutableList<ProxmoxSection> resources, Immutab
     }
 
     private static AffinityRule Rule(ProxmoxSection section) => new(
-        new RuleName(section.Name), section.Property("affinity") == "negative" ? AffinityKind.Apart : AffinityKind.Together, Strict: true,
+        new RuleName(section.Name),
+        section.Property("affinity") == "negative" ? AffinityKind.Apart : AffinityKind.Together, Strict: true,
         [.. section.List("resources").Select(ResourceId.Parse)]);
 
-    private static int Number(string? text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 1;
+    private static int Number(string? text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 1;
 
     private ProxmoxSection? ResourceOf(ResourceId id) => resources.Find(r => $"{r.Type}:{r.Name}" == id.ToString());
 

@@ -3,8 +3,10 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Cli.Import;
 
-/// <summary>The ha-manager commands that recreate guests, groups and rules there. All guests start out ignored.</summary>
-/// <param name="present">What ha-manager has now.</param>
+/// <summary>
+/// The ha-manager commands that recreate guests, groups and rules in Proxmox. All guests start out ignored.
+/// </summary>
+/// <param name="present">ha-manager's current configuration.</param>
 /// <param name="hasRules">Whether it has the rules of Proxmox VE 9 instead of groups.</param>
 /// <param name="guests">The guests to hand over.</param>
 internal sealed class ProxmoxHaExport(ProxmoxHa present, bool hasRules, IReadOnlyList<ResourceDefinition> guests)
@@ -81,7 +83,7 @@ internal sealed class ProxmoxHaExport(ProxmoxHa present, bool hasRules, IReadOnl
         return (taken, lost);
     }
 
-    // The checks of ha-manager 5.2, which AkkaHa's own rules need not pass.
+    // Mirrors the checks of ha-manager 5.2, which are stricter than AkkaHa's.
     private string? Rejection(AffinityRule rule, List<ResourceGroup> groups, List<AffinityRule> taken)
     {
         var members = Members(rule);
@@ -114,11 +116,11 @@ internal sealed class ProxmoxHaExport(ProxmoxHa present, bool hasRules, IReadOnl
 
     private List<ResourceId> Members(AffinityRule rule) => [.. guests.Select(g => g.Id).Where(rule.Resources.Contains)];
 
-    // Proxmox prefers the highest priority, and takes none above 1000.
+    // Proxmox prefers the highest priority, and accepts none above 1000.
     private static string Nodes(ResourceGroup group) => string.Join(',', group.Nodes.Select(node =>
         $"{node.Key}:{Text(group.Nodes.Values.Distinct().Count(other => other >= node.Value))}"));
 
-    // Its names have two characters at least, begin with a letter, and have no dots.
+    // Proxmox's names have at least two characters, begin with a letter, and contain no dots.
     private static string Name(string name) =>
         (name.Length > 1 && char.IsAsciiLetter(name[0]) ? name : "ha-" + name).Replace('.', '_');
 

@@ -2,15 +2,13 @@ using AkkaHa.Devices.Hypervisors.Proxmox;
 
 namespace AkkaHa.Cli.Import;
 
-/// <summary>
-/// What AkkaHa understands of ha-manager's files. A key that is skipped can reverse a rule's meaning.
-/// </summary>
+/// <summary>The known keys of ha-manager's files. Skipping an unknown key could reverse a rule's meaning.</summary>
 internal static class ProxmoxHaSchema
 {
     private static readonly string[] ResourceKeys =
         ["state", "group", "comment", "failback", "max_restart", "max_relocate", "auto-rebalance"];
 
-    /// <summary>The entries of a file that are not understood, a message each.</summary>
+    /// <summary>A message for each unknown entry of a file.</summary>
     public static IEnumerable<string> Unknown(string file, IEnumerable<ProxmoxSection> sections) =>
         from section in sections
         let keys = KeysOf(file, section.Type)

@@ -7,7 +7,7 @@ using AkkaHa.Devices.Hypervisors.Proxmox;
 
 namespace AkkaHa.Cli.Import;
 
-/// <summary>What Proxmox's words for a guest's hardware are in QEMU, and what it gives a guest whose file says nothing.</summary>
+/// <summary>Translates Proxmox's hardware settings, and their defaults, for QEMU.</summary>
 internal static partial class ProxmoxHardware
 {
     private const string FirmwareFolder = "/usr/share/OVMF";
@@ -16,18 +16,19 @@ internal static partial class ProxmoxHardware
     private const int LastVirtioWithSlot = 5;
     private const int IdePerBus = 2;
 
-    // The sizes of OVMF's variables. The firmware looks for them at a fixed place, and a block device is bigger.
+    // The sizes of OVMF's variable store. The firmware expects it at a fixed address, and a block device is larger.
     private const string Variables4M = "size=540672";
     private const string Variables2M = "size=131072";
 
-    // Windows guests of an unversioned type keep that of this QEMU, unless a newer one than the second made them.
+    // Proxmox pins a Windows guest with an unversioned machine type to 5.1, or since QEMU 9.1 to the version that
+    // created it.
     private const string WindowsMachine = "5.1";
     private static readonly Version _pinsWindows = new(9, 1);
 
-    /// <summary>Whether the guest is a Windows, by <c>ostype</c>.</summary>
+    /// <summary>Whether an <c>ostype</c> is Windows.</summary>
     public static bool IsWindows(string? system) => system is not null && system.StartsWith('w');
 
-    /// <summary>The machine type without Proxmox's own revisions (<c>+pve0</c>), which other QEMUs do not know.</summary>
+    /// <summary>The machine type without Proxmox's revision (<c>+pve0</c>), which other QEMU builds reject.</summary>
     public static string Machine(string type, string? system, string? madeBy)
     {
         if (type is not ("" or "pc" or "q35"))
@@ -35,11 +36,13 @@ internal static partial class ProxmoxHardware
         var family = type == "q35" ? "q35" : "pc";
         if (!IsWindows(system))
             return family;
-        var version = Version.TryParse(madeBy, out var made) && made >= _pinsWindows ? string.Create(CultureInfo.InvariantCulture, $"{made.Major}.{made.Minor}") : WindowsMachine;
+        var version = Version.TryParse(madeBy, out var made) && made >= _pinsWindows
+            ? string.Create(CultureInfo.InvariantCulture, $"{made.Major}.{made.Minor}")
+            : WindowsMachine;
         return $"{MachineType.FamilyOf(family)}-{version}";
     }
 
-    /// <summary>The processor: <c>host,flags=+aes;-pcid,hidden=1</c>.</summary>
+    /// <summary>Translates a CPU setting such as <c>host,flags=+aes;-pcid,hidden=1</c>.</summary>
     public static string? Cpu(string? text, ImmutableList<string>.Builder notes)
     {
         var value = ProxmoxValue.Parse(text ?? "");
@@ -64,7 +67,7 @@ internal static partial class ProxmoxHardware
         return string.Join(',', flags.Distinct(StringComparer.Ordinal).Prepend(model.Replace("-AES", "", StringComparison.Ordinal)));
     }
 
-    /// <summary>The SCSI controller; the one that a file without it means is an old LSI, which not every guest could do without.</summary>
+    /// <summary>The SCSI controller. Proxmox defaults to an old LSI model, which some guests depend on.</summary>
     public static string ScsiController(string? name) => name switch
     {
         null => "lsi",
@@ -72,7 +75,7 @@ internal static partial class ProxmoxHardware
         _ => name,
     };
 
-    /// <summary>The graphics card; null for a guest whose console is a serial port.</summary>
+    /// <summary>The display adapter; null for a guest whose console is a serial port.</summary>
     public static string? Display(string? text, string? system)
     {
         var value = ProxmoxValue.Parse(text ?? "");
@@ -90,10 +93,10 @@ internal static partial class ProxmoxHardware
         };
     }
 
-    /// <summary>UEFI and where it keeps its variables.</summary>
-    /// <param name="disk">What <c>efidisk0</c> says; null for a guest that keeps none.</param>
-    /// <param name="machine">The machine type: with Q35 Proxmox takes the firmware that can start securely.</param>
-    /// <param name="disks">Finds the disk.</param>
+    /// <summary>The UEFI firmware and its variable store.</summary>
+    /// <param name="disk">The value of <c>efidisk0</c>; null if the guest has none.</param>
+    /// <param name="machine">The machine type. With Q35, Proxmox uses the Secure Boot firmware.</param>
+    /// <param name="disks">Resolves the disk.</param>
     public static FirmwareDefinition Firmware(string? disk, string machine, ProxmoxDisks disks)
     {
         var value = ProxmoxValue.Parse(disk ?? "efitype=4m");
@@ -106,29 +109,35 @@ internal static partial class ProxmoxHardware
         };
         var variables = disk is null ? null : disks.Volume("efidisk0", value);
         return new FirmwareDefinition(
-            FirmwarePath(code, File.Exists), variables is { Format: DiskFormat.Raw } ? variables with { Options = is4M ? Variables4M : Variables2M } : variables);
+            FirmwarePath(code, File.Exists),
+            variables is { Format: DiskFormat.Raw }
+                ? variables with { Options = is4M ? Variables4M : Variables2M }
+                : variables);
     }
 
-    /// <summary>Proxmox's own build where this host has it, else that of the package ovmf.</summary>
+    /// <summary>Proxmox's own firmware build if this host has it; otherwise that of the ovmf package.</summary>
     public static string FirmwarePath(string file, Func<string, bool> exists) =>
         new[] { $"{ProxmoxFirmwareFolder}/{file}", $"{ProxmoxFirmwareFolder}/legacy/{file}" }.FirstOrDefault(exists)
         ?? $"{FirmwareFolder}/{file}";
 
-    /// <summary>Where a disk is on its bus; null where the next free place has to do.</summary>
+    /// <summary>A disk's address on its bus; null to use the next free one.</summary>
     public static string? Place(string key, string? controller, string machine)
     {
         var number = ProxmoxDisks.Number(key);
         return ProxmoxDisks.Bus(key) switch
         {
-            "scsi" when controller is null or "pvscsi" || controller.StartsWith("lsi", StringComparison.Ordinal) => FormattableString.Invariant($"scsi-id={number}"),
+            "scsi" when controller is null or "pvscsi" || controller.StartsWith("lsi", StringComparison.Ordinal) =>
+                FormattableString.Invariant($"scsi-id={number}"),
             "scsi" => FormattableString.Invariant($"scsi-id=0,lun={number}"),
-            "virtio" when number <= LastVirtioWithSlot && !MachineType.IsQ35(machine) => FormattableString.Invariant($"addr=0x{FirstVirtioSlot + number:x}"),
-            "ide" when !MachineType.IsQ35(machine) => FormattableString.Invariant($"bus=ide.{number / IdePerBus},unit={number % IdePerBus}"),
+            "virtio" when number <= LastVirtioWithSlot && !MachineType.IsQ35(machine) =>
+                FormattableString.Invariant($"addr=0x{FirstVirtioSlot + number:x}"),
+            "ide" when !MachineType.IsQ35(machine) =>
+                FormattableString.Invariant($"bus=ide.{number / IdePerBus},unit={number % IdePerBus}"),
             _ => null,
         };
     }
 
-    /// <summary>What only an argument of QEMU's can say.</summary>
+    /// <summary>The settings that can only be expressed as extra QEMU arguments.</summary>
     public static ImmutableList<string> Arguments(ImmutableSortedDictionary<string, string> keys)
     {
         var arguments = ImmutableList.CreateBuilder<string>();
@@ -142,7 +151,11 @@ internal static partial class ProxmoxHardware
         {
             var value = ProxmoxValue.Parse(rng);
             arguments.AddRange(["-object", $"rng-random,id=rng0,filename={value.Option("source") ?? value.Main}"]);
-            arguments.AddRange(["-device", $"virtio-rng-pci,rng=rng0,max-bytes={value.Option("max_bytes") ?? "1024"},period={value.Option("period") ?? "1000"}"]);
+            arguments.AddRange(
+            [
+                "-device",
+                $"virtio-rng-pci,rng=rng0,max-bytes={value.Option("max_bytes") ?? "1024"},period={value.Option("period") ?? "1000"}",
+            ]);
         }
 
         if (keys.TryGetValue("watchdog", out var watchdog))
@@ -156,7 +169,7 @@ internal static partial class ProxmoxHardware
         return arguments.ToImmutable();
     }
 
-    // Licences of Windows can hang on them.
+    // Windows licenses can be tied to the SMBIOS fields.
     private static string Smbios(ProxmoxValue value) => string.Concat(
         from field in value.Options
         where field.Key is not ("uuid" or "base64")

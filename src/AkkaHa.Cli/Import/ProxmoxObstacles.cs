@@ -5,12 +5,10 @@ using AkkaHa.Devices.Hypervisors.Proxmox;
 
 namespace AkkaHa.Cli.Import;
 
-/// <summary>What keeps a guest of Proxmox from being highly available here, each with the way out.</summary>
+/// <summary>The settings that prevent importing a Proxmox guest, each with its remedy.</summary>
 internal static partial class ProxmoxObstacles
 {
-    /// <summary>The first of them; null where there is none.</summary>
-    /// <param name="id">The resource.</param>
-    /// <param name="keys">The guest's file, without what the operator leaves out.</param>
+    /// <summary>The first obstacle among the keys that the operator has not skipped; null if there is none.</summary>
     public static string? First(ResourceId id, ImmutableSortedDictionary<string, string> keys)
     {
         if (ProxmoxFile.IsOn(keys.GetValueOrDefault("template")))
@@ -48,7 +46,7 @@ internal static partial class ProxmoxObstacles
     {
         "tpmstate" => "but imported guests have no TPM: Windows would ask for the BitLocker recovery key.",
         "hostpci" => "a host device that no other node has.",
-        // A channel of the console's that has nothing in the host.
+        // SPICE USB redirection needs no host device.
         "usb" when !value.Split(',').Contains("spice") && !value.Split(',').Contains("host=spice") =>
             "a host device that no other node has.",
         "serial" or "parallel" when value.StartsWith("/dev/", StringComparison.Ordinal) =>

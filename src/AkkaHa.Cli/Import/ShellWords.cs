@@ -3,10 +3,10 @@ using System.Text;
 
 namespace AkkaHa.Cli.Import;
 
-/// <summary>Splits a line of arguments at its spaces as a shell does: quotes hold words together and are no part of them.</summary>
+/// <summary>Splits a line into arguments like a shell: quotes group words, and are removed.</summary>
 internal static class ShellWords
 {
-    /// <exception cref="FormatException">A quote has no end.</exception>
+    /// <exception cref="FormatException">A quote is not closed.</exception>
     public static ImmutableList<string> Split(string line)
     {
         var words = ImmutableList.CreateBuilder<string>();

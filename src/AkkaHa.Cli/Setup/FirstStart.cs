@@ -7,9 +7,10 @@ using Spectre.Console;
 
 namespace AkkaHa.Cli.Setup;
 
-/// <summary>What follows a first configuration: the daemon starts, the doctor has a look, and a cluster that is complete may try a failover.</summary>
-/// <param name="file">The node's configuration.</param>
-/// <param name="time">The clock.</param>
+/// <summary>
+/// The last part of <c>akkaha setup</c>: starts the daemon, runs <c>doctor</c>, and offers a failover drill if all
+/// nodes are up.
+/// </summary>
 internal sealed class FirstStart(string file, TimeProvider time)
 {
     private const string Canary = "vm:900";
@@ -21,9 +22,9 @@ internal sealed class FirstStart(string file, TimeProvider time)
 
     private static bool HasSystemd => Directory.Exists("/run/systemd/system");
 
-    /// <param name="start">Whether the daemon is started; null to ask, where somebody can be asked.</param>
-    /// <param name="next">What is to be done elsewhere before.</param>
-    /// <param name="stop">Ends the waiting; what was written and started stays.</param>
+    /// <param name="start">Whether to start the daemon; null to ask, if there is a terminal.</param>
+    /// <param name="next">The steps to list first, which are for other nodes.</param>
+    /// <param name="stop">Cancels waiting. Nothing that was written or started is undone.</param>
     public async Task Run(bool? start, IEnumerable<string> next, CancellationToken stop)
     {
         var settings = SettingsReader.ReadFile(file);
@@ -48,7 +49,8 @@ internal sealed class FirstStart(string file, TimeProvider time)
             return;
         }
 
-        List<string> steps = [.. next, .. runs ? Array.Empty<string>() : [HasSystemd ? Service : $"akkaha node run --config {file}"]];
+        List<string> steps =
+            [.. next, .. runs ? Array.Empty<string>() : [HasSystemd ? Service : $"akkaha node run --config {file}"]];
         if (!isComplete)
             steps.Add("once all nodes run: akkaha doctor");
         steps.AddRange(drill.Select(step => $"akkaha {string.Join(' ', step)}"));
@@ -57,11 +59,20 @@ internal sealed class FirstStart(string file, TimeProvider time)
             await Console.Out.WriteLineAsync($"  {step}").ConfigureAwait(false);
     }
 
-    /// <summary>The commands that show a first failover; none where no fence device or no shared storage is configured.</summary>
+    /// <summary>The commands for a first failover drill; none without a fence device and a shared storage.</summary>
     private static string[][] Drill(NodeSettings settings) =>
         settings.Storages.Values.Select(s => s.Definition).FirstOrDefault(s => s.KeepsRecords) is { } storage
-        && settings.Nodes.Values.LastOrDefault(n => !n.IsArbiter && n.Name != settings.Node && settings.FenceLevels.ContainsKey(n.Name)) is { } node
-            ? [["drill", "canary", Canary, "--disk", $"{storage.Name}:{(settings.Hypervisor.Type == "proxmox" ? "auto" : storage.PathOf("akkaha-canary.raw"))}", "--on", node.Name.Value, "--wait"], ["drill", "run", "power-off", node.Name.Value]]
+        && settings.Nodes.Values.LastOrDefault(n =>
+            !n.IsArbiter && n.Name != settings.Node && settings.FenceLevels.ContainsKey(n.Name)) is { } node
+            ?
+            [
+                [
+                    "drill", "canary", Canary, "--disk",
+                    $"{storage.Name}:{(settings.Hypervisor.Type == "proxmox" ? "auto" : storage.PathOf("akkaha-canary.raw"))}",
+                    "--on", node.Name.Value, "--wait",
+                ],
+                ["drill", "run", "power-off", node.Name.Value],
+            ]
             : [];
 
     // systemctl returns before the daemon listens, and the checks would then report it as down.
@@ -72,7 +83,9 @@ internal sealed class FirstStart(string file, TimeProvider time)
             await Task.Delay(TimeSpan.FromMilliseconds(200), time, stop).ConfigureAwait(false);
     }
 
-    /// <summary>Whether all nodes are there. It waits for a cluster that can form, and not for nodes that do not listen yet.</summary>
+    /// <summary>
+    /// Whether all nodes have joined. Waits for the cluster to form only if all of them already listen.
+    /// </summary>
     private async Task<bool> IsComplete(NodeSettings settings, CancellationToken stop)
     {
         foreach (var peer in settings.Nodes.Values.Where(n => n.Name != settings.Node))
@@ -84,14 +97,18 @@ internal sealed class FirstStart(string file, TimeProvider time)
         if (settings.Api.Socket is not { } socket)
             return false;
         await Console.Out.WriteLineAsync("All nodes are up; the cluster is forming.").ConfigureAwait(false);
-        for (var began = time.GetTimestamp(); time.GetElapsedTime(began) < _forming; await Task.Delay(TimeSpan.FromSeconds(1), time, stop).ConfigureAwait(false))
+        for (var began = time.GetTimestamp();
+            time.GetElapsedTime(began) < _forming;
+            await Task.Delay(TimeSpan.FromSeconds(1), time, stop).ConfigureAwait(false))
         {
             try
             {
                 var endpoint = NodeEndpoint.Of(socket);
                 await using var client = OperatorClient.Start(endpoint);
                 var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
-                if (status is { IsStale: false, IsQuorate: true } && status.Nodes.Count(n => n.IsMember && n.IsReachable) == settings.Nodes.Count)
+                var haveAllJoined = status is { IsStale: false, IsQuorate: true }
+                    && status.Nodes.Count(n => n.IsMember && n.IsReachable) == settings.Nodes.Count;
+                if (haveAllJoined)
                     return true;
             }
             catch (OperatorException)
@@ -119,14 +136,17 @@ internal sealed class FirstStart(string file, TimeProvider time)
         }
     }
 
-    private static bool Confirmed(string question, bool usual) => AnsiConsole.Prompt(new ConfirmationPrompt(Markup.Escape(question)) { DefaultValue = usual });
+    private static bool Confirmed(string question, bool usual) =>
+        AnsiConsole.Prompt(new ConfirmationPrompt(Markup.Escape(question)) { DefaultValue = usual });
 
-    /// <summary>Another command, in a process of its own: it speaks for itself, and may fail without this one.</summary>
-    private static Task<int> Akkaha(CancellationToken stop, params string[] arguments) => Carry([Environment.ProcessPath!, .. arguments], stop);
+    /// <summary>Runs another command in a child process, which prints its own output and can fail on its own.</summary>
+    private static Task<int> Akkaha(CancellationToken stop, params string[] arguments) =>
+        Carry([Environment.ProcessPath!, .. arguments], stop);
 
     private static async Task<int> Carry(IReadOnlyList<string> command, CancellationToken stop)
     {
-        using var process = Process.Start(new ProcessStartInfo(command[0], command.Skip(1))) ?? throw new InvalidOperationException($"{command[0]} could not be started.");
+        using var process = Process.Start(new ProcessStartInfo(command[0], command.Skip(1)))
+            ?? throw new InvalidOperationException($"{command[0]} could not be started.");
         await process.WaitForExitAsync(stop).ConfigureAwait(false);
         return process.ExitCode;
     }

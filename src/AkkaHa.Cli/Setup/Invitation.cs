@@ -4,10 +4,10 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Cli.Setup;
 
-/// <summary>All that a further node needs to join: it goes over ssh, and holds secrets.</summary>
-/// <param name="Node">Whom it is for.</param>
-/// <param name="Address">Where the others reach it.</param>
-/// <param name="Files">Its files, as paths from the folder of the configuration on.</param>
+/// <summary>Everything that a node needs to join. It contains secrets, and is sent over SSH.</summary>
+/// <param name="Node">The joining node.</param>
+/// <param name="Address">The address at which the others reach it.</param>
+/// <param name="Files">Its files, by path relative to the configuration directory.</param>
 internal sealed record Invitation(NodeName Node, string Address, IReadOnlyDictionary<string, byte[]> Files)
 {
     private const int Version = 1;
@@ -17,10 +17,11 @@ internal sealed record Invitation(NodeName Node, string Address, IReadOnlyDictio
         ["invitation"] = Version,
         ["node"] = Node.Value,
         ["address"] = Address,
-        ["files"] = new JsonObject(Files.Select(file => KeyValuePair.Create(file.Key, (JsonNode?)Convert.ToBase64String(file.Value)))),
+        ["files"] = new JsonObject(
+            Files.Select(file => KeyValuePair.Create(file.Key, (JsonNode?)Convert.ToBase64String(file.Value)))),
     }.ToJsonString();
 
-    /// <exception cref="FormatException">It is none, or one of a later version.</exception>
+    /// <exception cref="FormatException">The text is not a valid invitation, or has another version.</exception>
     public static Invitation Read(string text)
     {
         try
@@ -31,8 +32,10 @@ internal sealed record Invitation(NodeName Node, string Address, IReadOnlyDictio
                 throw new FormatException(
                     "It was created by a different AkkaHa version. Install the same version on both nodes.");
             }
-            var files = json["files"]!.AsObject().ToDictionary(file => file.Key, file => Convert.FromBase64String((string)file.Value!));
-            return files.Keys.FirstOrDefault(name => name.Contains("..", StringComparison.Ordinal) || Path.IsPathRooted(name)) is { } outside
+            var files = json["files"]!.AsObject()
+                .ToDictionary(file => file.Key, file => Convert.FromBase64String((string)file.Value!));
+            static bool IsOutside(string name) => name.Contains("..", StringComparison.Ordinal) || Path.IsPathRooted(name);
+            return files.Keys.FirstOrDefault(IsOutside) is { } outside
                 ? throw new FormatException($"It would write {outside}, which is outside the configuration.")
                 : new Invitation(new NodeName((string)json["node"]!), (string)json["address"]!, files);
         }

@@ -12,7 +12,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Setup;
 
-/// <summary>What a joining host says about itself, so that a running cluster can add it.</summary>
+/// <summary>The details of a joining host that a running cluster needs to add it.</summary>
 internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn, string? Bmc, bool IsArbiter)
 {
     /// <summary>This host's fully qualified name; null if it has none.</summary>
@@ -31,7 +31,9 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
         }
     }
 
-    /// <summary>Null if only ssh knows the host by that name.</summary>
+    /// <summary>
+    /// The local address that routes to a host; null if the name does not resolve, like an SSH alias.
+    /// </summary>
     public static string? LocalAddressToward(string host)
     {
         try
@@ -61,7 +63,9 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
             .Select(each => $"{each.Option} '{each.Value!.Replace("'", "'\\''", StringComparison.Ordinal)}'");
     }
 
-    /// <summary>Adds the node on all nodes. Standard output is left to the invitation.</summary>
+    /// <summary>
+    /// Adds the node to the configuration of all nodes. Standard output is reserved for the invitation.
+    /// </summary>
     public async Task AddTo(NodeSettings cluster)
     {
         var entries = string.Join('\n', Entries(cluster));

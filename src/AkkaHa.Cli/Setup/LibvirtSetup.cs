@@ -100,7 +100,7 @@ internal static class LibvirtSetup
         var command = new ToolCommand("virsh", ["--quiet", "--connect", uri, .. arguments], timeout)
         {
             Input = input,
-            // Nor does the daemon have the administrator's SSH agent.
+            // Libvirt's daemon has no access to the administrator's SSH agent, so the test must not use it.
             Environment = new Dictionary<string, string?> { ["SSH_AUTH_SOCK"] = null },
         };
         var result = await new ToolRunner(SystemClock.Instance).RunAsync(command, stop).ConfigureAwait(false);

@@ -19,7 +19,7 @@ internal static class ProxmoxSetup
         "This host has only softdog, which is also what Proxmox's HA relies on by default. It is a timer of the kernel "
         + "that it guards: if that kernel hangs in part, a guest can run twice and corrupt its disks.";
 
-    /// <summary>Adds what Proxmox knows. What was typed takes precedence.</summary>
+    /// <summary>Fills in the answers from Proxmox's configuration. The operator's answers take precedence.</summary>
     public static SetupAnswers Complete(SetupAnswers typed, ProxmoxHost host)
     {
         var view = ProxmoxView.Read(host);
@@ -27,7 +27,8 @@ internal static class ProxmoxSetup
         if (!File.Exists(file))
             throw new InvalidOperationException($"{view.Self} is in no Proxmox cluster. Create one first: pvecm create NAME");
         var links = Links(ImportFile.Lines(file));
-        var hasSecondLink = typed.Nodes.IsEmpty && links.Values.All(each => IPAddress.TryParse(each.ElementAtOrDefault(1), out _));
+        var hasSecondLink = typed.Nodes.IsEmpty
+            && links.Values.All(each => IPAddress.TryParse(each.ElementAtOrDefault(1), out _));
         var storages = view.Storages.Values.Where(HoldsSharedDisks).ExceptBy(typed.Storages.Keys, storage => storage.Name);
         return typed with
         {
@@ -102,7 +103,9 @@ internal static class ProxmoxSetup
             [
                 "type = rbd", Text("pool", storage.Property("pool") ?? "rbd"), Text("namespace", storage.Property("namespace")),
                 Text("user", storage.Property("username") ?? "admin"), Text("keyring", File.Exists(keyring) ? keyring : null),
-                isExternal ? List("monitors", ProxmoxFile.List(storage.Property("monhost")!)) : Text("config-file", "/etc/pve/ceph.conf"),
+                isExternal
+                    ? List("monitors", ProxmoxFile.List(storage.Property("monhost")!))
+                    : Text("config-file", "/etc/pve/ceph.conf"),
             ],
             "lvm" => ["type = lvm, shared = on", Text("path", $"/dev/{storage.Property("vgname")}")],
             "nfs" or "cifs" or "glusterfs" => [$"type = {storage.Type}", Text("path", storage.Root)],

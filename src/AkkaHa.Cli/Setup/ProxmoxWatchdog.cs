@@ -5,8 +5,8 @@ using AkkaHa.Node.Settings;
 namespace AkkaHa.Cli.Setup;
 
 /// <summary>
-/// Moves a host's watchdog between watchdog-mux and AkkaHa. The device has one user, and as a client of watchdog-mux
-/// AkkaHa would inherit its timeout of 60 s.
+/// Hands a host's watchdog between watchdog-mux and AkkaHa. Only one process can open the device, and as a client of
+/// watchdog-mux AkkaHa would inherit its timeout of 60 s.
 /// </summary>
 /// <param name="host">This host.</param>
 /// <param name="nodeFile">The node's configuration.</param>

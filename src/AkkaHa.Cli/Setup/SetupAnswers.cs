@@ -4,19 +4,19 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Cli.Setup;
 
-/// <summary>What a new cluster is, as somebody typed it.</summary>
+/// <summary>The operator's description of a new cluster.</summary>
 internal sealed record SetupAnswers
 {
-    /// <summary>Remoting's port.</summary>
+    /// <summary>The port of Akka.Remote.</summary>
     public const int Port = 4400;
 
-    /// <summary>The page's port.</summary>
+    /// <summary>The port of the web page and the API.</summary>
     public const int PagePort = 4480;
 
     /// <summary>Each node with its address.</summary>
     public required ImmutableSortedDictionary<NodeName, string> Nodes { get; init; }
 
-    /// <summary>A node that only votes; null where all run guests.</summary>
+    /// <summary>A node that only votes; null if all nodes run guests.</summary>
     public NodeName? Arbiter { get; init; }
 
     /// <summary>qemu, libvirt or proxmox.</summary>
@@ -39,24 +39,28 @@ internal sealed record SetupAnswers
     /// <summary>The address of each node's BMC.</summary>
     public ImmutableSortedDictionary<NodeName, string> Bmcs { get; init; } = ImmutableSortedDictionary<NodeName, string>.Empty;
 
-    /// <summary>Who signs in to the BMCs.</summary>
+    /// <summary>The user name for the BMCs.</summary>
     public string PowerUser { get; init; } = "";
 
-    /// <summary>Reads <c>pve1=10.0.0.1,pve2=10.0.0.2</c>; people also put spaces or semicolons between.</summary>
-    public static ImmutableSortedDictionary<NodeName, string> Addresses(IEnumerable<string> typed, string option) => Pairs(typed, option, "pve1=10.0.0.1")
-        .ToImmutableSortedDictionary(pair => new NodeName(pair.Key), pair => pair.Value);
+    /// <summary>Parses <c>pve1=10.0.0.1,pve2=10.0.0.2</c>. Spaces and semicolons also separate entries.</summary>
+    public static ImmutableSortedDictionary<NodeName, string> Addresses(IEnumerable<string> typed, string option) =>
+        Pairs(typed, option, "pve1=10.0.0.1")
+            .ToImmutableSortedDictionary(pair => new NodeName(pair.Key), pair => pair.Value);
 
-    /// <summary>Reads <c>nfs=/mnt/vm</c>.</summary>
+    /// <summary>Parses <c>nfs=/mnt/vm</c> or <c>ceph=rbd:POOL</c>.</summary>
     public static ImmutableSortedDictionary<string, string> Folders(IEnumerable<string> typed, string option)
     {
-        var folders = Pairs(typed, option, "nfs=/mnt/vm").ToImmutableSortedDictionary(pair => pair.Key, pair => pair.Value, StringComparer.Ordinal);
-        return folders.FirstOrDefault(folder => !Path.IsPathFullyQualified(folder.Value) && SetupStorages.CephSettings(folder.Value) is null) is { Key: { } wrong }
+        static bool IsInvalid(string location) =>
+            !Path.IsPathFullyQualified(location) && SetupStorages.CephSettings(location) is null;
+        var folders = Pairs(typed, option, "nfs=/mnt/vm")
+            .ToImmutableSortedDictionary(pair => pair.Key, pair => pair.Value, StringComparer.Ordinal);
+        return folders.FirstOrDefault(folder => IsInvalid(folder.Value)) is { Key: { } wrong }
             ? throw new FormatException(
                 $"{option}: '{folders[wrong]}' is not an absolute path; expected for example {wrong}=/mnt/vm.")
             : folders;
     }
 
-    /// <summary>What this cluster would have to have, and does not; empty where all is there.</summary>
+    /// <summary>A warning for each requirement of automatic failover that this cluster does not meet.</summary>
     public IEnumerable<string> Doubts()
     {
         if (Nodes.Count < 3)
@@ -66,7 +70,8 @@ internal sealed record SetupAnswers
                 $"Failover needs three votes, and this cluster has {Nodes.Count}. "
                 + $"Add nodes, or a vote-only third node with --arbiter NAME.");
         }
-        if (!AcceptsSoftdog && Nodes.Keys.Where(node => node != Arbiter && !Bmcs.ContainsKey(node)).ToList() is { Count: > 0 } without)
+        var without = Nodes.Keys.Where(node => node != Arbiter && !Bmcs.ContainsKey(node)).ToList();
+        if (!AcceptsSoftdog && without.Count > 0)
         {
             yield return $"{string.Join(", ", without)} {(without.Count == 1 ? "has" : "have")} no fence device. "
                 + "Without one or a hardware watchdog, an operator must confirm that a lost node is off before its "
@@ -82,7 +87,9 @@ internal sealed record SetupAnswers
     private static Dictionary<string, string> Pairs(IEnumerable<string> typed, string option, string example)
     {
         var pairs = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
-        foreach (var text in typed.SelectMany(t => t.Split([',', ';', ' ', '\t'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)))
+        var entries = typed.SelectMany(t =>
+            t.Split([',', ';', ' ', '\t'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
+        foreach (var text in entries)
         {
             if (text.Split('=', 2) is not [{ Length: > 0 } name, { Length: > 0 } value])
             {

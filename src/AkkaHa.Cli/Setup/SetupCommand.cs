@@ -13,7 +13,7 @@ using Spectre.Console;
 
 namespace AkkaHa.Cli.Setup;
 
-/// <summary><c>akkaha setup</c>: the first configuration of a cluster, and with <c>--join</c> that of its further nodes.</summary>
+/// <summary><c>akkaha setup</c>: configures the first node of a cluster, or with <c>--join</c> another one.</summary>
 internal static class SetupCommand
 {
     private static readonly TimeSpan NodeValidity = TimeSpan.FromDays(825);
@@ -38,14 +38,19 @@ internal static class SetupCommand
         hypervisor.AcceptOnlyFromAmong("qemu", "libvirt", DriverDefinition.Proxmox);
         var softdog = new Option<bool>("--softdog")
         {
-            Description = "Fail over on softdog's timeout, as Proxmox does. A kernel that hangs in part can then run a guest twice.",
+            Description =
+                "Fail over on softdog's timeout, as Proxmox does. A kernel that hangs in part can then run a guest twice.",
         };
         var storages = new Option<string[]>("--storage")
         {
             Description = "A name and a shared directory or Ceph pool: nfs=/mnt/vm, ceph=rbd:POOL:id=USER.",
             AllowMultipleArgumentsPerToken = true,
         };
-        var switches = new Option<string[]>("--bmc") { Description = "The address of each node's BMC: pve1=10.0.1.1,pve2=10.0.1.2.", AllowMultipleArgumentsPerToken = true };
+        var switches = new Option<string[]>("--bmc")
+        {
+            Description = "The address of each node's BMC: pve1=10.0.1.1,pve2=10.0.1.2.",
+            AllowMultipleArgumentsPerToken = true,
+        };
         var user = new Option<string>("--bmc-user")
         {
             Description = "The BMC user name.",
@@ -69,7 +74,8 @@ internal static class SetupCommand
         };
         var address = new Option<string?>("--address")
         {
-            Description = "The address of a node that the cluster does not list yet. Default with --join: the one that reaches that node.",
+            Description =
+                "The address of a node that the cluster does not list yet. Default with --join: the one that reaches that node.",
         };
         var fqdn = new Option<string?>("--fqdn")
         {
@@ -84,7 +90,8 @@ internal static class SetupCommand
             "Create a cluster, or join one. Prompts for missing values, and reports unmet requirements.";
         var command = new Command("setup", Description)
         {
-            nodes, arbiter, name, hypervisor, storages, switches, user, password, folder, join, invite, start, address, fqdn, softdog,
+            nodes, arbiter, name, hypervisor, storages, switches, user, password, folder, join, invite, start, address,
+            fqdn, softdog,
         };
         command.SetAction((parsed, stop) => CommandRunner.Run(async () =>
         {
@@ -108,7 +115,10 @@ internal static class SetupCommand
             {
                 if (from == "-" && new Option[] { address, fqdn }.Any(option => parsed.GetResult(option) is not null))
                     throw new FormatException("With '--join -', give --address and --fqdn to 'akkaha setup --invite'.");
-                Accept(files, Invitation.Read(from == "-" ? await Console.In.ReadToEndAsync(stop).ConfigureAwait(false) : await Ask(from, Request(own), stop).ConfigureAwait(false)));
+                var invitation = from == "-"
+                    ? await Console.In.ReadToEndAsync(stop).ConfigureAwait(false)
+                    : await Ask(from, Request(own), stop).ConfigureAwait(false);
+                Accept(files, Invitation.Read(invitation));
                 return await End(parsed.GetValue(start), [], stop).ConfigureAwait(false);
             }
 
@@ -132,7 +142,8 @@ internal static class SetupCommand
             {
                 answers = ProxmoxSetup.Complete(answers, proxmox);
                 Console.WriteLine($"Nodes: {string.Join(", ", answers.Nodes.Select(node => $"{node.Key}={node.Value}"))}");
-                Console.WriteLine($"Storages from Proxmox: {string.Join(", ", answers.PlatformStorages.Keys.DefaultIfEmpty("none"))}");
+                Console.WriteLine(
+                    $"Storages from Proxmox: {string.Join(", ", answers.PlatformStorages.Keys.DefaultIfEmpty("none"))}");
             }
 
             var secret = answers.Bmcs.IsEmpty ? null
@@ -140,12 +151,15 @@ internal static class SetupCommand
                 : Secret($"BMC password for {answers.PowerUser}:", password.Name);
             var founder = Commands.Words.Node(own);
             await Found(files, answers, founder, secret, fullName).ConfigureAwait(false);
-            return await End(parsed.GetValue(start), answers.Nodes.Keys.Where(n => n != founder).Select(n => $"on {n}:  akkaha setup --join {founder}"), stop).ConfigureAwait(false);
+            var joinSteps = answers.Nodes.Keys.Where(n => n != founder)
+                .Select(n => $"on {n}:  akkaha setup --join {founder}");
+            return await End(parsed.GetValue(start), joinSteps, stop).ConfigureAwait(false);
 
             JoinRequest Request(string typed)
             {
                 var node = Commands.Words.Node(typed);
-                var given = (parsed.GetValue(switches) ?? []).Select(bmc => bmc.Length == 0 || bmc.Contains('=', StringComparison.Ordinal) ? bmc : $"{node}={bmc}");
+                var given = (parsed.GetValue(switches) ?? [])
+                    .Select(bmc => bmc.Length == 0 || bmc.Contains('=', StringComparison.Ordinal) ? bmc : $"{node}={bmc}");
                 var bmcs = SetupAnswers.Addresses(given, switches.Name);
                 if (!bmcs.IsEmpty && !bmcs.ContainsKey(node))
                     throw new FormatException($"--bmc does not name {node}, the node that joins.");
@@ -157,7 +171,7 @@ internal static class SetupCommand
             {
                 if (files.Node == NodeOption.DefaultFile)
                     await ProxmoxSetup.Run(files.Node).ConfigureAwait(false);
-                // Written all the same: what is missing can be mended there.
+                // The result is ignored: the files stay, and the operator can fix the problems there.
                 await check(new FileInfo(files.Node)).ConfigureAwait(false);
                 // A configuration in another directory is not the one that this host's service runs.
                 if (files.Node == NodeOption.DefaultFile)
@@ -173,8 +187,9 @@ internal static class SetupCommand
         return command;
     }
 
-    /// <summary>The first node: it makes the certificates of all.</summary>
-    private static async Task Found(SetupFiles files, SetupAnswers answers, NodeName own, string? powerPassword, string? fqdn)
+    /// <summary>Sets up the first node, with the authority that issues the certificates of all nodes.</summary>
+    private static async Task Found(
+        SetupFiles files, SetupAnswers answers, NodeName own, string? powerPassword, string? fqdn)
     {
         if (!answers.Nodes.TryGetValue(own, out var address))
         {
@@ -202,7 +217,8 @@ internal static class SetupCommand
         var page = RandomNumberGenerator.GetHexString(16, lowercase: true);
         SecretFile.Write(files.Users, Encoding.UTF8.GetBytes($"admin admin {PasswordHash.Of(page)}\n"));
         SecretFile.Write(files.Cluster, Encoding.UTF8.GetBytes(files.ClusterText(answers)));
-        SecretFile.Write(files.Node, Encoding.UTF8.GetBytes(files.NodeText(own, address, HostFacts.MemoryMib() ?? 2048, HostFacts.HasKvm)));
+        var nodeText = files.NodeText(own, address, HostFacts.MemoryMib() ?? 2048, HostFacts.HasKvm);
+        SecretFile.Write(files.Node, Encoding.UTF8.GetBytes(nodeText));
         await Console.Out.WriteLineAsync(
             $"Web page: https://{address}:{SetupAnswers.PagePort}/; sign in as admin with {page}")
             .ConfigureAwait(false);
@@ -231,18 +247,28 @@ internal static class SetupCommand
         }
         else if (request.Bmc is not null)
         {
-            await Console.Error.WriteLineAsync($"{guest} is configured already, so --bmc is not used. See: akkaha config edit").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync(
+                $"{guest} is configured already, so --bmc is not used. See: akkaha config edit").ConfigureAwait(false);
         }
 
-        // Issued in a place of its own: a machine that is replaced has a certificate among the secrets here, and so has this node.
+        // Issued in a temporary directory: the secrets here already include this node's certificate, and may include
+        // that of a host being replaced.
         var scratch = Directory.CreateTempSubdirectory("akkaha-invitation-");
         try
         {
             var issued = Path.Combine(scratch.FullName, "certificate.p12");
             Authority(files).Issue(guest.Value, Names(guest.Value, peer.Host, request.Fqdn), issued, null, NodeValidity);
-            string[] shared = [files.Cluster, files.Authority, .. Directory.GetFiles(files.Secrets).Where(file => Path.GetExtension(file) is not (".p12" or Node.Reload.ConfigFiles.BackupSuffix))];
+            string[] shared =
+            [
+                files.Cluster, files.Authority,
+                .. Directory.GetFiles(files.Secrets)
+                    .Where(file => Path.GetExtension(file) is not (".p12" or Node.Reload.ConfigFiles.BackupSuffix)),
+            ];
             var folder = Path.GetDirectoryName(files.Node)!;
-            var all = shared.ToImmutableSortedDictionary(file => Path.GetRelativePath(folder, file), File.ReadAllBytes).Add(Path.GetRelativePath(folder, files.Certificate(guest)), await File.ReadAllBytesAsync(issued).ConfigureAwait(false));
+            var all = shared.ToImmutableSortedDictionary(file => Path.GetRelativePath(folder, file), File.ReadAllBytes)
+                .Add(
+                    Path.GetRelativePath(folder, files.Certificate(guest)),
+                    await File.ReadAllBytesAsync(issued).ConfigureAwait(false));
             await Console.Out.WriteLineAsync(new Invitation(guest, peer.Host, all).Write()).ConfigureAwait(false);
         }
         finally
@@ -258,17 +284,21 @@ internal static class SetupCommand
         files.MakeFolders();
         foreach (var (name, content) in invitation.Files)
             SecretFile.Write(Path.Combine(Path.GetDirectoryName(files.Node)!, name), content);
-        SecretFile.Write(files.Node, Encoding.UTF8.GetBytes(files.NodeText(invitation.Node, invitation.Address, HostFacts.MemoryMib() ?? 2048, HostFacts.HasKvm)));
+        var nodeText =
+            files.NodeText(invitation.Node, invitation.Address, HostFacts.MemoryMib() ?? 2048, HostFacts.HasKvm);
+        SecretFile.Write(files.Node, Encoding.UTF8.GetBytes(nodeText));
     }
 
-    /// <summary>ssh asks for a password by itself, on the terminal.</summary>
+    /// <summary>Requests an invitation over SSH. <c>ssh</c> itself prompts for a password on the terminal.</summary>
     private static async Task<string> Ask(string host, JoinRequest request, CancellationToken stop)
     {
-        var invite = string.Join(' ', (request with { Address = request.Address ?? JoinRequest.LocalAddressToward(host) }).RemoteArguments());
+        var addressed = request with { Address = request.Address ?? JoinRequest.LocalAddressToward(host) };
+        var invite = string.Join(' ', addressed.RemoteArguments());
         string[] arguments = ["--", $"root@{host}", "akkaha", "setup", invite];
-        return await TerminalTool.OutputAsync("ssh", arguments, stop).ConfigureAwait(false) ?? throw new InvalidOperationException(
-            $"{host} returned no invitation. Fix the error above and try again. If SSH is unavailable, run on {host}: "
-            + $"akkaha setup {invite} > FILE; copy the file here, and run: akkaha setup --join - < FILE");
+        return await TerminalTool.OutputAsync("ssh", arguments, stop).ConfigureAwait(false)
+            ?? throw new InvalidOperationException(
+                $"{host} returned no invitation. Fix the error above and try again. If SSH is unavailable, run on {host}: "
+                + $"akkaha setup {invite} > FILE; copy the file here, and run: akkaha setup --join - < FILE");
     }
 
     private static string[] Names(params string?[] names) => [.. names.OfType<string>().Distinct()];
@@ -278,7 +308,9 @@ internal static class SetupCommand
     private static CertificateAuthority Authority(SetupFiles files) => new(AuthorityFolder(files), SystemClock.Instance);
 
     private static IEnumerable<string> Given(ParseResult parsed, Option<string[]> option, string question) =>
-        parsed.GetValue(option) is { Length: > 0 } given ? given : Terminal.CanAsk ? [AnsiConsole.Prompt(new TextPrompt<string>(question).AllowEmpty())] : [];
+        parsed.GetValue(option) is { Length: > 0 } given ? given
+        : Terminal.CanAsk ? [AnsiConsole.Prompt(new TextPrompt<string>(question).AllowEmpty())]
+        : [];
 
     private static string Secret(string question, string option) =>
         Terminal.CanAsk

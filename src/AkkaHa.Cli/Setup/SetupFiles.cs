@@ -5,8 +5,10 @@ using static AkkaHa.Node.Hocon.Conversions;
 
 namespace AkkaHa.Cli.Setup;
 
-/// <summary>The texts of a new configuration: one that all nodes share, and a short one of each node's own.</summary>
-/// <param name="folder">Where they lie, the same on every node.</param>
+/// <summary>
+/// The paths and contents of a new configuration: one file that all nodes share, and a short one for each node. The
+/// directory is the same on every node.
+/// </summary>
 internal sealed class SetupFiles(string folder)
 {
     public string Node => Path.Combine(folder, "node.conf");
@@ -23,7 +25,7 @@ internal sealed class SetupFiles(string folder)
 
     public string Certificate(NodeName node) => Path.Combine(Secrets, $"{node}.p12");
 
-    /// <summary>Makes the folders; only root looks into that of the secrets.</summary>
+    /// <summary>Creates the directories. Only root can access the secrets.</summary>
     public void MakeFolders()
     {
         Directory.CreateDirectory(Secrets);
@@ -31,13 +33,17 @@ internal sealed class SetupFiles(string folder)
             File.SetUnixFileMode(Secrets, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
     }
 
-    /// <summary>What all nodes share.</summary>
+    /// <summary>The content of <c>cluster.conf</c>, which all nodes share.</summary>
     public string ClusterText(SetupAnswers answers)
     {
         var text = new StringBuilder(
             "# Shared by all nodes. Change it with 'akkaha config edit'.\nakkaha {\n  nodes {\n");
         foreach (var (name, address) in answers.Nodes)
-            text.Append(CultureInfo.InvariantCulture, $"    {name} {{ address = {Quoted($"{address}:{SetupAnswers.Port}")}, {(name == answers.Arbiter ? "role = arbiter" : "votes = 1")} }}\n");
+        {
+            text.Append(
+                CultureInfo.InvariantCulture,
+                $"    {name} {{ address = {Quoted($"{address}:{SetupAnswers.Port}")}, {(name == answers.Arbiter ? "role = arbiter" : "votes = 1")} }}\n");
+        }
         text.Append(CultureInfo.InvariantCulture, $"  }}\n  hypervisor.type = {answers.Hypervisor}\n");
         if (answers.Hypervisor == "libvirt")
             text.Append("  hypervisor.libvirt.migration-uri = ").Append(Quoted(LibvirtSetup.MigrationUri)).Append('\n');
@@ -62,7 +68,11 @@ internal sealed class SetupFiles(string folder)
         {
             text.Append("  fencing {\n    devices {\n");
             foreach (var (name, host) in answers.Bmcs)
-                text.Append(CultureInfo.InvariantCulture, $"      bmc-{name} {{ type = ipmi, host = {Quoted(host)}, user = {Quoted(answers.PowerUser)}, password-file = {Quoted(PowerPassword)} }}\n");
+            {
+                text.Append(
+                    CultureInfo.InvariantCulture,
+                    $"      bmc-{name} {{ type = ipmi, host = {Quoted(host)}, user = {Quoted(answers.PowerUser)}, password-file = {Quoted(PowerPassword)} }}\n");
+            }
             text.Append("    }\n    nodes {\n");
             foreach (var (name, _) in answers.Bmcs)
                 text.Append(CultureInfo.InvariantCulture, $"      {name} = [[bmc-{name}]]\n");
@@ -72,11 +82,7 @@ internal sealed class SetupFiles(string folder)
         return text.Append("}\n").ToString();
     }
 
-    /// <summary>What is a node's own.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="address">Where others reach it.</param>
-    /// <param name="memoryMib">The memory of its host.</param>
-    /// <param name="hasKvm">Whether its host runs guests on its own processor.</param>
+    /// <summary>The content of a node's <c>node.conf</c>.</summary>
     public string NodeText(NodeName node, string address, int memoryMib, bool hasKvm) => string.Create(CultureInfo.InvariantCulture, $$"""
         # This node's settings. See reference.conf for all settings and their defaults.
         include {{Quoted(Cluster)}}
@@ -96,7 +102,11 @@ internal sealed class SetupFiles(string folder)
     private static string StorageSettings(string place) => SetupStorages.CephSettings(place)
         ?? $"type = dir, path = {Quoted(place)}, shared = on, mount-point = {Quoted(MountPoint(place))}";
 
-    /// <summary>What must be mounted for a shared folder to be there: else its empty mount point would pass for it.</summary>
+    /// <summary>
+    /// The mount that a shared directory depends on. Without checking it, an empty mount point would be mistaken for
+    /// the storage.
+    /// </summary>
     public static string MountPoint(string folder) => DriveInfo.GetDrives().Select(mount => mount.Name)
-        .Where(mount => mount != "/" && (folder == mount || folder.StartsWith(mount + "/", StringComparison.Ordinal))).MaxBy(mount => mount.Length) ?? folder;
+        .Where(mount => mount != "/" && (folder == mount || folder.StartsWith(mount + "/", StringComparison.Ordinal)))
+        .MaxBy(mount => mount.Length) ?? folder;
 }

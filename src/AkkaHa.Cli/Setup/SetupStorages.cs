@@ -14,7 +14,7 @@ internal static partial class SetupStorages
 {
     private const string Option = "--storage";
 
-    /// <summary>Takes those of the command line. Without any, it offers those that this host has.</summary>
+    /// <summary>Returns the storages given on the command line, or else offers those found on this host.</summary>
     public static async Task<ImmutableSortedDictionary<string, string>> Choose(string[] given)
     {
         if (given.Length > 0)
@@ -49,8 +49,8 @@ internal static partial class SetupStorages
         }
     }
 
-    /// <summary>The settings of a Ceph pool; null if the place is none.</summary>
-    /// <exception cref="FormatException">It starts as a pool, and is malformed.</exception>
+    /// <summary>The settings of a Ceph pool; null if the location is not a pool.</summary>
+    /// <exception cref="FormatException">The location starts with <c>rbd:</c> but is malformed.</exception>
     public static string? CephSettings(string place)
     {
         if (!place.StartsWith(RbdPath.Prefix, StringComparison.Ordinal))
@@ -81,7 +81,7 @@ internal static partial class SetupStorages
             : chosen.AddRange(typed);
     }
 
-    // The groups have the names of the settings.
+    // The capture groups are named after the settings.
     [GeneratedRegex(
         @"\Arbd:(?<pool>[^/:@\\]+)(/(?<namespace>[^/:@\\]+))?"
         + @"(:id=(?<user>[^:]+)|:keyring=(?<keyring>/[^:]+)|:conf=(?<config_file>/[^:]+))*\z",

@@ -72,7 +72,7 @@ internal static class ConfigCommand
         };
         return OperatorCommand.Asking(name, description, [file], [secret], parsed => async (client, node, _) =>
         {
-            // Read only now, because the native program may first hand over, and a pipe can be read only once.
+            // Read only now: the native program may first exec the .NET program, and a pipe can be read only once.
             ImmutableList<ConfigFile> secrets = [.. (parsed.GetValue(secret) ?? []).Select(ReadSecret)];
             if (secrets.DistinctBy(each => each.Name).Count() < secrets.Count)
                 throw new FormatException("--secret names the same secret twice.");

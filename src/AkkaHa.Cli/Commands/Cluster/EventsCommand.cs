@@ -30,7 +30,9 @@ internal static class EventsCommand
         const string Description = "Show the events of all nodes, oldest first.";
         return OperatorCommand.Asking("events", Description, [subject], [since, follow, json], parsed =>
         {
-            var from = parsed.GetValue(since) is { } text ? Time(text, SystemClock.Instance.GetUtcNow()) : DateTimeOffset.UnixEpoch;
+            var from = parsed.GetValue(since) is { } text
+                ? Time(text, SystemClock.Instance.GetUtcNow())
+                : DateTimeOffset.UnixEpoch;
             var about = parsed.GetValue(subject) is { } typed ? GuestNames.Subject(typed) : null;
             return async (client, endpoint, stop) =>
             {
@@ -39,15 +41,17 @@ internal static class EventsCommand
                 {
                     var reply = await client.Ask(endpoint, new HistoryRequest(from, EventsRequest.MaxLimit))
                         .ConfigureAwait(false);
-                    foreach (var e in reply.Events.Where(e => (about is null || e.Subject == about) && told.Add((e.Node, e.Sequence))))
+                    var matching = reply.Events.Where(e => about is null || e.Subject == about);
+                    foreach (var e in matching.Where(e => told.Add((e.Node, e.Sequence))))
                     {
                         if (parsed.GetValue(json))
                             await JsonOption.Write(Shown.Of(e)).ConfigureAwait(false);
                         else
-                            await Console.Out.WriteLineAsync(EventText.Line(e, isLocal: !Console.IsOutputRedirected)).ConfigureAwait(false);
+                            await Console.Out.WriteLineAsync(EventText.Line(e, isLocal: !Console.IsOutputRedirected))
+                                .ConfigureAwait(false);
                     }
 
-                    // A node can tell late what it saw before.
+                    // Polls overlap, because a node can report an event late.
                     from = reply.Events.IsEmpty || reply.Events[^1].At - Late < from ? from : reply.Events[^1].At - Late;
                     if (!parsed.GetValue(follow))
                     {
@@ -71,7 +75,7 @@ internal static class EventsCommand
         if (Words.Length(text) is { } ago)
             return now - ago;
 
-        // Whoever reads what happened last night types the time of the clock on the wall.
+        // A time of day is local time, and means its most recent occurrence.
         if (TimeOnly.TryParseExact(text, ["H:mm", "H:mm:ss"], out var clock))
         {
             var today = now.ToLocalTime().Date + clock.ToTimeSpan();

@@ -45,10 +45,11 @@ internal static class FenceCommand
             "Test the fence devices by reading the power status. Changes nothing; exit code 1 if a device fails.";
         return OperatorCommand.Asking("test", Description, [target, device], [json], parsed =>
         {
-            var request = new FenceTestRequest(parsed.GetValue(target) is { } name ? Words.Node(name) : null, parsed.GetValue(device));
+            var request = new FenceTestRequest(
+                parsed.GetValue(target) is { } name ? Words.Node(name) : null, parsed.GetValue(device));
             return async (client, endpoint, _) =>
             {
-                // A node that is not there at all is told soon.
+                // Fails fast if the node is unreachable. The test itself has a long timeout.
                 await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
                 var report = await client.Ask(endpoint, request).ConfigureAwait(false);
                 if (report.Results.IsEmpty)
@@ -64,7 +65,8 @@ internal static class FenceCommand
                 foreach (var r in parsed.GetValue(json) ? [] : report.Results)
                 {
                     await Console.Out.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
-                        $"{r.Node,-8} level {r.Level} {(r.Works ? "ok  " : "FAIL")} {r.Device} ({r.Kind}{(r.ProvesOff ? "" : ", no proof")}): {r.Detail}")).ConfigureAwait(false);
+                        $"{r.Node,-8} level {r.Level} {(r.Works ? "ok  " : "FAIL")} {r.Device} ({r.Kind}{(r.ProvesOff ? "" : ", no proof")}): {r.Detail}"))
+                        .ConfigureAwait(false);
                 }
 
                 return report.Results.All(r => r.Works) ? ExitCodes.Ok : ExitCodes.Failed;
@@ -146,8 +148,11 @@ internal static class FenceCommand
                         + $"expected one of {string.Join(", ", status.Nodes.Select(n => n.Name))}.");
                 if (node.Boot.Length == 0)
                     throw new FormatException($"{name} was never admitted, so there is nothing to confirm.");
-                var accepted = await client.Ask(endpoint, new ConfirmOff(name, new BootId(parsed.GetValue(boot) ?? node.Boot)) { IsForced = parsed.GetValue(force) })
-                    .ConfigureAwait(false);
+                var confirmation = new ConfirmOff(name, new BootId(parsed.GetValue(boot) ?? node.Boot))
+                {
+                    IsForced = parsed.GetValue(force),
+                };
+                var accepted = await client.Ask(endpoint, confirmation).ConfigureAwait(false);
                 await Console.Out.WriteLineAsync(FormattableString.Invariant(
                     $"boot {node.Boot} of {name} is proven off by confirmation, committed by entry {accepted.Index}"))
                     .ConfigureAwait(false);

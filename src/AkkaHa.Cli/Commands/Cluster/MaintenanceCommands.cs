@@ -9,12 +9,12 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cli.Commands;
 
 /// <summary>
-/// <c>akkaha maintenance | shutdown-policy | disarm | arm | thaw</c> and <c>akkaha node leave | stay | release</c>: what operators do to nodes and to
-/// the whole cluster. Each returns when the change is committed, or with <c>--wait</c> when the node is empty.
+/// <c>akkaha maintenance | shutdown-policy | disarm | arm | thaw</c> and <c>akkaha node leave | stay | release |
+/// replace</c>. Each returns when the change is committed, or with <c>--wait</c> when the node is drained.
 /// </summary>
 internal static class MaintenanceCommands
 {
-    // Guests with much memory move for minutes.
+    // Migrating a guest with a lot of memory takes minutes.
     private const int UsualPatience = 3600;
 
     public static Command Maintenance()
@@ -83,7 +83,8 @@ internal static class MaintenanceCommands
             var made = new ReplaceMachine(Words.Node(parsed.GetValue(target)!));
             return async (client, endpoint, _) =>
             {
-                if (StillServing(await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false), made.Node) is { } refusal)
+                var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
+                if (StillServing(status, made.Node) is { } refusal)
                     throw new OperatorException(refusal);
                 await OperatorCommand.Give(client, endpoint, made).ConfigureAwait(false);
                 await Console.Out.WriteLineAsync(
@@ -97,10 +98,13 @@ internal static class MaintenanceCommands
         });
     }
 
-    /// <summary>What to do first where guests run on a machine that is to be replaced: to switch it off would cut them off. Null where none does.</summary>
+    /// <summary>
+    /// Refuses to replace a reachable node that runs guests, since powering it off would kill them. Null otherwise.
+    /// </summary>
     internal static string? StillServing(ClusterStatus status, NodeName node)
     {
-        var guests = status.Resources.Count(r => r.Node == node && r.Actual is "started" or "starting" or "migrating" or "stopping");
+        var guests = status.Resources
+            .Count(r => r.Node == node && r.Actual is "started" or "starting" or "migrating" or "stopping");
         return guests == 0 || !status.Nodes.Any(n => n.Name == node && n.IsReachable) ? null
             : string.Create(
                 CultureInfo.InvariantCulture,
@@ -141,7 +145,9 @@ internal static class MaintenanceCommands
             "thaw", Description, [id], [], parsed => new Thaw(Words.Resource(parsed.GetValue(id)!)));
     }
 
-    private static Command Emptying(string name, string description, Argument<string> target, Option[] options, Func<ParseResult, (LogCommand Command, NodeName? Emptied)> make)
+    private static Command Emptying(
+        string name, string description, Argument<string> target, Option[] options,
+        Func<ParseResult, (LogCommand Command, NodeName? Emptied)> make)
     {
         var wait = new Option<bool>("--wait") { Description = "Show progress until the node is empty." };
         var limit = new Option<int?>("--wait-seconds")
@@ -154,14 +160,16 @@ internal static class MaintenanceCommands
             return async (client, endpoint, stop) =>
             {
                 await OperatorCommand.Give(client, endpoint, made).ConfigureAwait(false);
-                if (emptied is { } leaving && (parsed.GetValue(limit) ?? (parsed.GetValue(wait) ? UsualPatience : null)) is { } seconds)
+                var waitSeconds = parsed.GetValue(limit) ?? (parsed.GetValue(wait) ? UsualPatience : null);
+                if (emptied is { } leaving && waitSeconds is { } seconds)
                     await UntilEmpty(client, endpoint, leaving, TimeSpan.FromSeconds(seconds), stop).ConfigureAwait(false);
                 return ExitCodes.Ok;
             };
         });
     }
 
-    private static async Task UntilEmpty(OperatorClient client, NodeEndpoint endpoint, NodeName node, TimeSpan patience, CancellationToken stop)
+    private static async Task UntilEmpty(
+        OperatorClient client, NodeEndpoint endpoint, NodeName node, TimeSpan patience, CancellationToken stop)
     {
         var last = "";
         await new Waiting(client, endpoint, patience, SystemClock.Instance).Until(

@@ -10,7 +10,9 @@ using Spectre.Console;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary><c>akkaha cluster init</c>, <c>akkaha quorum status | expected</c>, <c>akkaha voter add | remove | replace</c>.</summary>
+/// <summary>
+/// <c>akkaha cluster init</c>, <c>akkaha quorum status | expected</c>, <c>akkaha voter add | remove | replace</c>.
+/// </summary>
 internal static class QuorumCommands
 {
     public static Command Cluster() => new("cluster", "Initialize a new cluster while voters are missing.")
@@ -67,12 +69,17 @@ internal static class QuorumCommands
             [votes], [dead, word, force, disarm], parsed =>
             {
                 var count = parsed.GetValue(votes);
-                var leftOut = parsed.GetValue(dead)?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(Words.Node).ToImmutableSortedSet();
+                var leftOut = parsed.GetValue(dead)
+                    ?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+                    .Select(Words.Node).ToImmutableSortedSet();
                 return async (client, endpoint, _) =>
                 {
                     if (leftOut is null)
-                        throw new FormatException(WhoIsDead(await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false), parsed.GetValue(disarm)));
-                    // Before it acts: nobody else can tell them.
+                    {
+                        var status = await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false);
+                        throw new FormatException(WhoIsDead(status, parsed.GetValue(disarm)));
+                    }
+                    // Warn before the change: the cluster cannot notify the excluded voters.
                     foreach (var warning in VoteProblems.Unaware(leftOut))
                     {
                         await Console.Error.WriteLineAsync(
@@ -80,14 +87,21 @@ internal static class QuorumCommands
                             + "'akkaha status' shows this warning until they have learned of the change.")
                             .ConfigureAwait(false);
                     }
-                    var order = new ForceExpected(count, leftOut, parsed.GetValue(word)) { IsForced = parsed.GetValue(force), Disarms = parsed.GetValue(disarm) };
+                    var order = new ForceExpected(count, leftOut, parsed.GetValue(word))
+                    {
+                        IsForced = parsed.GetValue(force),
+                        Disarms = parsed.GetValue(disarm),
+                    };
                     await OperatorCommand.Tell(client.Ask(endpoint, order)).ConfigureAwait(false);
                     return ExitCodes.Ok;
                 };
             });
     }
 
-    /// <summary>Proxmox's <c>pvecm expected</c> names nobody. Here it must be said who is left out, since a voter that runs on could run guests twice.</summary>
+    /// <summary>
+    /// The error for a missing <c>--dead</c>. Unlike with <c>pvecm expected</c>, the excluded voters must be named,
+    /// because one that is still running could run guests twice.
+    /// </summary>
     private static string WhoIsDead(QuorumStatus status, bool disarms)
     {
         var silent = status.Voters.Where(v => !v.IsHeard).Select(v => v.Node.Value).ToList();
@@ -100,7 +114,8 @@ internal static class QuorumCommands
                 + (disarms ? "" : "Add --disarm if the remaining voters were down while the others ran: "
                     + "they missed commands, and would start guests that were removed or stopped. ")
                 + "Verify that each unreachable voter is powered off and stays off, then run: "
-                + FormattableString.Invariant($"akkaha quorum expected {status.Voters.Count(v => v.IsHeard)} --dead {string.Join(',', silent)}{(disarms ? " --disarm" : "")}");
+                + FormattableString.Invariant(
+                    $"akkaha quorum expected {status.Voters.Count(v => v.IsHeard)} --dead {string.Join(',', silent)}{(disarms ? " --disarm" : "")}");
     }
 
     private static Command Change(string name, string description, VoterChange change)
@@ -117,7 +132,8 @@ internal static class QuorumCommands
             return async (client, endpoint, _) =>
             {
                 var warning = made is ChangeVoter { Change: VoterChange.Remove, Node: var leaving }
-                    ? RosterCommands.SpareVoteWarning(await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false), leaving)
+                    ? RosterCommands.SpareVoteWarning(
+                        await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false), leaving)
                     : null;
                 await OperatorCommand.Tell(client.Ask(endpoint, made)).ConfigureAwait(false);
                 if (warning is not null)
@@ -143,16 +159,27 @@ internal static class QuorumCommands
 
     private static void Write(IAnsiConsole console, QuorumStatus status)
     {
-        var votes = string.Create(CultureInfo.InvariantCulture, $"{status.Votes} of {status.Electorate.Voters.Count} votes, {status.Electorate.Majority} needed");
-        var generation = status.Electorate.Version == ConfigurationVersion.None ? "before genesis" : string.Create(CultureInfo.InvariantCulture, $"generation {status.Electorate.Version.Generation}, configuration {status.Electorate.Version.Index}");
-        console.MarkupLineInterpolated($"[bold]{(status.IsQuorate ? "quorate" : "NO QUORUM")}[/] ({votes}); {generation}; answered by {status.AnsweredBy}");
+        var votes = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{status.Votes} of {status.Electorate.Voters.Count} votes, {status.Electorate.Majority} needed");
+        var generation = status.Electorate.Version == ConfigurationVersion.None
+            ? "before genesis"
+            : string.Create(
+                CultureInfo.InvariantCulture,
+                $"generation {status.Electorate.Version.Generation}, configuration {status.Electorate.Version.Index}");
+        console.MarkupLineInterpolated(
+            $"[bold]{(status.IsQuorate ? "quorate" : "NO QUORUM")}[/] ({votes}); {generation}; answered by {status.AnsweredBy}");
         if (status.WaitsFor.Length > 0)
             console.MarkupLineInterpolated($"[yellow]waits:[/] {status.WaitsFor}");
         console.MarkupLineInterpolated($"resolver: {status.Resolver}");
         console.MarkupLineInterpolated($"replica of {status.AnsweredBy}: {status.OwnReplica}");
         var voters = CommandRunner.Table("voter", "heard", "replica, as the CRM knows it");
         foreach (var voter in status.Voters)
-            voters.AddText($"{voter.Node}{(voter.IsArbiter ? " (arbiter)" : "")}", voter.IsHeard ? "yes" : "no", voter.Replica.Length == 0 ? "-" : voter.Replica);
+        {
+            voters.AddText(
+                $"{voter.Node}{(voter.IsArbiter ? " (arbiter)" : "")}", voter.IsHeard ? "yes" : "no",
+                voter.Replica.Length == 0 ? "-" : voter.Replica);
+        }
         console.Write(voters);
         // Scripts written for 'pvecm status' look for this line.
         console.WriteLine($"Quorate:          {(status.IsQuorate ? "Yes" : "No")}");

@@ -17,8 +17,8 @@ internal static class RosterCommands
             + "Otherwise run 'akkaha setup --join' on the new node.";
         return OperatorCommand.Asking("add", Description, [name], [], parsed => async (client, endpoint, _) =>
         {
-            await OperatorCommand.Tell(client.Ask<CommandAccepted>(endpoint, new ChangeNode(Words.Node(parsed.GetValue(name)!), Removes: false)))
-                .ConfigureAwait(false);
+            var request = new ChangeNode(Words.Node(parsed.GetValue(name)!), Removes: false);
+            await OperatorCommand.Tell(client.Ask<CommandAccepted>(endpoint, request)).ConfigureAwait(false);
             return ExitCodes.Ok;
         });
     }
@@ -55,10 +55,12 @@ internal static class RosterCommands
         var quorum = await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false);
         if (quorum.AnsweredBy == node)
             throw new FormatException($"{node} cannot remove itself. Run this on a node that stays.");
-        await client.Ask<NodeChangeProgress>(endpoint, new ChangeNode(node, Removes: true)).ConfigureAwait(false);
+        var removal = new ChangeNode(node, Removes: true);
+        await client.Ask<NodeChangeProgress>(endpoint, removal).ConfigureAwait(false);
         if (SpareVoteWarning(quorum, node) is { } warning)
             await Console.Error.WriteLineAsync(warning).ConfigureAwait(false);
-        await Repeat(async () => (await client.Ask<NodeChangeProgress>(endpoint, new ChangeNode(node, Removes: true)).ConfigureAwait(false)).WaitsFor)
+        await Repeat(async () =>
+            (await client.Ask<NodeChangeProgress>(endpoint, removal).ConfigureAwait(false)).WaitsFor)
             .ConfigureAwait(false);
 
         var exitCode = ExitCodes.Ok;
@@ -84,7 +86,7 @@ internal static class RosterCommands
             return "";
         }
 
-        // The CRM may be on the node that leaves, so temporary failures are expected.
+        // The CRM may be on the node being removed, so temporary failures are expected.
         async Task Repeat(Func<Task<string>> step)
         {
             var (time, shown) = (SystemClock.Instance, "");

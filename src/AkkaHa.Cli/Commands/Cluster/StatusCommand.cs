@@ -48,7 +48,7 @@ internal static class StatusCommand
         return verdict.ExitCode;
     }
 
-    /// <summary>A node that is away for a while is told, and asked again.</summary>
+    /// <summary>Refreshes until interrupted. If the node does not answer, prints the error and retries.</summary>
     private static async Task<int> Watch(OperatorClient client, NodeEndpoint endpoint, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)

@@ -48,12 +48,15 @@ internal static class StorageCommand
             return report.Silent.IsEmpty && report.Storages.All(s => s.IsAvailable == true) ? ExitCodes.Ok : ExitCodes.Failed;
         });
 
-    private static string Available(StorageStatus status) => status.IsAvailable switch { true => "yes", false => "NO", null => "not probed yet" };
+    private static string Available(StorageStatus status) =>
+        status.IsAvailable switch { true => "yes", false => "NO", null => "not probed yet" };
 
     private static string Latency(StorageStatus status) =>
         status.Latency is { } latency ? string.Create(CultureInfo.InvariantCulture, $"{latency.TotalMilliseconds:0.#} ms") : "-";
 
     private static string Used(StorageStatus status) => status is { UsedBytes: { } used, TotalBytes: > 0 and { } total }
-        ? string.Create(CultureInfo.InvariantCulture, $"{used / GibiByte:0.#} of {total / GibiByte:0.#} GiB ({100.0 * used / total:0} %)")
+        ? string.Create(
+            CultureInfo.InvariantCulture,
+            $"{used / GibiByte:0.#} of {total / GibiByte:0.#} GiB ({100.0 * used / total:0} %)")
         : "-";
 }

@@ -3,7 +3,10 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>Devices that each host numbers in the order in which it finds them. On another node, or after a reboot, such a name may be another guest's disk.</summary>
+/// <summary>
+/// Device names that a host assigns in discovery order, such as <c>/dev/sdb</c>. On another node, or after a reboot,
+/// such a name may refer to another guest's disk.
+/// </summary>
 internal static partial class CountedDevices
 {
     /// <summary>A warning for each disk of a guest that has such a name.</summary>
@@ -16,6 +19,8 @@ internal static partial class CountedDevices
               then configure it:       akkaha set {guest.Id} --disk …
             """;
 
-    [GeneratedRegex(@"\A/dev/((sd|vd|xvd|mapper/mpath)[a-z]+|(dm-|rbd|nbd|loop|nvme[0-9]+n)[0-9]+)((p|-part)?[0-9]+)?\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"\A/dev/((sd|vd|xvd|mapper/mpath)[a-z]+|(dm-|rbd|nbd|loop|nvme[0-9]+n)[0-9]+)((p|-part)?[0-9]+)?\z",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Counted();
 }

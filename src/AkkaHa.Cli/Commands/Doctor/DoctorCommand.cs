@@ -12,13 +12,15 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary><c>akkaha doctor --config FILE</c>: looks at this host and its cluster, and says what stands in the way of high availability.</summary>
+/// <summary><c>akkaha doctor</c>: checks this host and its cluster for obstacles to high availability.</summary>
 internal static class DoctorCommand
 {
     public static Command Create()
     {
         var config = ConfigOption.Create();
-        var doctor = new Command("doctor", "Check networks, tools, fencing and spare capacity. Changes nothing; exit code 1 if there is a problem.") { config };
+        const string Description =
+            "Check networks, tools, fencing and spare capacity. Changes nothing; exit code 1 if there is a problem.";
+        var doctor = new Command("doctor", Description) { config };
         doctor.SetAction((parsed, _) => CommandRunner.Run(() => Look(parsed.GetValue(config)!)));
         return doctor;
     }
@@ -26,19 +28,31 @@ internal static class DoctorCommand
     private static IEnumerable<Finding> Records(NodeSettings settings) =>
         from storage in settings.Storages.Values.Select(s => s.Definition)
         where storage is { KeepsRecords: false, IsShared: true, RecordsIn: null }
-        select new Finding(false, $"Disks on '{storage.Name}' have no ownership records, so only fencing and the state log prevent a second writer. "
+        select new Finding(
+            false,
+            $"Disks on '{storage.Name}' have no ownership records, so only fencing and the state log prevent a second writer. "
             + $"akkaha.storage.{storage.Name}.records-in can name a shared storage with files, or a Ceph pool, for them.");
 
     private static async Task<int> Look(FileInfo config)
     {
         var settings = SettingsReader.ReadFile(config.FullName);
-        var (networks, fencing, spare) = (Networks(settings), await FenceCheck.Look(settings).ConfigureAwait(false), await SpareCheck.Look(settings).ConfigureAwait(false));
-        IReadOnlyList<Finding> findings = [.. networks, .. Tools(settings), .. Node(settings), .. Records(settings), .. await Agent(settings).ConfigureAwait(false), .. fencing, .. await QemuCheck.Look(settings).ConfigureAwait(false), .. spare];
+        var networks = Networks(settings);
+        var fencing = await FenceCheck.Look(settings).ConfigureAwait(false);
+        var spare = await SpareCheck.Look(settings).ConfigureAwait(false);
+        IReadOnlyList<Finding> findings =
+        [
+            .. networks, .. Tools(settings), .. Node(settings), .. Records(settings),
+            .. await Agent(settings).ConfigureAwait(false), .. fencing,
+            .. await QemuCheck.Look(settings).ConfigureAwait(false), .. spare,
+        ];
         findings = [.. findings, .. await LibvirtSetup.Check(settings).ConfigureAwait(false)];
         findings = [.. findings, .. await ProxmoxCheck.Look(settings).ConfigureAwait(false)];
         findings = [.. findings, .. ToleranceCheck.Look(settings), .. StorageFailoverCheck.Look(settings)];
         foreach (var finding in findings)
-            await Console.Out.WriteLineAsync($"{(finding.IsProblem ? "!!" : finding.IsOpen ? "??" : "ok")}  {finding.Text}").ConfigureAwait(false);
+        {
+            await Console.Out.WriteLineAsync(
+                $"{(finding.IsProblem ? "!!" : finding.IsOpen ? "??" : "ok")}  {finding.Text}").ConfigureAwait(false);
+        }
         var checklist = new Checklist(settings, new ToolRunner(SystemClock.Instance), SystemClock.Instance);
         var (minimum, production) = await checklist.RunAsync(
             fencing.FirstOrDefault(finding => finding.IsProblem)?.Text,
@@ -46,7 +60,8 @@ internal static class DoctorCommand
             await Drills(settings).ConfigureAwait(false)).ConfigureAwait(false);
         await Write("Minimum requirements", "!!", minimum).ConfigureAwait(false);
         await Write("Production checklist", "--", production).ConfigureAwait(false);
-        return findings.Any(f => f.IsProblem) || minimum.Exists(p => p.Problem is not null) ? ExitCodes.Failed : ExitCodes.Ok;
+        var hasProblem = findings.Any(f => f.IsProblem) || minimum.Exists(p => p.Problem is not null);
+        return hasProblem ? ExitCodes.Failed : ExitCodes.Ok;
     }
 
     private static async Task<DrillReply?> Drills(NodeSettings settings)
@@ -65,9 +80,15 @@ internal static class DoctorCommand
 
     private static async Task Write(string title, string mark, ImmutableList<ReadinessPoint> points)
     {
-        await Console.Out.WriteLineAsync($"{Environment.NewLine}{title}: {points.Count(p => p.Problem is null)} of {points.Count}").ConfigureAwait(false);
+        await Console.Out.WriteLineAsync(
+            $"{Environment.NewLine}{title}: {points.Count(p => p.Problem is null)} of {points.Count}")
+            .ConfigureAwait(false);
         foreach (var point in points)
-            await Console.Out.WriteLineAsync(point.Problem is { } why ? $"{mark}  {point.Name}: {why}.{Environment.NewLine}      {point.Remedy}" : $"ok  {point.Name}").ConfigureAwait(false);
+        {
+            await Console.Out.WriteLineAsync(point.Problem is { } why
+                ? $"{mark}  {point.Name}: {why}.{Environment.NewLine}      {point.Remedy}"
+                : $"ok  {point.Name}").ConfigureAwait(false);
+        }
     }
 
     private static IReadOnlyList<Finding> Networks(NodeSettings settings)
@@ -105,7 +126,9 @@ internal static class DoctorCommand
     {
         var tools = new ToolRunner(SystemClock.Instance);
         var check = new NodeCheck(settings, new DeviceFactory(SystemClock.Instance, tools), tools, SystemClock.Instance);
-        yield return check.Fencing() is { } gap ? new Finding(true, gap) : new Finding(false, "Every node that runs guests can be fenced.");
+        yield return check.Fencing() is { } gap
+            ? new Finding(true, gap)
+            : new Finding(false, "Every node that runs guests can be fenced.");
         foreach (var problem in check.CertificateProblems().Union(check.CertificateWarnings()))
             yield return new Finding(true, problem);
     }
@@ -115,8 +138,12 @@ internal static class DoctorCommand
         if (settings.Self.IsArbiter || !settings.Hypervisor.Has("ocf"))
             return [];
         var agent = settings.Hypervisor.Command[0];
-        var problems = await OcfAgentCheck.ProblemsAsync(agent, [.. settings.Hypervisor.Parameters.Keys], new ToolRunner(SystemClock.Instance)).ConfigureAwait(false);
-        return problems.Count == 0 ? [new Finding(false, $"{agent} runs the guests.")] : problems.Select(problem => new Finding(true, problem));
+        var problems = await OcfAgentCheck
+            .ProblemsAsync(agent, [.. settings.Hypervisor.Parameters.Keys], new ToolRunner(SystemClock.Instance))
+            .ConfigureAwait(false);
+        return problems.Count == 0
+            ? [new Finding(false, $"{agent} runs the guests.")]
+            : problems.Select(problem => new Finding(true, problem));
     }
 
     private static Finding Tool(string program, string what) => ToolPath.Find(program) is { } path

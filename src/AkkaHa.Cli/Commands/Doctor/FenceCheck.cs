@@ -8,18 +8,22 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>Whether a node of this cluster that fails could be proven dead: what its devices and its watchdog would be good for.</summary>
+/// <summary>Checks whether the fence devices and this node's watchdog could prove a failed node dead.</summary>
 internal static class FenceCheck
 {
-    public static async Task<IReadOnlyList<Finding>> Look(NodeSettings settings) => [.. Watchdog(settings), .. await Devices(settings).ConfigureAwait(false)];
+    public static async Task<IReadOnlyList<Finding>> Look(NodeSettings settings) =>
+        [.. Watchdog(settings), .. await Devices(settings).ConfigureAwait(false)];
 
     private static IEnumerable<Finding> Watchdog(NodeSettings settings)
     {
         if (settings.Self.IsArbiter || settings.Watchdog.Device is not { } device)
             yield break;
         yield return settings.Watchdog.Doubt() is { } doubt
-            ? new Finding(settings.FenceLevels.GetValueOrDefault(settings.Node, []).IsEmpty, $"Watchdog {device} cannot be trusted to fence {settings.Node}: {doubt}.")
-            : new Finding(false, $"Watchdog {device} self-fences {settings.Node}, so failover works without a fence device.");
+            ? new Finding(
+                settings.FenceLevels.GetValueOrDefault(settings.Node, []).IsEmpty,
+                $"Watchdog {device} cannot be trusted to fence {settings.Node}: {doubt}.")
+            : new Finding(
+                false, $"Watchdog {device} self-fences {settings.Node}, so failover works without a fence device.");
     }
 
     private static async Task<IReadOnlyList<Finding>> Devices(NodeSettings settings)
@@ -32,14 +36,22 @@ internal static class FenceCheck
             var report = await client.Ask(endpoint, new FenceTestRequest(null, null)).ConfigureAwait(false);
             return
             [
-                .. status.Problems.Where(problem => FalseProofs.IsAlarm(problem) || DeviceDoubts.IsProblem(problem)).Select(problem => new Finding(true, problem)),
-                .. report.Results.Select(r => new Finding(!r.Works, $"Fence device {r.Device} of {r.Node}{(r.ProvesOff ? "" : " (cannot confirm power-off)")}: {r.Detail}")),
+                .. status.Problems.Where(problem => FalseProofs.IsAlarm(problem) || DeviceDoubts.IsProblem(problem))
+                    .Select(problem => new Finding(true, problem)),
+                .. report.Results.Select(r => new Finding(
+                    !r.Works,
+                    $"Fence device {r.Device} of {r.Node}{(r.ProvesOff ? "" : " (cannot confirm power-off)")}: {r.Detail}")),
             ];
         }
         catch (OperatorException e)
         {
-            var problems = await new DeviceFactory(SystemClock.Instance, new ToolRunner(SystemClock.Instance)).FenceProblemsAsync(settings).ConfigureAwait(false);
-            return [.. problems.Select(problem => new Finding(true, problem)), new Finding(false, $"The fence devices were not tested: {e.Message}") { IsOpen = true }];
+            var problems = await new DeviceFactory(SystemClock.Instance, new ToolRunner(SystemClock.Instance))
+                .FenceProblemsAsync(settings).ConfigureAwait(false);
+            return
+            [
+                .. problems.Select(problem => new Finding(true, problem)),
+                new Finding(false, $"The fence devices were not tested: {e.Message}") { IsOpen = true },
+            ];
         }
     }
 }

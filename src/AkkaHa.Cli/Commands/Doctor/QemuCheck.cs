@@ -6,7 +6,7 @@ using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>Whether the cluster's guests can join this host's bridges, and which of them would run as root.</summary>
+/// <summary>Checks that guests can attach to this host's bridges, and lists those that would run as root.</summary>
 internal static class QemuCheck
 {
     public static async Task<IReadOnlyList<Finding>> Look(NodeSettings settings)
@@ -19,14 +19,20 @@ internal static class QemuCheck
         {
             var reply = await client.Resources(endpoint, null).ConfigureAwait(false);
             var access = new BridgeAccess();
-            return [.. reply.Resources.SelectMany(r => r.Definition.Hardware.Nics).Select(nic => nic.Bridge).Where(bridge => bridge != NicDefinition.UserNetwork)
-                .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)
-                .Select(bridge => access.Problem(bridge) is { } problem ? new Finding(true, $"Guests on bridge {bridge} cannot start here: {problem}") : new Finding(false, $"Guests can attach to bridge {bridge}.")),
-                .. Privileged(settings.Hypervisor.QemuUser, reply.Resources.Select(r => r.Definition))];
+            return
+            [
+                .. reply.Resources.SelectMany(r => r.Definition.Hardware.Nics).Select(nic => nic.Bridge)
+                    .Where(bridge => bridge != NicDefinition.UserNetwork)
+                    .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)
+                    .Select(bridge => access.Problem(bridge) is { } problem
+                        ? new Finding(true, $"Guests on bridge {bridge} cannot start here: {problem}")
+                        : new Finding(false, $"Guests can attach to bridge {bridge}.")),
+                .. Privileged(settings.Hypervisor.QemuUser, reply.Resources.Select(r => r.Definition)),
+            ];
         }
         catch (OperatorException)
         {
-            // That nobody answers is told where the cluster is looked at.
+            // The other checks already report that the daemon does not answer.
             return [];
         }
     }

@@ -7,7 +7,10 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>Whether the running cluster could lose any one of its nodes: all that runs there must fit on the others, and those must be a majority.</summary>
+/// <summary>
+/// Checks that the cluster can lose any one node (N+1): its guests must fit on the others, and those must still have
+/// quorum.
+/// </summary>
 internal static class SpareCheck
 {
     public static async Task<IReadOnlyList<Finding>> Look(NodeSettings settings)
@@ -20,13 +23,16 @@ internal static class SpareCheck
             if (status.IsStale)
                 return [new Finding(true, $"Spare capacity is unknown: {status.WaitsFor}.")];
             var quorum = await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false);
-            var heard = status.Nodes.Where(n => n.IsReachable).Select(n => n.Name).Except(quorum.Voters.Where(v => !v.IsHeard).Select(v => v.Node)).ToImmutableSortedSet();
-            var findings = status.Problems.Where(SilentVotes.IsProblem).Concat(VoteProblems.Of(quorum.Electorate.Voters, settings.Voters, heard))
+            var heard = status.Nodes.Where(n => n.IsReachable).Select(n => n.Name)
+                .Except(quorum.Voters.Where(v => !v.IsHeard).Select(v => v.Node)).ToImmutableSortedSet();
+            var findings = status.Problems.Where(SilentVotes.IsProblem)
+                .Concat(VoteProblems.Of(quorum.Electorate.Voters, settings.Voters, heard))
                 .Select(problem => new Finding(true, $"{problem}.")).ToList();
             findings.AddRange(Spare.Blocked(status).Select(problem => new Finding(true, problem)));
             foreach (var node in status.Nodes.Where(n => n.IsMember).Select(n => n.Name))
             {
-                if (Spare.Problem(node, await client.Ask(endpoint, new PlanRequest([node])).ConfigureAwait(false)) is { } problem)
+                var plan = await client.Ask(endpoint, new PlanRequest([node])).ConfigureAwait(false);
+                if (Spare.Problem(node, plan) is { } problem)
                     findings.Add(new Finding(true, problem));
             }
 

@@ -4,7 +4,7 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>What each storage adds to a failover, and the options that avoid a delay.</summary>
+/// <summary>Reports how much each storage delays a failover, and the options that avoid the delay.</summary>
 internal static class StorageFailoverCheck
 {
     public static IEnumerable<Finding> Look(NodeSettings settings) => settings.Storages.Values
@@ -26,7 +26,7 @@ internal static class StorageFailoverCheck
             return null;
         var delay = LockDelay(storage, mount, usesLibvirt) ?? DelegationDelay(storage, mount);
         var text = delay ?? "AkkaHa leaves no lock or delegation on the server that would delay a failover.";
-        // The guests still come back by themselves after a lease, so only an endless wait fails the check.
+        // Guests still fail over once the NFS lease expires, so only an unbounded wait fails the check.
         var isEndless = delay is not null && mount.Version == "3";
         return new Finding(isEndless, $"Storage '{storage.Name}' (NFS {mount.Version}): {text}")
         {
@@ -34,7 +34,7 @@ internal static class StorageFailoverCheck
         };
     }
 
-    /// <summary>How long a share other than NFS waits for a dead client, by the type of its mount.</summary>
+    /// <summary>How long a shared file system other than NFS waits for a dead client.</summary>
     public static Finding? OfShare(StorageDefinition storage, string? fileSystem) => fileSystem switch
     {
         "fuse.glusterfs" => Delay(storage, "GlusterFS", "about 45 s, or 20 s with the volume option group 'virt'"),

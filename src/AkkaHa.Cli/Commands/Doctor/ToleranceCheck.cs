@@ -6,7 +6,7 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>States in seconds what a node rides out, and how long each kind of failover takes.</summary>
+/// <summary>Reports how long an outage a node tolerates, and how long each kind of failover takes.</summary>
 internal static class ToleranceCheck
 {
     /// <summary>The findings for the running node.</summary>
@@ -22,8 +22,7 @@ internal static class ToleranceCheck
         return [caveat, .. Of(settings, state)];
     }
 
-    /// <param name="settings">The node's settings.</param>
-    /// <param name="state">What its daemon has saved; null if it has no permit.</param>
+    /// <summary>The findings for the freeze state that the daemon has saved; null means no freeze permit.</summary>
     public static IEnumerable<Finding> Of(NodeSettings settings, FreezeState? state)
     {
         var (timing, watchdog) = (settings.Timing, settings.Watchdog);
@@ -59,7 +58,7 @@ internal static class ToleranceCheck
             : "A node that is alive but cut off is reported, and not fenced (akkaha.fencing.isolated-node).");
     }
 
-    /// <summary>What <c>akkaha.lease.node-ttl</c> trades, for a node that has not run yet.</summary>
+    /// <summary>Explains the trade-off of <c>akkaha.lease.node-ttl</c> for a node that has not run yet.</summary>
     public static IEnumerable<string> TradeOff(NodeSettings settings)
     {
         if (settings.Self.IsArbiter)

@@ -12,7 +12,7 @@ internal static class CanaryPlace
 {
     /// <summary>Creates it unless it exists, and returns it with its full path.</summary>
     /// <param name="disk">The disk as the operator typed it.</param>
-    /// <param name="config">The configuration that defines its storage; null for that of this host's node.</param>
+    /// <param name="config">The configuration that defines its storage; null for the local node's.</param>
     public static DiskDefinition Create(DiskDefinition disk, FileInfo? config)
     {
         var file = config?.FullName ?? NodeOption.DefaultFile;

@@ -14,7 +14,7 @@ using DrillKind = AkkaHa.Core.State.DrillKind;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary><c>akkaha drill</c>: break something on purpose, and keep what the cluster made of it.</summary>
+/// <summary><c>akkaha drill</c>: injects a fault, and records how the cluster handled it.</summary>
 internal static class DrillCommand
 {
     private const int CanaryMemoryMib = 16;
@@ -28,7 +28,10 @@ internal static class DrillCommand
 
     private static Command Run()
     {
-        var kind = new Argument<string>("kind") { Description = $"{string.Join(", ", Enum.GetValues<DrillKind>().Select(DrillWords.Name))}." };
+        var kind = new Argument<string>("kind")
+        {
+            Description = $"{string.Join(", ", Enum.GetValues<DrillKind>().Select(DrillWords.Name))}.",
+        };
         var name = new Argument<string?>("name")
         {
             Description = "The target node. A crm drill uses the CRM's node.",
@@ -58,9 +61,15 @@ internal static class DrillCommand
                     ?? throw new OperatorException("No CRM is active. Try again in a moment.");
                 if (parsed.GetValue(force))
                     Confirm(struck);
-                var begun = await client.Ask(
-                    endpoint, new Submit(new BeginDrill(what, struck) { Rto = limit, RisksAll = parsed.GetValue(guests) == "all", IsForced = parsed.GetValue(force) })).ConfigureAwait(false);
-                var report = await new DrillWatch(client, endpoint, parsed.GetValue(_json) ? _ => { } : Console.Out.WriteLine).UntilOver(begun.Index, stop).ConfigureAwait(false);
+                var drill = new BeginDrill(what, struck)
+                {
+                    Rto = limit,
+                    RisksAll = parsed.GetValue(guests) == "all",
+                    IsForced = parsed.GetValue(force),
+                };
+                var begun = await client.Ask(endpoint, new Submit(drill)).ConfigureAwait(false);
+                var watch = new DrillWatch(client, endpoint, parsed.GetValue(_json) ? _ => { } : Console.Out.WriteLine);
+                var report = await watch.UntilOver(begun.Index, stop).ConfigureAwait(false);
                 await Write(report, parsed.GetValue(_json)).ConfigureAwait(false);
                 return report.Result == "PASS" ? ExitCodes.Ok : ExitCodes.Failed;
             };
@@ -129,7 +138,8 @@ internal static class DrillCommand
                 foreach (var s in schedules)
                 {
                     table.AddText(
-                        DrillWords.Name(s.Kind) + (s.RisksAll ? ", all guests" : ""), s.Node.Value, s.Cron, string.Create(CultureInfo.InvariantCulture, $"{DrillCalendar.Next(s):yyyy-MM-dd HH:mm}"),
+                        DrillWords.Name(s.Kind) + (s.RisksAll ? ", all guests" : ""), s.Node.Value, s.Cron,
+                        string.Create(CultureInfo.InvariantCulture, $"{DrillCalendar.Next(s):yyyy-MM-dd HH:mm}"),
                         s.Skipped is { } why ? $"last run skipped: {why}" : "");
                 }
 
@@ -224,12 +234,15 @@ internal static class DrillCommand
             Directory.CreateDirectory(to);
             foreach (var report in reports)
             {
-                var file = Path.Combine(to, string.Create(CultureInfo.InvariantCulture, $"drill-{report.Drill}-{report.Node}-{report.Date.UtcDateTime:yyyyMMdd-HHmmss}"));
+                var file = Path.Combine(to, string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"drill-{report.Drill}-{report.Node}-{report.Date.UtcDateTime:yyyyMMdd-HHmmss}"));
                 await File.WriteAllTextAsync(file + ".md", DrillText.Markdown(report), stop).ConfigureAwait(false);
                 await File.WriteAllTextAsync(file + ".json", JsonOption.Text(report) + "\n", stop).ConfigureAwait(false);
             }
 
-            await Console.Out.WriteLineAsync(FormattableString.Invariant($"{reports.Count} reports are in {to}")).ConfigureAwait(false);
+            await Console.Out.WriteLineAsync(FormattableString.Invariant($"{reports.Count} reports are in {to}"))
+                .ConfigureAwait(false);
             return ExitCodes.Ok;
         });
     }
@@ -260,13 +273,22 @@ internal static class DrillCommand
                 if (ProxmoxCanary.For(parsed.GetValue<FileInfo?>("--config")) is { } proxmox)
                 {
                     await proxmox.Add(client, endpoint, resource, place.Storage, node).ConfigureAwait(false);
-                    return await WaitOption.Until(waiting, client, endpoint, resource, Core.Model.RequestedState.Started, stop).ConfigureAwait(false);
+                    return await WaitOption
+                        .Until(waiting, client, endpoint, resource, Core.Model.RequestedState.Started, stop)
+                        .ConfigureAwait(false);
                 }
 
                 place = CanaryPlace.Create(place, parsed.GetValue<FileInfo?>("--config"));
-                var definition = new ResourceDefinition(resource, new Guid(RandomNumberGenerator.GetBytes(16)), "canary", CanaryMemoryMib, 1, [place]) { IsCanary = true };
-                await OperatorCommand.Give(client, endpoint, new AddResource(definition, Core.Model.RequestedState.Started) { Node = node }).ConfigureAwait(false);
-                return await WaitOption.Until(waiting, client, endpoint, resource, Core.Model.RequestedState.Started, stop).ConfigureAwait(false);
+                var uuid = new Guid(RandomNumberGenerator.GetBytes(16));
+                var definition = new ResourceDefinition(resource, uuid, "canary", CanaryMemoryMib, 1, [place])
+                {
+                    IsCanary = true,
+                };
+                var add = new AddResource(definition, Core.Model.RequestedState.Started) { Node = node };
+                await OperatorCommand.Give(client, endpoint, add).ConfigureAwait(false);
+                return await WaitOption
+                    .Until(waiting, client, endpoint, resource, Core.Model.RequestedState.Started, stop)
+                    .ConfigureAwait(false);
             };
         });
         wait.AddTo(command);
@@ -283,7 +305,8 @@ internal static class DrillCommand
     private static async Task<IReadOnlyList<DrillReport>> Reports(OperatorClient client, NodeEndpoint endpoint) =>
         Drills.Shown((await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false)).Drills);
 
-    private static Task Write(DrillReport report, bool json) => json ? JsonOption.Write(report) : Console.Out.WriteLineAsync(DrillText.Markdown(report));
+    private static Task Write(DrillReport report, bool json) =>
+        json ? JsonOption.Write(report) : Console.Out.WriteLineAsync(DrillText.Markdown(report));
 
     private static string Text<T>(T? value)
         where T : struct, IFormattable => value?.ToString(null, CultureInfo.InvariantCulture) ?? "-";

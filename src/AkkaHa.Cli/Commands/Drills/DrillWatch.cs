@@ -5,19 +5,16 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>Follows a drill to its end, and tells what happens on the way.</summary>
-/// <param name="client">Speaks to the node.</param>
-/// <param name="endpoint">The node that is asked.</param>
-/// <param name="tell">Takes a line.</param>
+/// <summary>Polls a drill until it ends, and prints its timeline.</summary>
 internal sealed class DrillWatch(OperatorClient client, NodeEndpoint endpoint, Action<string> tell)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
-    // The node that is asked may be the one that is broken.
+    // The polled node may be the drill's target.
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
-    /// <summary>The report of the drill once it is over.</summary>
-    /// <exception cref="OperatorException">Nobody has answered for a long time.</exception>
+    /// <summary>Waits for the drill to end, and returns its report.</summary>
+    /// <exception cref="OperatorException">The node has not answered for too long.</exception>
     public async Task<DrillReport> UntilOver(long id, CancellationToken stop)
     {
         var clock = SystemClock.Instance;
@@ -27,7 +24,8 @@ internal sealed class DrillWatch(OperatorClient client, NodeEndpoint endpoint, A
         {
             try
             {
-                var report = Drills.Shown((await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false)).Drills).First(r => r.Id == id);
+                var reply = await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false);
+                var report = Drills.Shown(reply.Drills).First(r => r.Id == id);
                 heardAt = clock.GetTimestamp();
                 foreach (var moment in report.Timeline.Skip(told))
                     tell(FormattableString.Invariant($"{moment.At,8:0.0} s  {moment.Text}"));
@@ -37,7 +35,7 @@ internal sealed class DrillWatch(OperatorClient client, NodeEndpoint endpoint, A
             }
             catch (OperatorException) when (clock.GetElapsedTime(heardAt) < Patience)
             {
-                // That may be the drill itself.
+                // The drill itself may have caused this.
             }
 
             await Task.Delay(Pause, clock, stop).ConfigureAwait(false);

@@ -6,9 +6,9 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>What was typed for <c>akkaha add</c>.</summary>
+/// <summary>The arguments and options of <c>akkaha add</c>.</summary>
 /// <param name="Guest">The guest's name or id; null for <c>--all</c>.</param>
-/// <param name="Id">The id that it is to get.</param>
+/// <param name="Id">The id to assign.</param>
 /// <param name="Change">Applies the other options to a definition.</param>
 internal sealed record AddRequest(string? Guest, ResourceId? Id, Func<ResourceDefinition, ResourceDefinition> Change)
 {
@@ -21,7 +21,7 @@ internal sealed record AddRequest(string? Guest, ResourceId? Id, Func<ResourceDe
     public bool AcceptsDataLoss { get; init; }
 }
 
-/// <summary>Adds guests that exist on a node already, after every node has checked them.</summary>
+/// <summary>Adopts guests that already exist on a node, after every node has checked them.</summary>
 internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoint, AddRequest request)
 {
     private const int FirstNumber = 100;
@@ -166,8 +166,9 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
                 : all.FindAll(copy => IsProxmox(copy)
                     ? copy.Guest.Definition.Id.Number == request.Id?.Number
                     : copy.Guest.HasId && copy.Guest.Definition.Id == request.Id);
-            if (meant.Count == 0 && known.Resources.Find(each =>
-                each.Definition.Name == wanted || (IsFollowed(each.Definition) && each.Id.ToString() == wanted)) is { } managed)
+            bool IsWanted(ResourceRecord each) =>
+                each.Definition.Name == wanted || (IsFollowed(each.Definition) && each.Id.ToString() == wanted);
+            if (meant.Count == 0 && known.Resources.Find(IsWanted) is { } managed)
                 throw new FormatException(
                     $"{wanted} is already managed as {managed.Id}. Use 'akkaha set' to change it.");
             return meant.Count == 0
@@ -193,8 +194,8 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         return candidates;
     }
 
-    /// <summary>Picks the copy that runs, or the only one.</summary>
-    /// <exception cref="FormatException">It is unclear which is meant, or it cannot be added.</exception>
+    /// <summary>Picks the running copy, or else the only one.</summary>
+    /// <exception cref="FormatException">The choice is ambiguous, or the guest cannot be added.</exception>
     private Candidate Choose(List<Copy> copies, HashSet<int> taken, FoundGuestsReport report)
     {
         static string Nodes(List<Copy> copies) => string.Join(" and ", copies.Select(copy => copy.Node));
@@ -233,7 +234,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         return new Candidate(guest, command, [.. alsoOn.Select(copy => copy.Node)]);
     }
 
-    // On a host of Proxmox the guest's own file says what it is.
+    // On a Proxmox host, the guest's configuration file allows a more specific message.
     private static string NotFound(FoundGuestsReport report, string wanted, ResourceId? given)
     {
         var file = string.Create(CultureInfo.InvariantCulture, $"/etc/pve/qemu-server/{given?.Number}.conf");

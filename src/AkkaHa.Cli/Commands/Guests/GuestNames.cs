@@ -24,7 +24,7 @@ internal static class GuestNames
         : Find(status.Value.GetAwaiter().GetResult().Resources, name) ?? throw new FormatException(
             $"No managed guest is named '{name}': expected vm:N, ct:N or a name from 'akkaha resource list'.");
 
-    /// <summary>The id if the text names a guest and no node; otherwise the text itself.</summary>
+    /// <summary>The guest's id if the text names a guest and no node; otherwise the text itself.</summary>
     public static string Subject(string text)
     {
         if (ResourceId.TryParse(text, out _) || _status.Value?.Value.GetAwaiter().GetResult() is not { } status)

@@ -4,7 +4,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>The options that say how a guest is looked after: the same for <c>add</c> and <c>set</c>.</summary>
+/// <summary>The health check options of <c>add</c> and <c>set</c>.</summary>
 internal sealed class HealthOptions
 {
     private readonly Option<string?> _health = new("--health")
@@ -45,7 +45,7 @@ internal sealed class HealthOptions
 
     public ImmutableList<Option> All => [_health, _interval, _timeout, _grace, _failures, _resets, _window];
 
-    /// <summary>The check with what is given put into it; null where there is none.</summary>
+    /// <summary>Applies the given options to a health check; null means that the guest has none.</summary>
     public HealthCheck? Apply(ParseResult parsed, HealthCheck? to)
     {
         var check = parsed.GetValue(_health) is { } text ? Named(text, to) : to;
@@ -67,7 +67,7 @@ internal sealed class HealthOptions
         };
     }
 
-    // Its limits stay when only the way of asking changes.
+    // Changing the kind of probe keeps the check's intervals and limits.
     private static HealthCheck? Named(string text, HealthCheck? before)
     {
         if (text == "none")
@@ -76,9 +76,11 @@ internal sealed class HealthOptions
         {
             "guest-agent" => (HealthKind.GuestAgent, ""),
             _ when text.StartsWith("tcp:", StringComparison.Ordinal) => (HealthKind.Tcp, text[4..]),
-            _ when text.StartsWith("http:", StringComparison.Ordinal) || text.StartsWith("https:", StringComparison.Ordinal) => (HealthKind.Http, text),
+            _ when text.StartsWith("http:", StringComparison.Ordinal)
+                || text.StartsWith("https:", StringComparison.Ordinal) => (HealthKind.Http, text),
             _ when text.StartsWith("command:", StringComparison.Ordinal) => (HealthKind.Command, text[8..]),
-            _ => throw new FormatException($"--health is '{text}': expected guest-agent, tcp:HOST:PORT, an http or https URL, command:NAME or none."),
+            _ => throw new FormatException(
+                $"--health is '{text}': expected guest-agent, tcp:HOST:PORT, an http or https URL, command:NAME or none."),
         };
         var check = (before ?? new HealthCheck(kind, target)) with { Kind = kind, Target = target };
         return check.Problem is { } problem ? throw new FormatException($"--health is '{text}': {problem}.") : check;

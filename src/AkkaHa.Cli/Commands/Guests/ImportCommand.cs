@@ -11,7 +11,9 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary><c>akkaha import FILE</c>: makes a guest of a Proxmox host highly available.</summary>
+/// <summary>
+/// <c>akkaha import FILE</c>: converts a Proxmox guest into a highly available guest outside Proxmox.
+/// </summary>
 internal static class ImportCommand
 {
     public static Command Create()
@@ -34,8 +36,13 @@ internal static class ImportCommand
         {
             Description = "The resource ID. Default: the number in the file name.",
         };
-        var state = new Option<string>("--state") { Description = "started, stopped, disabled or ignored.", DefaultValueFactory = _ => "stopped" };
-        return OperatorCommand.Asking("import", "Take a stopped guest out of Proxmox. To keep it in Proxmox, use 'akkaha add'.", [file], [storages, ha, without, id, state], parsed =>
+        var state = new Option<string>("--state")
+        {
+            Description = "started, stopped, disabled or ignored.",
+            DefaultValueFactory = _ => "stopped",
+        };
+        const string Description = "Take a stopped guest out of Proxmox. To keep it in Proxmox, use 'akkaha add'.";
+        return OperatorCommand.Asking("import", Description, [file], [storages, ha, without, id, state], parsed =>
         {
             var list = parsed.GetValue(storages)!;
             var settings = parsed.GetValue(ha)?.FullName ?? HaFolder(list, parsed.GetValue(file)!);
@@ -51,8 +58,9 @@ internal static class ImportCommand
                     await PutGroup(client, endpoint, group, there.Groups).ConfigureAwait(false);
                 await OperatorCommand.Give(client, endpoint, new AddResource(guest.Definition, requested)).ConfigureAwait(false);
                 await MissingDisks.Tell(client, endpoint, guest.Definition.Id).ConfigureAwait(false);
+                ImmutableSortedSet<ResourceId> managed = [.. there.Resources.Select(r => r.Id), guest.Definition.Id];
                 foreach (var rule in guest.Rules)
-                    await PutRule(client, endpoint, rule, there.Rules, [.. there.Resources.Select(r => r.Id), guest.Definition.Id]).ConfigureAwait(false);
+                    await PutRule(client, endpoint, rule, there.Rules, managed).ConfigureAwait(false);
                 foreach (var (key, value) in ResourceText.Hardware(guest.Definition))
                     await Console.Out.WriteLineAsync($"{key}: {value}").ConfigureAwait(false);
                 var original = Path.GetFileNameWithoutExtension(parsed.GetValue(file)!.Name);
@@ -63,15 +71,17 @@ internal static class ImportCommand
         });
     }
 
-    // On a host of Proxmox it is beside the storages; copies may lie with the guest's file.
+    // On a Proxmox host it is next to storage.cfg. A copy may be near the guest's file instead.
     private static string HaFolder(FileInfo storages, FileInfo guest) =>
         new[] { storages.DirectoryName, guest.DirectoryName, guest.Directory?.Parent?.FullName }
             .OfType<string>().Select(folder => Path.Combine(folder, "ha")).FirstOrDefault(Directory.Exists) ?? "/etc/pve/ha";
 
-    // What an operator has made of it here meanwhile stays.
-    private static async Task PutGroup(OperatorClient client, NodeEndpoint endpoint, ResourceGroup group, ImmutableList<ResourceGroup> there)
+    // An existing group is left unchanged, since an operator may have edited it.
+    private static async Task PutGroup(
+        OperatorClient client, NodeEndpoint endpoint, ResourceGroup group, ImmutableList<ResourceGroup> there)
     {
-        var nodes = (await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false)).Nodes.Select(n => n.Name).ToHashSet();
+        var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
+        var nodes = status.Nodes.Select(n => n.Name).ToHashSet();
         var strange = group.Nodes.Keys.Where(n => !nodes.Contains(n)).ToList();
         if (strange.Count > 0 && strange.Count < group.Nodes.Count)
         {
@@ -90,8 +100,10 @@ internal static class ImportCommand
                 + $"Proxmox has {group.Describe()}.").ConfigureAwait(false);
     }
 
-    // A rule grows with each of its guests that is imported.
-    private static async Task PutRule(OperatorClient client, NodeEndpoint endpoint, AffinityRule rule, ImmutableList<AffinityRule> there, ImmutableSortedSet<ResourceId> resources)
+    // A rule includes only the guests imported so far, and grows with each import.
+    private static async Task PutRule(
+        OperatorClient client, NodeEndpoint endpoint, AffinityRule rule, ImmutableList<AffinityRule> there,
+        ImmutableSortedSet<ResourceId> resources)
     {
         var known = there.Find(r => r.Name == rule.Name);
         var missing = rule.Resources.Except(resources);
@@ -116,7 +128,7 @@ internal static class ImportCommand
             : int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var vm) && vm > 0 ? ResourceId.Vm(vm)
             : throw new FormatException($"The name of {file} is not a VM number: expected --id vm:N.");
         return ProxmoxGuest.Read(
-            resource, new Guid(RandomNumberGenerator.GetBytes(16)), ImportFile.Lines(file.FullName), ProxmoxFile.Storages(ImportFile.Lines(storages.FullName)),
-            ProxmoxHa.Read(ha), without);
+            resource, new Guid(RandomNumberGenerator.GetBytes(16)), ImportFile.Lines(file.FullName),
+            ProxmoxFile.Storages(ImportFile.Lines(storages.FullName)), ProxmoxHa.Read(ha), without);
     }
 }

@@ -6,7 +6,10 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary><c>akkaha migrate | relocate</c>: move a resource to another node. Each returns when the move is committed, or with <c>--wait</c> when it is over.</summary>
+/// <summary>
+/// <c>akkaha migrate | relocate</c>. Each returns when the move is committed, or with <c>--wait</c> when it has
+/// finished.
+/// </summary>
 internal static class MoveCommands
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
@@ -30,9 +33,11 @@ internal static class MoveCommands
             Description = "Ignore the node's capacity limit, its quarantine and an incompatible CPU. "
                 + "Rules, storage checks and the check for other instances still apply.",
         };
-        return OperatorCommand.Asking(name, description, [id, target], kind == MoveKind.Migrate ? [wait, force] : [wait], parsed =>
+        Option[] options = kind == MoveKind.Migrate ? [wait, force] : [wait];
+        return OperatorCommand.Asking(name, description, [id, target], options, parsed =>
         {
-            var move = new MoveResource(Words.Resource(parsed.GetValue(id)!), Words.Node(parsed.GetValue(target)!), kind, "an operator asked for it")
+            var resource = Words.Resource(parsed.GetValue(id)!);
+            var move = new MoveResource(resource, Words.Node(parsed.GetValue(target)!), kind, "an operator asked for it")
             {
                 IsForced = kind == MoveKind.Migrate && parsed.GetValue(force),
                 IsLiveOnly = kind == MoveKind.Migrate,

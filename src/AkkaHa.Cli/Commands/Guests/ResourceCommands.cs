@@ -8,8 +8,8 @@ using AkkaHa.Operator;
 namespace AkkaHa.Cli.Commands;
 
 /// <summary>
-/// <c>akkaha resource add | set | remove | clear | list | show</c>, and the first four without the word: what operators do to resources. Each
-/// returns when the change is committed, with <c>--wait</c> when it is carried out.
+/// <c>akkaha resource add | set | remove | clear | list | show</c>. The first four are also top-level commands. They
+/// return when the change is committed, or with <c>--wait</c> when it has taken effect.
 /// </summary>
 internal static class ResourceCommands
 {
@@ -55,17 +55,25 @@ internal static class ResourceCommands
                     "Nothing to set: expected --state or another option. See 'akkaha resource set --help'.");
             }
             var change = options.Read(parsed);
-            // Tried here, so that a bad word is told before anybody is asked.
-            change(new ResourceDefinition(resource, Guid.Empty, "", DefaultMemoryMib, 1, []) { Health = new HealthCheck(HealthKind.GuestAgent, "") });
+            // Applied to a dummy, so that a bad option is reported before any node is asked.
+            change(new ResourceDefinition(resource, Guid.Empty, "", DefaultMemoryMib, 1, [])
+            {
+                Health = new HealthCheck(HealthKind.GuestAgent, ""),
+            });
             var waiting = wait.Read(parsed);
             return async (client, endpoint, stop) =>
             {
-                LogCommand made = new SetRequested(resource, requested ?? RequestedState.Started) { Until = until, StopWithin = stopWithin, Digest = seen };
+                LogCommand made = new SetRequested(resource, requested ?? RequestedState.Started)
+                {
+                    Until = until,
+                    StopWithin = stopWithin,
+                    Digest = seen,
+                };
                 if (isDefined)
                 {
                     var reply = await client.Resources(endpoint, resource).ConfigureAwait(false);
                     var known = reply.Resources[0];
-                    // Made of the committed definition: what was changed since must not be undone by it.
+                    // Based on the committed definition. The digest keeps it from undoing a concurrent change.
                     made = new SetResource(change(known.Definition))
                     {
                         Requested = requested,
@@ -108,10 +116,8 @@ internal static class ResourceCommands
             "clear", Description, [id], [], parsed => new ClearError(Words.Resource(parsed.GetValue(id)!)));
     }
 
-    /// <summary>The resource's argument.</summary>
     public static Argument<string> Id() => new("id") { Description = "The guest: its name, vm:N or ct:N." };
 
-    /// <summary>The state that is wanted.</summary>
     public static Option<string?> State(string? standard) => new("--state")
     {
         Description = "started, stopped, disabled or ignored.",

@@ -5,7 +5,7 @@ using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>The options that define a guest in <c>add</c> and <c>set</c>. What is not given stays unchanged.</summary>
+/// <summary>The options that define a guest in <c>add</c> and <c>set</c>. Omitted ones change nothing.</summary>
 internal sealed class ResourceOptions
 {
     private readonly Option<string[]> _disk = new("--disk")

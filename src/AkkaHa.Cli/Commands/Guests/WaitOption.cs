@@ -5,7 +5,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary><c>--wait</c>: stay until what was committed is carried out, and tell what happens on the way.</summary>
+/// <summary><c>--wait</c>: prints progress until a committed change has taken effect.</summary>
 internal sealed class WaitOption
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
@@ -24,13 +24,14 @@ internal sealed class WaitOption
         command.Options.Add(_timeout);
     }
 
-    /// <summary>How long to wait; null not to wait.</summary>
+    /// <summary>The timeout; null without <c>--wait</c>.</summary>
     public TimeSpan? Read(ParseResult parsed) =>
         Words.Duration(parsed.GetValue(_timeout)!, _timeout.Name) is var limit && parsed.GetValue(_wait) ? limit : null;
 
-    /// <summary>Waits until the resource stands as requested; a request that asks for nothing is carried out at once.</summary>
+    /// <summary>Waits until the resource is started or stopped as requested. Other requests return at once.</summary>
     public static async Task<int> Until(
-        TimeSpan? waiting, OperatorClient client, NodeEndpoint endpoint, ResourceId id, RequestedState? requested, CancellationToken stop)
+        TimeSpan? waiting, OperatorClient client, NodeEndpoint endpoint, ResourceId id, RequestedState? requested,
+        CancellationToken stop)
     {
         if (waiting is not { } limit || requested is not (RequestedState.Started or RequestedState.Stopped))
             return ExitCodes.Ok;
@@ -65,7 +66,10 @@ internal sealed class WaitOption
         }
     }
 
-    /// <summary>How far it is. What waits for its first node is not recovered from anything.</summary>
+    /// <summary>
+    /// A progress line. It avoids the word "recovery", which is also the state of a new guest that waits for its first
+    /// node.
+    /// </summary>
     internal static string Progress(ResourceStatus resource) =>
         $"{resource.Id}: {(resource.Actual == "recovery" ? "waits for a node" : resource.Actual)}{(resource.Node is { } node ? $" on {node}" : "")}{(resource.Reason.Length > 0 ? $" ({resource.Reason})" : "")}";
 }

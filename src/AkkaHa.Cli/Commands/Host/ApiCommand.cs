@@ -11,7 +11,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary><c>akkaha api user NAME --role ROLE</c>: who signs in to the API with a password.</summary>
+/// <summary><c>akkaha api user NAME --role ROLE</c>: manages the API's password users.</summary>
 internal static class ApiCommand
 {
     public static Command Create() => new(
@@ -78,7 +78,10 @@ internal static class ApiCommand
         return command;
     }
 
-    /// <summary>Null unless the file is a shared secret of the daemon that runs on this host.</summary>
+    /// <summary>
+    /// Saves the user on all nodes, and returns the exit code. Null if that fails, or if the file is not a shared
+    /// secret of the local daemon.
+    /// </summary>
     private static async Task<int?> PutOnAllNodes(string path, string who, string line)
     {
         var files = new SetupFiles(Path.GetFullPath(Path.Combine(path, "..", "..")));

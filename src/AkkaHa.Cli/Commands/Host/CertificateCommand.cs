@@ -5,7 +5,7 @@ using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary><c>akkaha certificate authority | issue</c>: who is a node or an operator of a cluster.</summary>
+/// <summary><c>akkaha certificate authority | issue</c>: TLS certificates for nodes and operators.</summary>
 internal static class CertificateCommand
 {
     private const string Everything = "admin";
@@ -46,7 +46,11 @@ internal static class CertificateCommand
     {
         var who = new Argument<string>("name") { Description = "The name of the node or operator." };
         var folder = Folder();
-        var output = new Option<FileInfo>("--out") { Description = "Where to write the certificate with its key (PKCS#12, mode 0600).", Required = true };
+        var output = new Option<FileInfo>("--out")
+        {
+            Description = "Where to write the certificate with its key (PKCS#12, mode 0600).",
+            Required = true,
+        };
         var hosts = new Option<string[]>("--host")
         {
             Description = "A host name or address to include in the certificate. May be repeated.",
@@ -68,8 +72,9 @@ internal static class CertificateCommand
         {
             var secret = parsed.GetValue(password) is { } file ? SecretFile.Read(file.FullName) : null;
             var written = parsed.GetValue(output)!.FullName;
-            new CertificateAuthority(parsed.GetValue(folder)!.FullName, SystemClock.Instance)
-                .Issue(parsed.GetValue(who)!, parsed.GetValue(hosts) ?? [], written, secret, Validity(parsed.GetValue(days)), parsed.GetValue(role) is var given and not Everything ? given : null);
+            new CertificateAuthority(parsed.GetValue(folder)!.FullName, SystemClock.Instance).Issue(
+                parsed.GetValue(who)!, parsed.GetValue(hosts) ?? [], written, secret, Validity(parsed.GetValue(days)),
+                parsed.GetValue(role) is var given and not Everything ? given : null);
             await Console.Out.WriteLineAsync($"Set akkaha.tls.certificate to {written} for {parsed.GetValue(who)}.")
                 .ConfigureAwait(false);
             if (parsed.GetValue(role) == Everything && parsed.GetValue(hosts) is not { Length: > 0 })

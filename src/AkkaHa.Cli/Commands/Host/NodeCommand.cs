@@ -9,10 +9,9 @@ using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary><c>akkaha node</c>: the daemon, its configuration, and what concerns a node as a whole.</summary>
+/// <summary><c>akkaha node</c>: runs the daemon, checks its configuration, and manages nodes.</summary>
 internal static class NodeCommand
 {
-    /// <param name="runNode">The daemon.</param>
     public static Command Create(Func<FileInfo, CancellationToken, Task<int>> runNode)
     {
         var config = new Option<FileInfo>("--config")
@@ -36,11 +35,12 @@ internal static class NodeCommand
         };
     }
 
-    /// <summary>Says what is wrong with a configuration.</summary>
+    /// <summary>Prints the problems and warnings of a configuration, and returns the exit code.</summary>
     public static async Task<int> Check(FileInfo config)
     {
         var settings = SettingsReader.ReadFile(config.FullName);
-        // Reading the journal takes an actor system. A child process does it, because 'setup' continues afterwards.
+        // Reading the journal needs an actor system, and so the .NET program. It runs as a child, because 'setup'
+        // continues afterwards.
         if (!RuntimeFeature.IsDynamicCodeSupported && File.Exists(StateStore.JournalIn(settings.DataDirectory)))
             return await DotNetProgram.RunAsync("node", "check", "--config", config.FullName).ConfigureAwait(false);
         var time = SystemClock.Instance;
@@ -51,7 +51,9 @@ internal static class NodeCommand
             await Console.Error.WriteLineAsync(problem).ConfigureAwait(false);
         if (problems.Count > 0)
             return ExitCodes.Failed;
-        await Console.Out.WriteLineAsync($"{config.FullName}: node {settings.Node} of {string.Join(", ", settings.Nodes.Keys)}; nothing is wrong with it").ConfigureAwait(false);
+        await Console.Out.WriteLineAsync(
+            $"{config.FullName}: node {settings.Node} of {string.Join(", ", settings.Nodes.Keys)}; nothing is wrong with it")
+            .ConfigureAwait(false);
         return ExitCodes.Ok;
     }
 }

@@ -32,7 +32,8 @@ internal static class StateCommand
             var settings = SettingsReader.ReadFile(parsed.GetValue(config)!.FullName);
             var typed = parsed.GetValue(target)!;
             var file = BackupFile(typed, SystemClock.Instance.GetUtcNow());
-            var content = await StateStore.BackUp(settings.DataDirectory, Path.GetFullPath(file), settings.Node).ConfigureAwait(false);
+            var content = await StateStore.BackUp(settings.DataDirectory, Path.GetFullPath(file), settings.Node)
+                .ConfigureAwait(false);
             await Console.Out.WriteLineAsync(content.Describe()).ConfigureAwait(false);
             if (file != typed)
                 await Console.Out.WriteLineAsync($"written to {file}").ConfigureAwait(false);
@@ -41,13 +42,18 @@ internal static class StateCommand
         return command;
     }
 
-    /// <summary>Where a backup goes: each into a file of its own where a folder is named, so that the same line can be run every night.</summary>
-    /// <exception cref="FormatException">The folder is not there. One that is not mounted is not made in its place.</exception>
+    /// <summary>
+    /// The backup's path. A directory gets a new timestamped file, so that the same command can run every night.
+    /// </summary>
+    /// <exception cref="FormatException">
+    /// The directory does not exist. It is not created, since a mount may be missing.
+    /// </exception>
     internal static string BackupFile(string typed, DateTimeOffset now) =>
-        Directory.Exists(typed) ? Path.Combine(typed, string.Create(CultureInfo.InvariantCulture, $"akkaha-{now:yyyyMMdd-HHmmss}.db"))
-        : Path.EndsInDirectorySeparator(typed)
-            ? throw new FormatException($"The directory {typed} does not exist. Create or mount it first.")
-        : typed;
+        Directory.Exists(typed)
+            ? Path.Combine(typed, string.Create(CultureInfo.InvariantCulture, $"akkaha-{now:yyyyMMdd-HHmmss}.db"))
+            : Path.EndsInDirectorySeparator(typed)
+                ? throw new FormatException($"The directory {typed} does not exist. Create or mount it first.")
+                : typed;
 
     private static Command Restore()
     {
@@ -113,7 +119,9 @@ internal static class StateCommand
                     + "votes = 1, and restore again before you start the daemon.").ConfigureAwait(false);
             }
 
-            if (content.State.Resources.Values.Where(resource => resource.IsWanted).Select(resource => resource.Id).ToList() is { Count: > 0 } wanted)
+            var wanted = content.State.Resources.Values.Where(resource => resource.IsWanted)
+                .Select(resource => resource.Id).ToList();
+            if (wanted.Count > 0)
             {
                 var advice = parsed.GetValue(disarm)
                     ? "The cluster starts disarmed. Run 'akkaha remove' for guests that now run outside the cluster, "
@@ -132,13 +140,20 @@ internal static class StateCommand
         return command;
     }
 
-    /// <summary>The other voters that the lease of this boot names, where the journal tells of none any more.</summary>
+    /// <summary>
+    /// The other voters named by this boot's lease, if the journal no longer has a voter configuration.
+    /// </summary>
     private static async Task<List<NodeName>> ForgottenVotersAsync(NodeSettings settings)
     {
-        if (!System.IO.File.Exists(settings.BootIdFile) || await StateStore.ReadIfSound(StateStore.JournalIn(settings.DataDirectory), settings.Node).ConfigureAwait(false) is { Configuration: not null })
+        if (!System.IO.File.Exists(settings.BootIdFile))
+            return [];
+        var journal = await StateStore.ReadIfSound(StateStore.JournalIn(settings.DataDirectory), settings.Node)
+            .ConfigureAwait(false);
+        if (journal is { Configuration: not null })
             return [];
         var boot = HostFacts.ReadBootId(settings.BootIdFile);
-        var lease = new LeaseFile(settings.Hypervisor.RunDirectory, new LeaseCopy(BootFolder.Of(settings.DataDirectory, boot), SystemClock.Instance)).Read(boot);
+        var copy = new LeaseCopy(BootFolder.Of(settings.DataDirectory, boot), SystemClock.Instance);
+        var lease = new LeaseFile(settings.Hypervisor.RunDirectory, copy).Read(boot);
         return [.. lease.Grantor?.Voters.Remove(settings.Node) ?? []];
     }
 

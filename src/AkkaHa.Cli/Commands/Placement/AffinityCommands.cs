@@ -7,7 +7,7 @@ using Spectre.Console;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary><c>akkaha affinity add | remove | list</c>: resources that belong on one node, or on different ones.</summary>
+/// <summary><c>akkaha affinity add | remove | list</c>: rules that keep guests together or apart.</summary>
 internal static class AffinityCommands
 {
     private static readonly Option<bool> _json = JsonOption.Create();
@@ -39,7 +39,8 @@ internal static class AffinityCommands
     private static Command Remove()
     {
         var name = Name();
-        return OperatorCommand.Giving("remove", "Remove a rule.", [name], [], parsed => new RemoveAffinity(new RuleName(parsed.GetValue(name)!)));
+        return OperatorCommand.Giving(
+            "remove", "Remove a rule.", [name], [], parsed => new RemoveAffinity(new RuleName(parsed.GetValue(name)!)));
     }
 
     private static Command List() => OperatorCommand.Asking(

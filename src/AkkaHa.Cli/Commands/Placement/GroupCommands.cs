@@ -34,7 +34,7 @@ internal static class GroupCommands
         });
     }
 
-    /// <summary>The nodes by preference. Numbers alone would mislead, since Proxmox counts the other way.</summary>
+    /// <summary>The nodes in order of preference. Numbers would mislead, since Proxmox prefers the highest.</summary>
     public static string Order(ResourceGroup group) => string.Join(", then ", group.Nodes
         .GroupBy(node => node.Value, node => node.Key).OrderBy(level => level.Key).Select(level => string.Join(" or ", level)));
 
@@ -57,13 +57,15 @@ internal static class GroupCommands
             {
                 var reply = await client.Resources(endpoint, null).ConfigureAwait(false);
                 var known = reply.Groups.FirstOrDefault(g => g.Name == given.Name)
-                    ?? throw new FormatException($"{given.Name}: there is no such group; expected one of {Names(reply.Groups.Select(g => g.Name.Value))}.");
+                    ?? throw new FormatException(
+                        $"{given.Name}: there is no such group; expected one of {Names(reply.Groups.Select(g => g.Name.Value))}.");
                 var group = new ResourceGroup(given.Name, given.Nodes.IsEmpty ? known.Nodes : given.Nodes)
                 {
                     Restricted = parsed.GetValue(restricted) is null ? known.Restricted : given.Restricted,
                     Failback = parsed.GetValue(failback) is null ? known.Failback : given.Failback,
                 };
-                return await Put(client, endpoint, new PutGroup(group) { AllowOffline = parsed.GetValue(force) }).ConfigureAwait(false);
+                var command = new PutGroup(group) { AllowOffline = parsed.GetValue(force) };
+                return await Put(client, endpoint, command).ConfigureAwait(false);
             };
         });
     }
@@ -103,9 +105,15 @@ internal static class GroupCommands
             return ExitCodes.Ok;
         });
 
-    private static (Argument<string> Name, Argument<string[]> Nodes, Option<string?> Restricted, Option<string?> Failback, Option<bool> Force) Parts() => (
+    private static (
+        Argument<string> Name, Argument<string[]> Nodes, Option<string?> Restricted, Option<string?> Failback,
+        Option<bool> Force) Parts() => (
         new Argument<string>("name") { Description = "The group's name." },
-        new Argument<string[]>("nodes") { Description = "Its nodes, NODE or NODE=PRIORITY, such as pve1=1 pve2=2; the lowest number is preferred.", Arity = ArgumentArity.ZeroOrMore },
+        new Argument<string[]>("nodes")
+        {
+            Description = "Its nodes, NODE or NODE=PRIORITY, such as pve1=1 pve2=2; the lowest number is preferred.",
+            Arity = ArgumentArity.ZeroOrMore,
+        },
         new Option<string?>("--restricted")
         {
             Description = "on or off: allow its guests to run only on these nodes.",
@@ -120,7 +128,8 @@ internal static class GroupCommands
         ParseResult parsed, Argument<string> name, Argument<string[]> nodes, Option<string?> restricted, Option<string?> failback)
     {
         var members = ImmutableSortedDictionary<NodeName, int>.Empty;
-        foreach (var member in (parsed.GetValue(nodes) ?? []).SelectMany(n => n.Split(',', StringSplitOptions.RemoveEmptyEntries)).Select(Words.Member))
+        var typed = (parsed.GetValue(nodes) ?? []).SelectMany(n => n.Split(',', StringSplitOptions.RemoveEmptyEntries));
+        foreach (var member in typed.Select(Words.Member))
         {
             if (members.ContainsKey(member.Key))
                 throw new FormatException($"{member.Key} is named twice: expected each node once.");

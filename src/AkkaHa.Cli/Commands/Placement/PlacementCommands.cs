@@ -7,7 +7,10 @@ using Spectre.Console;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary><c>akkaha explain ID</c> and <c>akkaha plan --fail NODE[,NODE]</c>: why things are where they are, and where they would go.</summary>
+/// <summary>
+/// <c>akkaha explain ID</c> and <c>akkaha plan --fail NODE[,NODE]</c>: why a guest is placed where it is, and where
+/// guests would go after a failure.
+/// </summary>
 internal static class PlacementCommands
 {
     private static readonly Option<bool> _json = JsonOption.Create();
@@ -74,7 +77,8 @@ internal static class PlacementCommands
             };
             table.AddText(
                 node.Node.Value, mark, node.Priority?.ToString(CultureInfo.InvariantCulture) ?? "not in group",
-                node.Running.ToString(CultureInfo.InvariantCulture), FormattableString.Invariant($"{node.FreeMemoryMib} MiB"), node.Refusal);
+                node.Running.ToString(CultureInfo.InvariantCulture),
+                FormattableString.Invariant($"{node.FreeMemoryMib} MiB"), node.Refusal);
         }
 
         AnsiConsole.Write(table);

@@ -7,7 +7,10 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary><c>akkaha prefer ID NODE</c>: what most people want of a group, in one command. The guest gets a group of that one node, and goes back to it by itself.</summary>
+/// <summary>
+/// <c>akkaha prefer ID NODE</c>: a shortcut for the most common use of groups. It puts the guest in a group of that one
+/// node, and turns on its failback.
+/// </summary>
 internal static class PreferCommand
 {
     private const string Prefix = "prefers-";
@@ -29,7 +32,8 @@ internal static class PreferCommand
             return async (client, endpoint, _) =>
             {
                 var reply = await client.Resources(endpoint, null).ConfigureAwait(false);
-                var known = reply.Resources.FirstOrDefault(r => r.Id == resource) ?? throw new FormatException($"{resource}: there is no such guest; akkaha status lists them.");
+                var known = reply.Resources.FirstOrDefault(r => r.Id == resource)
+                    ?? throw new FormatException($"{resource}: there is no such guest; akkaha status lists them.");
                 if (reply.Groups.FirstOrDefault(g => g.Name == known.Definition.Group) is { Restricted: true } restricted)
                 {
                     var members = node is { } added ? restricted.Nodes.SetItem(added, 1) : restricted.Nodes;
@@ -41,37 +45,48 @@ internal static class PreferCommand
 
                 if (node is { } wanted && reply.Groups.All(g => g.Name != Group(wanted).Name))
                     await client.Ask(endpoint, new Submit(new PutGroup(Group(wanted)))).ConfigureAwait(false);
-                var definition = known.Definition with { Group = node is { } preferred ? Group(preferred).Name : null, Failback = node is null ? null : true };
-                await OperatorCommand.Give(client, endpoint, new SetResource(definition) { Digest = known.ChangedIndex }).ConfigureAwait(false);
+                var definition = known.Definition with
+                {
+                    Group = node is { } preferred ? Group(preferred).Name : null,
+                    Failback = node is null ? null : true,
+                };
+                var set = new SetResource(definition) { Digest = known.ChangedIndex };
+                await OperatorCommand.Give(client, endpoint, set).ConfigureAwait(false);
                 await TellPlace(client, endpoint, resource).ConfigureAwait(false);
                 return ExitCodes.Ok;
             };
         });
     }
 
-    /// <summary>Says to standard error where a guest goes now that it prefers another node, or why it stays.</summary>
+    /// <summary>If the guest now prefers another node, reports on standard error whether it moves there.</summary>
     public static async Task TellPlace(OperatorClient client, NodeEndpoint endpoint, ResourceId id)
     {
         try
         {
             var reply = await client.Ask(endpoint, new ExplainRequest(id)).ConfigureAwait(false);
-            if (reply.Nodes.Find(n => n.IsCurrent) is not { } here || reply.Nodes.Find(n => n.IsChosen) is not { } best || here == best || Order(best.Priority) >= Order(here.Priority))
+            if (reply.Nodes.Find(n => n.IsCurrent) is not { } here || reply.Nodes.Find(n => n.IsChosen) is not { } best)
+                return;
+            var prefersAnother = here != best && Order(best.Priority) < Order(here.Priority);
+            if (!prefersAnother)
                 return;
             var known = await client.Resources(endpoint, id).ConfigureAwait(false);
             var definition = known.Resources[0].Definition;
-            await Console.Error.WriteLineAsync(definition.Failback ?? known.Groups.FirstOrDefault(g => g.Name == definition.Group)?.Failback ?? false
+            var failsBack = definition.Failback
+                ?? known.Groups.FirstOrDefault(g => g.Name == definition.Group)?.Failback ?? false;
+            await Console.Error.WriteLineAsync(failsBack
                 ? $"{id} moves to {best.Node} now."
                 : $"{id} stays on {here.Node}, and prefers {best.Node} at its next start. "
                     + $"To move it now and after each failure: akkaha set {id} --failback on").ConfigureAwait(false);
         }
         catch (OperatorException)
         {
-            // What was asked for is committed; akkaha explain tells the same.
+            // The change is committed, and 'akkaha explain' shows the same information.
         }
     }
 
     // A node outside the group comes last.
     private static long Order(long? priority) => priority ?? long.MaxValue;
 
-    private static ResourceGroup Group(NodeName node) => new(new GroupName(Prefix + node), ImmutableSortedDictionary<NodeName, int>.Empty.Add(node, 1));
+    private static ResourceGroup Group(NodeName node) =>
+        new(new GroupName(Prefix + node), ImmutableSortedDictionary<NodeName, int>.Empty.Add(node, 1));
 }

@@ -23,8 +23,9 @@ internal static class RebalanceCommand
                 await JsonOption.Write(plan).ConfigureAwait(false);
             else
                 Write(plan);
+            var progress = parsed.GetValue(json) ? Console.Error : Console.Out;
             if (parsed.GetValue(apply) && plan.Running)
-                await Follow(client, endpoint, plan, parsed.GetValue(json) ? Console.Error : Console.Out, stop).ConfigureAwait(false);
+                await Follow(client, endpoint, plan, progress, stop).ConfigureAwait(false);
             return ExitCodes.Ok;
         });
     }

@@ -1,6 +1,6 @@
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>A copy of ha-manager's configuration. Its commands have no transactions.</summary>
+/// <summary>A snapshot of ha-manager's configuration for rollback, since its commands are not transactional.</summary>
 internal sealed class HaFiles(string directory)
 {
     private static readonly string[] Names = ["resources.cfg", "groups.cfg", "rules.cfg"];
@@ -8,7 +8,7 @@ internal sealed class HaFiles(string directory)
     private readonly Dictionary<string, byte[]?> _before =
         Names.Select(name => Path.Combine(directory, name)).ToDictionary(path => path, Read);
 
-    /// <summary>Puts back the files that have changed since this copy was made.</summary>
+    /// <summary>Restores the files that have changed since the snapshot.</summary>
     public void Restore()
     {
         foreach (var (path, content) in _before)

@@ -21,7 +21,9 @@ internal sealed class ProxmoxCanary(NodeSettings settings)
 
     public async Task Add(OperatorClient client, NodeEndpoint endpoint, ResourceId id, string storage, NodeName? node)
     {
-        if (id.Kind != ResourceKind.Vm || !settings.Storages.ContainsKey(storage) || !settings.Nodes.ContainsKey(node ?? settings.Node))
+        var isValid = id.Kind == ResourceKind.Vm
+            && settings.Storages.ContainsKey(storage) && settings.Nodes.ContainsKey(node ?? settings.Node);
+        if (!isValid)
             throw new FormatException("A canary needs an id vm:N, and a storage and node that 'akkaha storage status' lists.");
         await client.Resources(endpoint, null).ConfigureAwait(false);
         var (steps, vmid, image) = (new ProxmoxSteps(isDryRun: false), ProxmoxHost.Vmid(id), Path.GetTempFileName());

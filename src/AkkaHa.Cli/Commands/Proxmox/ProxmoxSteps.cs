@@ -34,7 +34,7 @@ internal sealed class ProxmoxSteps(bool isDryRun)
 
     public Task Run(params string[] words) => Do(string.Join(' ', words), () => Run(new ToolCommand(words[0], words[1..], Timeout)));
 
-    /// <summary>Runs a command on one node after the other, and ends the switch.</summary>
+    /// <summary>The last step of a switch: runs a script on each node in turn, and prints the result.</summary>
     public async Task<int> Finish(OperatorClient client, NodeEndpoint endpoint, string script, string result)
     {
         var (view, code) = (ProxmoxView.Read(Host), ExitCodes.Ok);

@@ -6,7 +6,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>Moves guests from AkkaHa to ha-manager, which ignores each until AkkaHa has let go of it.</summary>
+/// <summary>Hands guests from AkkaHa to ha-manager, which ignores each until AkkaHa has released it.</summary>
 internal static class SwitchBack
 {
     public static async Task<int> Run(
@@ -31,7 +31,7 @@ internal static class SwitchBack
         foreach (var loss in export.Losses(known.Groups, known.Rules))
             Console.WriteLine($"Not carried over: {loss}");
 
-        // ha-manager's files are restored before AkkaHa takes a guest back, or it would yield again.
+        // An undo restores ha-manager's files before AkkaHa manages a guest again, or AkkaHa would yield to ha-manager.
         var files = new HaFiles(directory);
         var managed = handed.FindAll(guest => guest.Requested is RequestedState.Started or RequestedState.Stopped);
         await UndoableSteps.Run(

@@ -9,7 +9,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>Moves guests from ha-manager to AkkaHa. Each is added only after ha-manager has let go of it.</summary>
+/// <summary>Hands guests from ha-manager to AkkaHa. Each is adopted only after ha-manager has released it.</summary>
 internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, ProxmoxSteps steps)
 {
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(45);
@@ -23,7 +23,7 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, P
         var ha = ProxmoxHa.Read(Folder, await ProxmoxSteps.Nodes(client, endpoint).ConfigureAwait(false));
         var known = await client.Resources(endpoint, null).ConfigureAwait(false);
         var guests = await Plan(view, ha, acceptsDataLoss).ConfigureAwait(false);
-        // Guests that an interrupted run has added are still listed there, as ignored.
+        // ha-manager still lists the guests that an interrupted run has added, as ignored.
         var all = view.HaResources.Select(IdOf).Intersect(known.Resources.Select(guest => guest.Id))
             .Union(guests.Select(guest => guest.Definition.Id)).ToList();
         foreach (var id in view.HaResources.Select(IdOf).Except(all))
@@ -34,7 +34,8 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, P
             $"/var/backups/proxmox-ha-{SystemClock.Instance.GetUtcNow():yyyyMMdd-HHmmss}");
         if (all.Count > 0)
             await steps.Run("cp", "-r", Folder, backup).ConfigureAwait(false);
-        foreach (var group in ha.Groups.Concat(all.Select(id => ha.Of(id).Group)).OfType<ResourceGroup>().DistinctBy(g => g.Name))
+        var groups = ha.Groups.Concat(all.Select(id => ha.Of(id).Group)).OfType<ResourceGroup>();
+        foreach (var group in groups.DistinctBy(g => g.Name))
         {
             var put = new PutGroup(group) { AllowOffline = true };
             await Give($"group {group.Name}: {GroupCommands.Order(group)}", put).ConfigureAwait(false);
@@ -88,8 +89,10 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, P
                 MaxRestart = settings.MaxRestart,
                 MaxRelocate = settings.MaxRelocate,
             };
-            var isOff = StateOf(resource) is "stopped" or "disabled";
-            guests.Add(new(definition, isOff ? RequestedState.Stopped : RequestedState.Started) { Node = definition.Driver!.Source });
+            var requested = StateOf(resource) is "stopped" or "disabled"
+                ? RequestedState.Stopped
+                : RequestedState.Started;
+            guests.Add(new(definition, requested) { Node = definition.Driver!.Source });
         }
 
         return problems.Count == 0

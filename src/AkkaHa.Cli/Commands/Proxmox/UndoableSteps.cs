@@ -1,10 +1,10 @@
 namespace AkkaHa.Cli.Commands;
 
-/// <summary>Runs steps so that a failure or an interruption leaves things as they were.</summary>
+/// <summary>Runs steps in order, and rolls them back after a failure or an interruption.</summary>
 internal static class UndoableSteps
 {
-    /// <param name="steps">Each with what undoes it, even if it was done only in part.</param>
-    /// <param name="stop">Interrupts between two steps.</param>
+    /// <param name="steps">Each step with its undo, which must also handle a partly completed step.</param>
+    /// <param name="stop">Checked between steps.</param>
     public static async Task Run(IEnumerable<(Func<Task> Do, Func<Task>? Undo)> steps, CancellationToken stop)
     {
         Stack<Func<Task>?> undos = [];
