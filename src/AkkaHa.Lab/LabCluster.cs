@@ -19,14 +19,14 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Lab;
 
-/// <summary>A cluster of lab machines on this host: real processes, real TCP, real guests, a real fence device for each.</summary>
+/// <summary>A cluster of lab machines on this host, with real processes, TCP, guests and fence devices.</summary>
 internal sealed class LabCluster : IAsyncDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan StorageTimeout = TimeSpan.FromSeconds(60);
 
-    // A command may take its time on a machine that is busy with other things.
+    // Commands can be slow on a busy host.
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan CertificateValidity = TimeSpan.FromDays(90);
 
@@ -35,11 +35,12 @@ internal sealed class LabCluster : IAsyncDisposable
     private readonly ImmutableSortedDictionary<NodeName, BmcSimulator> _bmcs;
     private readonly OperatorClient _client;
 
-    // In the folder of a lab that is down for good.
+    // Marks the directory of a lab that was stopped with its files kept.
     private const string DownMark = "is-down";
 
     private LabCluster(
-        LabPlan plan, TimeProvider time, ImmutableSortedDictionary<NodeName, LabMachine> machines, ImmutableSortedDictionary<NodeName, BmcSimulator> bmcs)
+        LabPlan plan, TimeProvider time, ImmutableSortedDictionary<NodeName, LabMachine> machines,
+        ImmutableSortedDictionary<NodeName, BmcSimulator> bmcs)
     {
         Plan = plan;
         _time = time;
@@ -57,7 +58,7 @@ internal sealed class LabCluster : IAsyncDisposable
     public static async Task<LabCluster> Create(LabOptions options, TimeProvider time, CancellationToken stop)
     {
         var folder = Path.GetFullPath(options.Folder);
-        // What a failed drill has left is kept for whoever looks into it, and is in nobody's way.
+        // Move the files of a failed drill aside, to keep them for diagnosis.
         if (File.Exists(Path.Combine(folder, DownMark)))
             Directory.Move(folder, string.Create(CultureInfo.InvariantCulture, $"{folder}-{time.GetUtcNow():yyyyMMdd-HHmmss}"));
         if (File.Exists(Path.Combine(folder, "lab.json")))
@@ -66,12 +67,17 @@ internal sealed class LabCluster : IAsyncDisposable
                 $"A lab already exists in {folder}. Run 'akkaha lab down --folder {folder}', "
                 + "or use another --folder.");
         }
-        if (options.HasNamespaces && await LabNetwork.ObstacleAsync(new ToolRunner(time), stop).ConfigureAwait(false) is { } obstacle)
+        if (options.HasNamespaces
+            && await LabNetwork.ObstacleAsync(new ToolRunner(time), stop).ConfigureAwait(false) is { } obstacle)
             throw new LabException($"{obstacle} Omit --namespaces to use the host's network.");
-        var plan = new LabPlan(
-            folder, options.HasNamespaces ? FreeNetwork() : FreePrefix(options.Nodes + 1), options.Nodes, options.Vms, options.HasArbiter,
-            Wanted(options.Hypervisor, "qemu", ToolPath.Find("qemu-system-x86_64") is not null, "qemu-system-x86_64 (package qemu-system-x86)"),
-            options is not { HasNamespaces: true, Power: "auto" } && Wanted(options.Power, "ipmi", BmcSimulator.IsInstalled && ToolPath.Find("ipmitool") is not null, "ipmi_sim and ipmitool (packages openipmi, ipmitool)"))
+        var prefix = options.HasNamespaces ? FreeNetwork() : FreePrefix(options.Nodes + 1);
+        var usesQemu = Wanted(
+            options.Hypervisor, "qemu", ToolPath.Find("qemu-system-x86_64") is not null,
+            "qemu-system-x86_64 (package qemu-system-x86)");
+        var usesIpmi = options is not { HasNamespaces: true, Power: "auto" } && Wanted(
+            options.Power, "ipmi", BmcSimulator.IsInstalled && ToolPath.Find("ipmitool") is not null,
+            "ipmi_sim and ipmitool (packages openipmi, ipmitool)");
+        var plan = new LabPlan(folder, prefix, options.Nodes, options.Vms, options.HasArbiter, usesQemu, usesIpmi)
         {
             MigrationBandwidth = options.MigrationBandwidth,
             HasFenceDevices = options.Power != "none",
@@ -94,7 +100,7 @@ internal sealed class LabCluster : IAsyncDisposable
         return await OpenNew(plan, time, stop).ConfigureAwait(false);
     }
 
-    /// <summary>A new lab's networks, in which its client looks on; before that nothing of it has an address.</summary>
+    /// <summary>Creates the networks first, because the lab's client needs an address in them.</summary>
     private static async Task<LabCluster> OpenNew(LabPlan plan, TimeProvider time, CancellationToken stop)
     {
         if (plan.Network(new ToolRunner(time)) is not { } network)
@@ -124,7 +130,7 @@ internal sealed class LabCluster : IAsyncDisposable
         SecretFile.Write(plan.UsersFile, Encoding.UTF8.GetBytes($"admin admin {hash}\nviewer viewer {hash}\n"));
     }
 
-    /// <summary>Takes over a lab that another command made.</summary>
+    /// <summary>Opens an existing lab, which another process may have created.</summary>
     public static async Task<LabCluster> Open(LabPlan plan, TimeProvider time, CancellationToken stop)
     {
         var tools = new ToolRunner(time);
@@ -136,24 +142,34 @@ internal sealed class LabCluster : IAsyncDisposable
         foreach (var node in plan.Nodes)
         {
             Directory.CreateDirectory(plan.MachineFolder(node));
-            await File.WriteAllTextAsync(plan.ConfigFile(node), LabConfiguration.Of(plan, node, powerClient), stop).ConfigureAwait(false);
+            await File.WriteAllTextAsync(plan.ConfigFile(node), LabConfiguration.Of(plan, node, powerClient), stop)
+                .ConfigureAwait(false);
             var identity = Path.Combine(plan.MachineFolder(node), "machine-id");
             if (!File.Exists(identity))
-                await File.WriteAllTextAsync(identity, Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16)) + "\n", stop).ConfigureAwait(false);
+            {
+                var machineId = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16));
+                await File.WriteAllTextAsync(identity, machineId + "\n", stop).ConfigureAwait(false);
+            }
             string[] environment = plan.HasSlowGuests ? ["env", $"{EmbeddedGuest.SlowVariable}=1"] : [];
             string[] daemon = [.. SelfCommand.Beside("../akkaha"), "node", "run", "--config", plan.ConfigFile(node)];
+            var number = LabPlan.Number(node);
             var command = new LabMachineSettings(node, plan.MachineFolder(node), [.. environment, .. daemon], isolation)
             {
                 Plug = network is null
                     ? null
-                    : new LabPlug(network.At(LabPlan.Number(node)), network.PlugScript(LabPlan.Number(node)), network.UnplugScript(LabPlan.Number(node))),
+                    : new LabPlug(network.At(number), network.PlugScript(number), network.UnplugScript(number)),
             };
             var machine = LabMachine.Create(command, tools, time);
             machines[node] = machine;
             if (plan.UsesIpmi)
             {
-                var bmc = new BmcSettings(node.Value, plan.BmcFolder(node), LabPlan.BmcPort, machine.PowerScript) { Address = plan.BmcAddress(node), Password = BmcPassword(plan, node) };
-                await File.WriteAllTextAsync(Path.Combine(plan.MachineFolder(node), "system-uuid"), bmc.SystemUuid + "\n", stop).ConfigureAwait(false);
+                var bmc = new BmcSettings(node.Value, plan.BmcFolder(node), LabPlan.BmcPort, machine.PowerScript)
+                {
+                    Address = plan.BmcAddress(node),
+                    Password = BmcPassword(plan, node),
+                };
+                var uuidFile = Path.Combine(plan.MachineFolder(node), "system-uuid");
+                await File.WriteAllTextAsync(uuidFile, bmc.SystemUuid + "\n", stop).ConfigureAwait(false);
                 bmcs[node] = BmcSimulator.Create(bmc, time);
             }
         }
@@ -185,8 +201,10 @@ internal sealed class LabCluster : IAsyncDisposable
         foreach (var vm in Plan.Vms.Where(vm => status.Resources.All(r => r.Id != vm)))
         {
             var definition = new ResourceDefinition(
-                vm, new Guid(RandomNumberGenerator.GetBytes(16)), "canary", 16, 1, [new DiskDefinition(LabPlan.Storage, Plan.DiskAddress(vm))]);
-            await SubmitUntilCommitted(status.CrmNode!.Value, new AddResource(definition, RequestedState.Started), stop).ConfigureAwait(false);
+                vm, new Guid(RandomNumberGenerator.GetBytes(16)), "canary", 16, 1,
+                [new DiskDefinition(LabPlan.Storage, Plan.DiskAddress(vm))]);
+            await SubmitUntilCommitted(status.CrmNode!.Value, new AddResource(definition, RequestedState.Started), stop)
+                .ConfigureAwait(false);
         }
 
         await WaitForVms(stop).ConfigureAwait(false);
@@ -222,7 +240,7 @@ internal sealed class LabCluster : IAsyncDisposable
             + $"The daemons' logs are in {Plan.MachinesFolder}/*/daemon.log.");
     }
 
-    /// <summary>Takes everything down and removes what it wrote. Never fails because something is gone already.</summary>
+    /// <summary>Stops everything and optionally removes the files. Ignores parts that are already gone.</summary>
     public async Task Down(bool keepFiles)
     {
         foreach (var machine in _machines.Values)
@@ -244,17 +262,20 @@ internal sealed class LabCluster : IAsyncDisposable
             await File.WriteAllTextAsync(Path.Combine(Plan.Folder, DownMark), "").ConfigureAwait(false);
     }
 
-    /// <summary>The networks of the machines; null where they have none of their own.</summary>
+    /// <summary>The machines' networks; null if they use the host's.</summary>
     public LabNetwork? Network { get; }
 
     public LabMachine Machine(NodeName node) => _machines[node];
 
-    /// <summary>Gives a command to a node once; returns when it is committed.</summary>
-    /// <exception cref="OperatorException">It was refused, or whether it is committed is not known.</exception>
-    public Task<CommandAccepted> Submit(NodeName node, LogCommand command) => _client.Ask(Plan.Endpoint(node), new Submit(command), CommandTimeout);
+    /// <summary>Submits a command once, and returns when it is committed.</summary>
+    /// <exception cref="OperatorException">It was refused, or its outcome is unknown.</exception>
+    public Task<CommandAccepted> Submit(NodeName node, LogCommand command) =>
+        _client.Ask(Plan.Endpoint(node), new Submit(command), CommandTimeout);
 
-    /// <summary>Gives a command to a node, and again where nobody can say in time whether it is committed: a lab's nodes share one machine, which may be busy.</summary>
-    /// <exception cref="OperatorException">It was refused as wrong, or the time ran out.</exception>
+    /// <summary>
+    /// Submits a command, and retries while its outcome is unknown: all nodes share one host, which may be busy.
+    /// </summary>
+    /// <exception cref="OperatorException">It was refused as invalid, or timed out.</exception>
     public async Task SubmitUntilCommitted(NodeName node, LogCommand command, CancellationToken stop)
     {
         var began = _time.GetTimestamp();
@@ -265,7 +286,7 @@ internal sealed class LabCluster : IAsyncDisposable
                 await Submit(node, command).ConfigureAwait(false);
                 return;
             }
-            // Most often wrong only by now, since the one before is committed after all. If it is not, who waits for its effect finds out.
+            // A retry is usually invalid because an earlier attempt was committed. If not, the caller's wait times out.
             catch (OperatorException e) when (isRepeated && e.IsInputWrong)
             {
                 return;
@@ -280,22 +301,25 @@ internal sealed class LabCluster : IAsyncDisposable
     /// <summary>The committed records of all resources, with the groups and rules.</summary>
     public Task<ResourceReply> Resources(NodeName node) => _client.Resources(Plan.Endpoint(node), null, AskTimeout);
 
-    /// <summary>Refuses to break a node that the others could not do without: such a drill would only show what is known before.</summary>
-    /// <exception cref="LabException">The others would have no majority, or no room for what it runs.</exception>
+    /// <summary>Refuses a drill on a node that the cluster cannot spare, since it would be sure to fail.</summary>
+    /// <exception cref="LabException">The other nodes would have no majority, or no room for its VMs.</exception>
     public async Task RequireSpare(NodeName victim)
     {
         var witness = Plan.Nodes.First(n => n != victim);
-        if (Spare.Problem(victim, await _client.Ask(Plan.Endpoint(witness), new PlanRequest([victim]), AskTimeout).ConfigureAwait(false)) is { } problem)
+        var outcome = await _client.Ask(Plan.Endpoint(witness), new PlanRequest([victim]), AskTimeout)
+            .ConfigureAwait(false);
+        if (Spare.Problem(victim, outcome) is { } problem)
             throw new LabException($"{problem} The drill was not started.");
     }
 
     public bool AllRun(ClusterStatus status) =>
         !status.IsStale && Plan.Vms.All(vm => status.Resources.Any(r => r.Id == vm && r.Actual == "started"));
 
-    /// <summary>Waits until every VM runs and its guest writes: what is cut before that has nothing to testify.</summary>
+    /// <summary>Waits until every VM runs and has written its disk. Before that, a canary can detect nothing.</summary>
     public async Task<ClusterStatus> WaitForVms(CancellationToken stop)
     {
-        var status = await WaitFor(AllRun, Plan.Nodes, TimeSpan.FromSeconds(60 + Plan.VmCount), "all VMs to run", stop).ConfigureAwait(false);
+        var status = await WaitFor(AllRun, Plan.Nodes, TimeSpan.FromSeconds(60 + Plan.VmCount), "all VMs to run", stop)
+            .ConfigureAwait(false);
         var started = _time.GetTimestamp();
         while (Plan.Vms.FirstOrDefault(vm => Plan.ReadCanary(vm).State is null) is { Number: > 0 } silent)
         {
@@ -310,7 +334,7 @@ internal sealed class LabCluster : IAsyncDisposable
         return status;
     }
 
-    /// <summary>The status as the first of these nodes tells it that answers; null if none does.</summary>
+    /// <summary>The status from the first of these nodes that answers; null if none does.</summary>
     public async Task<ClusterStatus?> Status(IEnumerable<NodeName> nodes, TimeSpan timeout)
     {
         foreach (var node in nodes)
@@ -323,7 +347,7 @@ internal sealed class LabCluster : IAsyncDisposable
             }
             catch (OperatorException)
             {
-                // The next node may know more.
+                // Try the next node.
             }
         }
 
@@ -334,7 +358,8 @@ internal sealed class LabCluster : IAsyncDisposable
     {
         try
         {
-            return (await _client.Ask(Plan.Endpoint(node), new EventsRequest(0, EventsRequest.MaxLimit), AskTimeout).ConfigureAwait(false)).Events;
+            var request = new EventsRequest(0, EventsRequest.MaxLimit);
+            return (await _client.Ask(Plan.Endpoint(node), request, AskTimeout).ConfigureAwait(false)).Events;
         }
         catch (OperatorException)
         {
@@ -342,10 +367,11 @@ internal sealed class LabCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Asks until the status is as wanted.</summary>
-    /// <exception cref="LabException">The time ran out; the message says how the cluster stood last.</exception>
+    /// <summary>Polls the status until it meets the condition.</summary>
+    /// <exception cref="LabException">It timed out; the message describes the last status.</exception>
     public async Task<ClusterStatus> WaitFor(
-        Func<ClusterStatus, bool> wanted, IEnumerable<NodeName> nodes, TimeSpan timeout, string what, CancellationToken stop)
+        Func<ClusterStatus, bool> wanted, IEnumerable<NodeName> nodes, TimeSpan timeout, string what,
+        CancellationToken stop)
     {
         var started = _time.GetTimestamp();
         ClusterStatus? last = null;
@@ -369,18 +395,26 @@ internal sealed class LabCluster : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _client.DisposeAsync();
 
-    /// <summary>Serves the disks over the storage network. Such disks know no locks: that only one guest writes is AkkaHa's work alone.</summary>
+    /// <summary>
+    /// Serves the disks over NBD on the storage network. They have no locks, so only AkkaHa prevents a second writer.
+    /// </summary>
     private void StartStorage(LabNetwork network)
     {
         List<string> arguments =
         [
             .. network.AtStorage.Skip(1), "qemu-storage-daemon", "--nbd-server",
-            string.Create(CultureInfo.InvariantCulture, $"addr.type=inet,addr.host={network.Address(LabLink.Storage, LabNetwork.StorageServer)},addr.port={LabPlan.NbdPort},max-connections=0"),
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"addr.type=inet,addr.host={network.Address(LabLink.Storage, LabNetwork.StorageServer)},addr.port={LabPlan.NbdPort},max-connections=0"),
         ];
         foreach (var vm in Plan.Vms)
         {
             var name = vm.ToString().Replace(':', '-');
-            arguments.AddRange(["--blockdev", $"driver=file,node-name={name},filename={Plan.Disk(vm)}", "--export", $"type=nbd,id=e-{name},node-name={name},name={name},writable=on"]);
+            arguments.AddRange(
+            [
+                "--blockdev", $"driver=file,node-name={name},filename={Plan.Disk(vm)}",
+                "--export", $"type=nbd,id=e-{name},node-name={name},name={name},writable=on",
+            ]);
         }
 
         var log = ChildStream.AppendTo(Path.Combine(Plan.Folder, "storage.log"));
@@ -420,7 +454,7 @@ internal sealed class LabCluster : IAsyncDisposable
         return File.Exists(file) ? File.ReadAllText(file).Trim() : Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
     }
 
-    /// <summary>A network that this host has no way to yet.</summary>
+    /// <summary>A network in which this host has no address yet.</summary>
     private static string FreeNetwork()
     {
         for (var tries = 0; tries < 100; tries++)
@@ -440,7 +474,9 @@ internal sealed class LabCluster : IAsyncDisposable
         {
             var bytes = RandomNumberGenerator.GetBytes(2);
             var prefix = string.Create(CultureInfo.InvariantCulture, $"127.{1 + (bytes[0] % 254)}.{1 + (bytes[1] % 254)}");
-            if (Enumerable.Range(1, nodes).All(i => LocalAddress.IsFree(string.Create(CultureInfo.InvariantCulture, $"{prefix}.{i}"), LabPlan.RemotingPort)))
+            bool IsFree(int i) =>
+                LocalAddress.IsFree(string.Create(CultureInfo.InvariantCulture, $"{prefix}.{i}"), LabPlan.RemotingPort);
+            if (Enumerable.Range(1, nodes).All(IsFree))
                 return prefix;
         }
 

@@ -24,7 +24,12 @@ internal static class LabConfiguration
 
             """);
         foreach (var peer in plan.Nodes)
-            text.Append(CultureInfo.InvariantCulture, $$"""    {{peer}} { address = "{{plan.Address(peer)}}:{{LabPlan.RemotingPort}}", votes = 1{{(peer == plan.Arbiter ? ", role = arbiter" : "")}}{{Second(plan, peer)}} }{{"\n"}}""");
+        {
+            var role = peer == plan.Arbiter ? ", role = arbiter" : "";
+            text.Append(
+                CultureInfo.InvariantCulture,
+                $$"""    {{peer}} { address = "{{plan.Address(peer)}}:{{LabPlan.RemotingPort}}", votes = 1{{role}}{{Second(plan, peer)}} }{{"\n"}}""");
+        }
         text.Append(CultureInfo.InvariantCulture, $$"""
               }
               host {
@@ -70,8 +75,12 @@ internal static class LabConfiguration
         if (plan.HasTls)
         {
             var tls = plan.Tls(node.Value);
-            text.Append(CultureInfo.InvariantCulture, $"  tls {{ certificate = {Quote(tls.Certificate)}, authority = {Quote(tls.Authority!)} }}\n");
-            text.Append(CultureInfo.InvariantCulture, $"  api {{ listen = {Quote(new Uri(plan.Page(node)).Authority)}, users = {Quote(plan.UsersFile)} }}\n");
+            text.Append(
+                CultureInfo.InvariantCulture,
+                $"  tls {{ certificate = {Quote(tls.Certificate)}, authority = {Quote(tls.Authority!)} }}\n");
+            text.Append(
+                CultureInfo.InvariantCulture,
+                $"  api {{ listen = {Quote(new Uri(plan.Page(node)).Authority)}, users = {Quote(plan.UsersFile)} }}\n");
         }
 
         text.Append("}\n");

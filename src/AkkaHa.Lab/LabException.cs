@@ -1,4 +1,4 @@
 namespace AkkaHa.Lab;
 
-/// <summary>The lab cannot do what was asked: the message names the machine, VM or device and what to do.</summary>
+/// <summary>A lab operation failed. The message names the machine, VM or device, and the remedy.</summary>
 internal sealed class LabException(string message) : InvalidOperationException(message);

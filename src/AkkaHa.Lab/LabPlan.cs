@@ -11,37 +11,36 @@ using AkkaHa.Operator;
 
 namespace AkkaHa.Lab;
 
-/// <summary>
-/// What a lab is, as its folder keeps it, so that another command finds it again: which nodes on which addresses, which VMs on which disks.
-/// </summary>
-/// <param name="Folder">Where all of it lies.</param>
-/// <param name="AddressPrefix">The first three numbers of its loopback addresses.</param>
-/// <param name="NodeCount">How many nodes: pve1 and so on.</param>
-/// <param name="VmCount">How many VMs: vm:100 and so on.</param>
-/// <param name="HasArbiter">Whether the last node, above those counted, is an arbiter.</param>
-/// <param name="UsesQemu">QEMU, or the embedded hypervisor.</param>
-/// <param name="UsesIpmi">BMCs by <c>ipmi_sim</c>, or the power controller.</param>
-internal sealed record LabPlan(string Folder, string AddressPrefix, int NodeCount, int VmCount, bool HasArbiter, bool UsesQemu, bool UsesIpmi)
+/// <summary>A lab's nodes, addresses, VMs and disks. It is saved in the lab's directory for later commands.</summary>
+/// <param name="Folder">The directory with all of the lab's files.</param>
+/// <param name="AddressPrefix">The first three octets of the nodes' addresses.</param>
+/// <param name="NodeCount">The number of nodes without the arbiter, named from pve1.</param>
+/// <param name="VmCount">The number of VMs, named from vm:100.</param>
+/// <param name="HasArbiter">Whether there is an additional node that only votes.</param>
+/// <param name="UsesQemu">True for QEMU, false for the embedded hypervisor.</param>
+/// <param name="UsesIpmi">True for <c>ipmi_sim</c> BMCs, false for the power controller.</param>
+internal sealed record LabPlan(
+    string Folder, string AddressPrefix, int NodeCount, int VmCount, bool HasArbiter, bool UsesQemu, bool UsesIpmi)
 {
-    /// <summary>Whether the nodes can switch each other off, by IPMI or the power controller.</summary>
+    /// <summary>Whether the nodes can power each other off, by IPMI or the power controller.</summary>
     public bool HasFenceDevices { get; init; } = true;
 
     /// <summary>Whether each machine that runs VMs has an emulated watchdog.</summary>
     public bool HasWatchdogs { get; init; }
 
-    /// <summary>Names the network namespaces of its machines; null for machines in the host's own network.</summary>
+    /// <summary>The prefix of the network namespaces' names; null if the machines use the host's network.</summary>
     public string? NetworkName { get; init; }
 
-    /// <summary>Whether nodes and operator know each other by certificates.</summary>
+    /// <summary>Whether nodes and operator authenticate with certificates.</summary>
     public bool HasTls { get; init; }
 
-    /// <summary>Whether nodes that fail again and again are quarantined.</summary>
+    /// <summary>Whether flapping nodes are quarantined.</summary>
     public bool HasQuarantine { get; init; } = true;
 
-    /// <summary>Whether the disks are images in a Ceph cluster of its own.</summary>
+    /// <summary>Whether the disks are images in the lab's own Ceph cluster.</summary>
     public bool UsesCeph { get; init; }
 
-    /// <summary>With how many OSDs that cluster is created.</summary>
+    /// <summary>The number of OSDs that the Ceph cluster is created with.</summary>
     public int Osds { get; init; } = 1;
 
     public const int RemotingPort = 4400;
@@ -51,13 +50,13 @@ internal sealed record LabPlan(string Folder, string AddressPrefix, int NodeCoun
     public const int NbdPort = 10809;
     public const string Storage = "lab";
 
-    /// <summary>Bytes per second that a migration may take; null for as fast as it goes.</summary>
+    /// <summary>In bytes per second; null for no limit.</summary>
     public long? MigrationBandwidth { get; init; }
 
-    /// <summary>A file of settings that each node's own file includes; null for the defaults.</summary>
+    /// <summary>A settings file that every node includes; null for the defaults.</summary>
     public string? Settings { get; init; }
 
-    /// <summary>All of them, the arbiter last.</summary>
+    /// <summary>All nodes, with the arbiter last.</summary>
     public IEnumerable<NodeName> Nodes => Enumerable.Range(1, NodeCount + (HasArbiter ? 1 : 0)).Select(Name);
 
     /// <summary>The nodes that run VMs.</summary>
@@ -94,30 +93,29 @@ internal sealed record LabPlan(string Folder, string AddressPrefix, int NodeCoun
 
     public string Address(NodeName node) => $"{AddressPrefix}.{node.Value[3..]}";
 
-    /// <summary>The networks of its machines, to be asked for addresses alone.</summary>
+    /// <summary>The machines' networks, only for looking up addresses.</summary>
     public LabNetwork? Addresses => Network(new ToolRunner(SystemClock.Instance));
 
-    /// <summary>Where the BMC of a node's machine answers.</summary>
     public string BmcAddress(NodeName node) => Addresses?.BmcAddress(Number(node)) ?? Address(node);
 
     public static int Number(NodeName node) => int.Parse(node.Value.AsSpan(3), CultureInfo.InvariantCulture);
 
-    /// <summary>The networks of its machines; null for machines in the host's own.</summary>
+    /// <summary>The machines' networks; null if they use the host's.</summary>
     public LabNetwork? Network(IToolRunner tools) => NetworkName is { } name
         ? new LabNetwork(name, AddressPrefix[..AddressPrefix.LastIndexOf('.')], NodeCount + (HasArbiter ? 1 : 0), tools)
         : null;
 
     public NodeEndpoint Endpoint(NodeName node) => new(Address(node), RemotingPort) { Tls = HasTls ? Tls("operator") : null };
 
-    /// <summary>Where a browser finds a node's page, in a lab with certificates.</summary>
+    /// <summary>The URL of a node's web page, in a lab with TLS.</summary>
     public string Page(NodeName node) => string.Create(CultureInfo.InvariantCulture, $"https://{Address(node)}:{PagePort}/");
 
-    /// <summary>Who signs in to the pages, and the password of them all.</summary>
+    /// <summary>The users of the web pages. They share the password in <see cref="PagePasswordFile"/>.</summary>
     public string UsersFile => Path.Combine(TlsFolder, "users");
 
     public string PagePasswordFile => Path.Combine(TlsFolder, "page-password");
 
-    /// <summary>The folder of the lab's certificate authority.</summary>
+    /// <summary>The directory of the lab's certificate authority.</summary>
     public string TlsFolder => Path.Combine(Folder, "tls");
 
     public TlsSettings Tls(string name) => new(Path.Combine(TlsFolder, $"{name}.p12"), null, Path.Combine(TlsFolder, "ca.pem"));
@@ -134,13 +132,17 @@ internal sealed record LabPlan(string Folder, string AddressPrefix, int NodeCoun
 
     public string Disk(ResourceId vm) => Path.Combine(DiskFolder, vm.ToString().Replace(':', '-') + ".raw");
 
-    /// <summary>What the VMs' hypervisors know the disk by: with networks of its own, the lab serves disks over the storage network.</summary>
+    /// <summary>
+    /// The disk's name for the hypervisor. With namespaces, QEMU reaches it over the storage network.
+    /// </summary>
     public string DiskAddress(ResourceId vm) =>
         UsesCeph ? RbdPath.Prefix + Image(vm)
         : NetworkName is null || !UsesQemu ? Disk(vm)
-        : string.Create(CultureInfo.InvariantCulture, $"nbd://{AddressPrefix[..AddressPrefix.LastIndexOf('.')]}.{(int)LabLink.Storage}.{LabNetwork.StorageServer}:{NbdPort}/{vm.ToString().Replace(':', '-')}");
+        : string.Create(
+            CultureInfo.InvariantCulture,
+            $"nbd://{AddressPrefix[..AddressPrefix.LastIndexOf('.')]}.{(int)LabLink.Storage}.{LabNetwork.StorageServer}:{NbdPort}/{vm.ToString().Replace(':', '-')}");
 
-    /// <summary>Its Ceph cluster, which runs only if <see cref="UsesCeph"/>.</summary>
+    /// <summary>The lab's Ceph cluster, which runs only if <see cref="UsesCeph"/> is set.</summary>
     public LabCeph Ceph => new(
         Path.Combine(Folder, "ceph"),
         Addresses?.Address(LabLink.Storage, LabNetwork.StorageServer) ?? Address(Name(1)),
@@ -175,7 +177,9 @@ internal sealed record LabPlan(string Folder, string AddressPrefix, int NodeCoun
         try
         {
             var json = JsonNode.Parse(File.ReadAllText(FileIn(folder)))!.AsObject();
-            return new LabPlan(folder, (string)json["addressPrefix"]!, (int)json["nodes"]!, (int)json["vms"]!, (bool)json["arbiter"]!, (bool)json["qemu"]!, (bool)json["ipmi"]!)
+            return new LabPlan(
+                folder, (string)json["addressPrefix"]!, (int)json["nodes"]!, (int)json["vms"]!, (bool)json["arbiter"]!,
+                (bool)json["qemu"]!, (bool)json["ipmi"]!)
             {
                 MigrationBandwidth = (long?)json["migrationBandwidth"],
                 HasFenceDevices = (bool)json["fenceDevices"]!,
@@ -187,7 +191,8 @@ internal sealed record LabPlan(string Folder, string AddressPrefix, int NodeCoun
                 Settings = (string?)json["settings"],
             };
         }
-        catch (Exception e) when (e is IOException or JsonException or NullReferenceException or InvalidOperationException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or JsonException or NullReferenceException
+            or InvalidOperationException or UnauthorizedAccessException)
         {
             throw new LabException($"There is no lab in {folder}: {e.Message} Start one with 'akkaha lab up --folder {folder}'.");
         }

@@ -6,18 +6,16 @@ using AkkaHa.Operator;
 
 namespace AkkaHa.Lab;
 
-/// <summary>What the lab's program does: <c>akkaha lab</c>, and the processes that a running lab is made of beside its nodes.</summary>
+/// <summary>The entry point of <c>akkaha lab</c> and of a running lab's helper processes.</summary>
 internal static class LabProgram
 {
     public const string EmulatedWatchdogName = "emulated-watchdog";
     public const string PowerControllerName = "power-controller";
     public const string PowerClientName = "power-client";
 
-    /// <summary>Does what the arguments say.</summary>
-    /// <returns>The exit code.</returns>
     public static Task<int> Run(string[] args)
     {
-        // Told to stop, a lab goes down first. The default of 2 s would cut that off.
+        // An interrupted lab must shut down first, which takes longer than the default of 2 s.
         var invocation = new InvocationConfiguration { ProcessTerminationTimeout = TimeSpan.FromMinutes(1) };
         if (Processes().FirstOrDefault(c => c.Name == args.FirstOrDefault()) is { } process)
             return process.Parse(args[1..]).InvokeAsync(invocation);
@@ -30,9 +28,17 @@ internal static class LabProgram
     private static IEnumerable<Command> Processes()
     {
         // 'akkaha node run' starts it by this name.
-        yield return HiddenCommand.Create("embedded-guest", "one guest of the embedded hypervisor", (arguments, _) => EmbeddedGuest.RunAsync(arguments, SystemClock.Instance));
-        yield return HiddenCommand.Create(EmulatedWatchdogName, "the watchdogs of a lab's machines", (arguments, stop) => EmulatedWatchdogServer.RunAsync(arguments, SystemClock.Instance, stop));
-        yield return HiddenCommand.Create(PowerControllerName, "the lab's power controller", (arguments, stop) => PowerControllerServer.RunAsync(arguments, SystemClock.Instance, stop));
-        yield return HiddenCommand.Create(PowerClientName, "a client of the lab's power controller", (arguments, _) => PowerControllerClient.RunAsync(arguments, SystemClock.Instance));
+        yield return HiddenCommand.Create(
+            "embedded-guest", "one guest of the embedded hypervisor",
+            (arguments, _) => EmbeddedGuest.RunAsync(arguments, SystemClock.Instance));
+        yield return HiddenCommand.Create(
+            EmulatedWatchdogName, "the watchdogs of a lab's machines",
+            (arguments, stop) => EmulatedWatchdogServer.RunAsync(arguments, SystemClock.Instance, stop));
+        yield return HiddenCommand.Create(
+            PowerControllerName, "the lab's power controller",
+            (arguments, stop) => PowerControllerServer.RunAsync(arguments, SystemClock.Instance, stop));
+        yield return HiddenCommand.Create(
+            PowerClientName, "a client of the lab's power controller",
+            (arguments, _) => PowerControllerClient.RunAsync(arguments, SystemClock.Instance));
     }
 }

@@ -12,15 +12,16 @@ using Microsoft.Win32.SafeHandles;
 namespace AkkaHa.Lab.Canary;
 
 /// <summary>
-/// The main loop of an embedded guest's process. It does what the canary guest does under QEMU: holds its disk locked, starts paused, and
-/// when continued writes its counter into the disk until it is asked to shut down. It speaks the part of QMP its driver needs.
+/// The process of an embedded guest, which behaves like the canary under QEMU. It locks its disk, starts paused, and
+/// once resumed writes its counter to the disk until it is shut down. It implements the QMP commands that its driver
+/// needs.
 /// </summary>
 public sealed class EmbeddedGuest
 {
     /// <summary>If this environment variable is set, the guest writes once a second.</summary>
     internal const string SlowVariable = "AKKAHA_SLOW_GUESTS";
 
-    // 110 ms are the canary's two ticks of the PC's clock.
+    // 110 ms matches the canary's two PC timer ticks.
     private static readonly TimeSpan WritePause =
         TimeSpan.FromMilliseconds(Environment.GetEnvironmentVariable(SlowVariable) is null ? 110 : 1000);
 
@@ -36,7 +37,8 @@ public sealed class EmbeddedGuest
     private bool _powerButton;
     private int _resetButton;
 
-    private sealed record Options(string Name, Guid Uuid, string PidFile, string Socket, string Serial, string Disk, string Node);
+    private sealed record Options(
+        string Name, Guid Uuid, string PidFile, string Socket, string Serial, string Disk, string Node);
 
     private EmbeddedGuest(Options options, SafeFileHandle disk, TimeProvider time)
     {
@@ -46,26 +48,32 @@ public sealed class EmbeddedGuest
     }
 
     /// <summary>
-    /// Runs a guest to its end; called by the hidden sub-command that <see cref="EmbeddedSettings.Command"/> names, with the arguments the
-    /// driver gives.
+    /// Runs a guest until it exits. The driver calls this through the hidden subcommand in
+    /// <see cref="EmbeddedSettings.Command"/>.
     /// </summary>
-    /// <returns>The exit code: 0 after a shutdown, 1 if it could not start, 2 for wrong arguments.</returns>
+    /// <returns>The exit code: 0 after a shutdown, 1 if it could not start, 2 for invalid arguments.</returns>
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments, TimeProvider time)
     {
         if (Parse(arguments) is not { } options)
         {
-            await Console.Error.WriteLineAsync("usage: -name vm-N -uuid U -pidfile P -qmp SOCKET -serial FILE -disk FILE -node NODE").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync(
+                "usage: -name vm-N -uuid U -pidfile P -qmp SOCKET -serial FILE -disk FILE -node NODE")
+                .ConfigureAwait(false);
             return 2;
         }
         try
         {
-            // Order matters: the pidfile first, so that a second start fails before it touches the live one's socket.
-            using var pidFile = File.OpenHandle(options.PidFile, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+            // Lock the PID file first, so that a second start fails before it touches the running guest's socket.
+            using var pidFile = File.OpenHandle(
+                options.PidFile, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
             if (!FileLock.TryTake(pidFile))
                 throw new IOException($"Cannot lock pid file {options.PidFile}: the guest already lives here.");
             RandomAccess.SetLength(pidFile, 0);
-            RandomAccess.Write(pidFile, Encoding.ASCII.GetBytes(Environment.ProcessId.ToString(CultureInfo.InvariantCulture) + "\n"), 0);
-            using var disk = File.OpenHandle(options.Disk, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, FileOptions.WriteThrough);
+            RandomAccess.Write(
+                pidFile, Encoding.ASCII.GetBytes(Environment.ProcessId.ToString(CultureInfo.InvariantCulture) + "\n"), 0);
+            using var disk = File.OpenHandle(
+                options.Disk, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete,
+                FileOptions.WriteThrough);
             if (!FileLock.TryTake(disk))
                 throw new IOException($"{options.Disk}: {EmbeddedProgram.LockRefused}. Is another process using the image?");
             await new EmbeddedGuest(options, disk, time).LiveAsync().ConfigureAwait(false);
@@ -80,7 +88,8 @@ public sealed class EmbeddedGuest
 
     private static Options? Parse(IReadOnlyList<string> arguments)
     {
-        var values = arguments.Chunk(2).Where(pair => pair.Length == 2).ToDictionary(pair => pair[0], pair => pair[1], StringComparer.Ordinal);
+        var values = arguments.Chunk(2).Where(pair => pair.Length == 2)
+            .ToDictionary(pair => pair[0], pair => pair[1], StringComparer.Ordinal);
         string Of(string name) => values.GetValueOrDefault(name, "");
         if (!Guid.TryParse(Of("-uuid"), out var uuid))
             return null;
@@ -102,7 +111,7 @@ public sealed class EmbeddedGuest
         }
         catch (OperationCanceledException)
         {
-            // Told to quit: like a machine that loses its power.
+            // QMP 'quit' stops the guest at once, like a power cut.
         }
         await _ending.CancelAsync().ConfigureAwait(false);
         listener.Dispose();
@@ -111,7 +120,12 @@ public sealed class EmbeddedGuest
 
     private async Task WriteForEverAsync()
     {
-        using var serial = new StreamWriter(new FileStream(_options.Serial, FileMode.Append, FileAccess.Write, FileShare.ReadWrite)) { AutoFlush = true, NewLine = "\n" };
+        using var serial = new StreamWriter(
+            new FileStream(_options.Serial, FileMode.Append, FileAccess.Write, FileShare.ReadWrite))
+        {
+            AutoFlush = true,
+            NewLine = "\n",
+        };
         var sector = new byte[CanaryState.SectorSize];
         var state = ReadState(sector) ?? new CanaryState(0, "", false, 0, 0);
         state = state with { Boots = state.Boots + 1, IsClean = false };
@@ -122,7 +136,8 @@ public sealed class EmbeddedGuest
             state.Write(sector);
             RandomAccess.Write(_disk, sector, CanaryState.StateSector * (long)CanaryState.SectorSize);
             RandomAccess.Write(_disk, sector, CanaryState.RingSectorOf(state.Counter) * CanaryState.SectorSize);
-            await serial.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{state.Writer} {state.Counter:X8}")).ConfigureAwait(false);
+            await serial.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{state.Writer} {state.Counter:X8}"))
+                .ConfigureAwait(false);
 
             await Task.Delay(WritePause, _time, _ending.Token).ConfigureAwait(false);
             await WhilePausedAsync().ConfigureAwait(false);
@@ -137,7 +152,7 @@ public sealed class EmbeddedGuest
                 await serial.WriteAsync("BOOT ").ConfigureAwait(false);
                 continue;
             }
-            // Somebody else wrote since this guest's last write?
+            // Detects another writer since this guest's last write.
             var found = ReadState(sector);
             if (found is null || found.Counter != state.Counter || found.Writer != state.Writer)
             {
@@ -147,7 +162,8 @@ public sealed class EmbeddedGuest
         }
     }
 
-    private string Writer => _options.Node.Length <= CanaryState.WriterLength ? _options.Node : _options.Node[..CanaryState.WriterLength];
+    private string Writer =>
+        _options.Node.Length <= CanaryState.WriterLength ? _options.Node : _options.Node[..CanaryState.WriterLength];
 
     private CanaryState? ReadState(byte[] sector)
     {
@@ -179,7 +195,7 @@ public sealed class EmbeddedGuest
         }
         catch (Exception e) when (e is OperationCanceledException or SocketException or ObjectDisposedException)
         {
-            // The guest ends. Its last events go out before the connections close.
+            // The guest is exiting. Its last events are sent before the connections close.
         }
         foreach (var client in Clients())
             client.Writer.TryComplete();
@@ -192,7 +208,8 @@ public sealed class EmbeddedGuest
         var outbox = Channel.CreateBounded<string>(64);
         lock (_clients)
             _clients.Add(outbox);
-        outbox.Writer.TryWrite("""{"QMP":{"version":{"qemu":{"major":0,"minor":0,"micro":0},"package":"akkaha-embedded"},"capabilities":[]}}""");
+        outbox.Writer.TryWrite(
+            """{"QMP":{"version":{"qemu":{"major":0,"minor":0,"micro":0},"package":"akkaha-embedded"},"capabilities":[]}}""");
         var reading = ReadAsync(stream, outbox);
         try
         {
@@ -201,7 +218,7 @@ public sealed class EmbeddedGuest
         }
         catch (IOException)
         {
-            // The client hung up.
+            // The client disconnected.
         }
         lock (_clients)
             _clients.Remove(outbox);
@@ -222,7 +239,7 @@ public sealed class EmbeddedGuest
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException or System.Text.Json.JsonException)
         {
-            // The client hung up, or does not speak the protocol.
+            // The client disconnected or sent invalid JSON.
         }
         outbox.Writer.TryComplete();
     }
@@ -237,7 +254,10 @@ public sealed class EmbeddedGuest
                 break;
             case "query-status":
                 lock (_state)
-                    answer["return"] = new JsonObject { ["running"] = _running, ["status"] = _running ? "running" : _everRan ? "paused" : "prelaunch" };
+                {
+                    var status = _running ? "running" : _everRan ? "paused" : "prelaunch";
+                    answer["return"] = new JsonObject { ["running"] = _running, ["status"] = status };
+                }
                 break;
             case "query-name":
                 answer["return"] = new JsonObject { ["name"] = _options.Name };
@@ -266,7 +286,11 @@ public sealed class EmbeddedGuest
                 _ = _ending.CancelAsync();
                 break;
             case var unknown:
-                answer["error"] = new JsonObject { ["class"] = "CommandNotFound", ["desc"] = $"The command {unknown} has not been found" };
+                answer["error"] = new JsonObject
+                {
+                    ["class"] = "CommandNotFound",
+                    ["desc"] = $"The command {unknown} has not been found",
+                };
                 break;
         }
         return answer;

@@ -4,11 +4,13 @@ using AkkaHa.Devices.Canary;
 
 namespace AkkaHa.Lab.Drills;
 
-/// <summary>What the guests' own disks testify: who writes each, and whether two ever did at once.</summary>
+/// <summary>Reads from the guests' disks which node writes each, and whether two ever did at once.</summary>
 internal static class CanaryWitness
 {
-    /// <summary>Reads every disk twice, a while apart: each must be written on by exactly the node that is said to run its VM.</summary>
-    /// <returns>The conflicts that the guests counted, and what is wrong.</returns>
+    /// <summary>
+    /// Samples every disk twice. A VM in <paramref name="owners"/> must be written by that node alone.
+    /// </summary>
+    /// <returns>The conflicts that the guests counted, and the problems found.</returns>
     public static async Task<(long Conflicts, ImmutableList<string> Issues)> Question(
         LabCluster lab, IReadOnlyDictionary<ResourceId, NodeName> owners, CancellationToken stop)
     {
@@ -33,7 +35,8 @@ internal static class CanaryWitness
                 continue;
             if (state.Counter == before[vm].State?.Counter)
                 issues.Add($"{vm}: reported as running on {owner}, but its disk is not being written");
-            var writers = after[vm].Writers.Where(w => w.LastCounter > (before[vm].State?.Counter ?? 0)).Select(w => w.Writer).Distinct().ToList();
+            var writers = after[vm].Writers.Where(w => w.LastCounter > (before[vm].State?.Counter ?? 0))
+                .Select(w => w.Writer).Distinct().ToList();
             if (writers.Any(w => w != owner.Value))
                 issues.Add($"{vm}: {string.Join(" and ", writers)} write on its disk; expected {owner} alone");
         }
@@ -41,7 +44,7 @@ internal static class CanaryWitness
         return (after.Values.Sum(r => (long)(r.State?.Conflicts ?? 0)), issues.ToImmutable());
     }
 
-    /// <summary>The guests whose disks are written on now, by whomever.</summary>
+    /// <summary>The guests whose disks are being written, by any node.</summary>
     public static async Task<ImmutableList<ResourceId>> WrittenOn(LabCluster lab, CancellationToken stop)
     {
         var before = Read(lab);
@@ -52,5 +55,6 @@ internal static class CanaryWitness
 
     private static TimeSpan Watch(LabCluster lab) => TimeSpan.FromSeconds(lab.Plan.HasSlowGuests ? 5 : 1);
 
-    private static Dictionary<ResourceId, CanaryReport> Read(LabCluster lab) => lab.Plan.Vms.ToDictionary(vm => vm, vm => lab.Plan.ReadCanary(vm));
+    private static Dictionary<ResourceId, CanaryReport> Read(LabCluster lab) =>
+        lab.Plan.Vms.ToDictionary(vm => vm, vm => lab.Plan.ReadCanary(vm));
 }

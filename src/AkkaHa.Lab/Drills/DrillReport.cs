@@ -3,21 +3,15 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Lab.Drills;
 
-/// <summary>A moment of a drill.</summary>
-/// <param name="At">Since the fault.</param>
-/// <param name="Event">What happened.</param>
-/// <param name="Subject">To which node or VM.</param>
-/// <param name="Text">The event's sentence.</param>
+/// <summary>An event in a drill's timeline. <paramref name="At"/> counts from the fault.</summary>
 internal sealed record Moment(TimeSpan At, string Event, string Subject, string Text);
 
-/// <summary>What became of one VM that the fault hit.</summary>
-/// <param name="Id">The VM.</param>
-/// <param name="From">Where it ran.</param>
-/// <param name="To">Where it runs; null if it does not.</param>
-/// <param name="Recovery">From the fault to its recovery; null if it does not run.</param>
+/// <summary>
+/// The outcome for one affected VM. <paramref name="Recovery"/> counts from the fault; it and <paramref name="To"/> are
+/// null if the VM does not run.
+/// </summary>
 internal sealed record VmRecovery(ResourceId Id, NodeName From, NodeName? To, TimeSpan? Recovery);
 
-/// <summary>A test report.</summary>
 internal sealed record DrillReport
 {
     public required string Drill { get; init; }
@@ -36,20 +30,20 @@ internal sealed record DrillReport
 
     public required ImmutableList<VmRecovery> Vms { get; init; }
 
-    /// <summary>From the fault until the last VM has recovered; null if it was not to be, or did not come to that.</summary>
+    /// <summary>The time until the last VM recovered; null if no failover was expected or it did not finish.</summary>
     public required TimeSpan? Failover { get; init; }
 
-    /// <summary>How often a canary found that somebody else had written on its disk.</summary>
+    /// <summary>How often a canary detected another writer on its disk.</summary>
     public required long Conflicts { get; init; }
 
-    /// <summary>What went wrong; empty on PASS.</summary>
+    /// <summary>The failed checks; empty on PASS.</summary>
     public required ImmutableList<string> Issues { get; init; }
 
     public string Tester { get; init; } = Environment.UserName;
 
     public bool Passed => Issues.IsEmpty;
 
-    /// <summary>The same as programs and people get it.</summary>
+    /// <summary>Converts it to the client's model, which is printed and saved.</summary>
     public Client.DrillReport Shown() => new()
     {
         Drill = Drill,
@@ -62,7 +56,8 @@ internal sealed record DrillReport
         Hypervisor = Hypervisor,
         FenceDevice = FenceDevice,
         Tester = Tester,
-        Timeline = [.. Timeline.Select(m => new Client.DrillMoment(Math.Round(m.At.TotalSeconds, 3), m.Event, m.Subject, m.Text))],
+        Timeline =
+            [.. Timeline.Select(m => new Client.DrillMoment(Math.Round(m.At.TotalSeconds, 3), m.Event, m.Subject, m.Text))],
         Vms = [.. Vms.Select(v => new Client.DrillVm(v.Id.ToString(), v.From.Value, v.To?.Value, Seconds(v.Recovery)))],
         Issues = Issues,
     };

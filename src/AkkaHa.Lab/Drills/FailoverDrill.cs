@@ -5,7 +5,10 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Lab.Drills;
 
-/// <summary>Breaks a node and demands that every VM runs again on the survivors, fenced first, in time, and once.</summary>
+/// <summary>
+/// Injects a node fault. Checks that the node is fenced first, and that each of its VMs then runs on one survivor
+/// within the limit.
+/// </summary>
 internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan limit)
 {
     private static readonly TimeSpan GiveUpAfter = TimeSpan.FromSeconds(150);
@@ -28,8 +31,9 @@ internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan li
         try
         {
             after = await lab.WaitFor(
-                s => lab.AllRun(s) && s.Resources.All(r => r.Node != victim) && s.Nodes.Any(n => n.Name == victim && n.Condition == "offline"),
-                survivors, GiveUpAfter, $"all VMs to run on {string.Join(" and ", survivors)}", stop).ConfigureAwait(false);
+                s => lab.AllRun(s) && s.Resources.All(r => r.Node != victim) && IsVictimOffline(s),
+                survivors, GiveUpAfter, $"all VMs to run on {string.Join(" and ", survivors)}", stop)
+                .ConfigureAwait(false);
         }
         catch (LabException e)
         {
@@ -41,7 +45,8 @@ internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan li
         var (conflicts, wrong) = await CanaryWitness.Question(lab, owners, stop).ConfigureAwait(false);
         issues.AddRange(wrong);
         var timeline = await Timeline.Collect(
-            lab, survivors, struckAt, new Moment(TimeSpan.Zero, fault.Event, victim.Value, fault.Method)).ConfigureAwait(false);
+            lab, survivors, struckAt, new Moment(TimeSpan.Zero, fault.Event, victim.Value, fault.Method))
+            .ConfigureAwait(false);
         timeline = FirstWrites.AddTo(timeline, vms);
         issues.AddRange(FirstWrites.Missing(vms));
         var failover = vms.IsEmpty || vms.Any(v => v.Recovery is null) ? null : vms.Max(v => v.Recovery);
@@ -53,7 +58,8 @@ internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan li
             Drill = fault.Name,
             Date = date,
             Method = fault.Method,
-            Expected = FormattableString.Invariant($"every VM of {victim} writes on a survivor within {limit.TotalSeconds:0.#} s; {victim} is proven off first; no canary conflict"),
+            Expected = FormattableString.Invariant(
+                $"every VM of {victim} writes on a survivor within {limit.TotalSeconds:0.#} s; {victim} is proven off first; no canary conflict"),
             Hypervisor = lab.Plan.Hypervisor,
             FenceDevice = lab.Plan.FenceDevice,
             Timeline = timeline,
@@ -62,12 +68,18 @@ internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan li
             Conflicts = conflicts,
             Issues = issues.ToImmutable(),
         };
+
+        bool IsVictimOffline(ClusterStatus status) => status.Nodes.Any(n => n.Name == victim && n.Condition == "offline");
     }
 
-    private void Judge(ImmutableList<Moment> timeline, NodeName victim, TimeSpan? failover, ImmutableList<string>.Builder issues)
+    private void Judge(
+        ImmutableList<Moment> timeline, NodeName victim, TimeSpan? failover, ImmutableList<string>.Builder issues)
     {
         if (failover > limit)
-            issues.Add(FormattableString.Invariant($"the failover took {failover.Value.TotalSeconds:0.00} s; expected at most {limit.TotalSeconds:0.#} s"));
+        {
+            issues.Add(FormattableString.Invariant(
+                $"the failover took {failover.Value.TotalSeconds:0.00} s; expected at most {limit.TotalSeconds:0.#} s"));
+        }
         var proof = timeline.FirstOrDefault(m => m.Event == EventKinds.FenceConfirmed && m.Subject == victim.Value);
         var placed = timeline.FirstOrDefault(m => m.Event == EventKinds.ResourcePlaced);
         if (proof is null)

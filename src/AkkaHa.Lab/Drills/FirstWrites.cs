@@ -4,7 +4,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Lab.Drills;
 
-/// <summary>Measures a failover as a guest's users feel it: until the guest writes on another node.</summary>
+/// <summary>Measures a failover as the guest's users see it: until the guest writes on another node.</summary>
 internal static class FirstWrites
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
@@ -32,7 +32,7 @@ internal static class FirstWrites
                 : null;
     }
 
-    /// <summary>The timeline with each VM's first write.</summary>
+    /// <summary>Adds each VM's first write to the timeline.</summary>
     public static ImmutableList<Moment> AddTo(ImmutableList<Moment> timeline, IEnumerable<VmRecovery> vms)
     {
         var writes =

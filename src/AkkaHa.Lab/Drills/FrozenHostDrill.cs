@@ -4,7 +4,7 @@ using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Lab.Drills;
 
-/// <summary>Freezes a host until Ceph has fenced its guests, thaws it, and checks that they write nothing.</summary>
+/// <summary>Suspends a host until Ceph has fenced its guests, resumes it, and checks that they write nothing.</summary>
 internal sealed class FrozenHostDrill(LabCluster lab, TimeSpan limit)
 {
     private const string Method = "SIGSTOP of the whole machine that hosts the CRM; later SIGCONT, its daemon last";
@@ -59,7 +59,7 @@ internal sealed class FrozenHostDrill(LabCluster lab, TimeSpan limit)
         };
     }
 
-    // The daemon would kill them before they try to write.
+    // The daemon stays suspended, or it would kill the guests before they try to write.
     private static void ThawGuests(LabMachine machine)
     {
         var daemon = machine.DaemonPid();

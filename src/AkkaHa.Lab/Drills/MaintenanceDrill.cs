@@ -4,7 +4,9 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Lab.Drills;
 
-/// <summary>Takes the node that hosts the CRM into maintenance, demands that it is emptied while everything goes on, and ends it again.</summary>
+/// <summary>
+/// Puts the CRM's node into maintenance, checks that it is evacuated and all VMs run, and ends the maintenance.
+/// </summary>
 internal sealed class MaintenanceDrill(LabCluster lab)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
@@ -22,7 +24,9 @@ internal sealed class MaintenanceDrill(LabCluster lab)
         tell($"{node} is in maintenance");
         try
         {
-            empty = await lab.WaitFor(s => lab.AllRun(s) && s.Resources.All(r => r.Node != node), hosts, Patience, $"{node} to be empty", stop).ConfigureAwait(false);
+            empty = await lab.WaitFor(
+                s => lab.AllRun(s) && s.Resources.All(r => r.Node != node),
+                hosts, Patience, $"{node} to be empty", stop).ConfigureAwait(false);
         }
         catch (LabException e)
         {
@@ -32,10 +36,13 @@ internal sealed class MaintenanceDrill(LabCluster lab)
         var took = lab.Time.GetElapsedTime(began);
         if (empty is not null && empty.Nodes.Single(n => n.Name == node).Condition != "maintenance")
             issues.Add($"the status does not show {node} in maintenance");
-        var (conflicts, wrong) = await CanaryWitness.Question(lab, ImmutableDictionary<Core.Model.ResourceId, Core.Model.NodeName>.Empty, stop).ConfigureAwait(false);
+        var (conflicts, wrong) = await CanaryWitness.Question(
+            lab, ImmutableDictionary<Core.Model.ResourceId, Core.Model.NodeName>.Empty, stop).ConfigureAwait(false);
         issues.AddRange(wrong);
         await lab.SubmitUntilCommitted(node, new SetMaintenance(node, false), stop).ConfigureAwait(false);
-        await lab.WaitFor(s => s.Nodes.Single(n => n.Name == node).Condition == "online", hosts, Patience, $"{node} to be online again", stop).ConfigureAwait(false);
+        await lab.WaitFor(
+            s => s.Nodes.Single(n => n.Name == node).Condition == "online",
+            hosts, Patience, $"{node} to be online again", stop).ConfigureAwait(false);
         return new DrillReport
         {
             Drill = "maintenance",
@@ -44,8 +51,11 @@ internal sealed class MaintenanceDrill(LabCluster lab)
             Expected = "the node is emptied while every VM goes on; no canary conflict",
             Hypervisor = lab.Plan.Hypervisor,
             FenceDevice = lab.Plan.FenceDevice,
-            Timeline = await Timeline.Collect(lab, hosts, date, new Moment(TimeSpan.Zero, "maintenance-begin", node.Value, "the maintenance begins")).ConfigureAwait(false),
-            Vms = [.. before.Resources.Where(r => r.Node == node).Select(r => new VmRecovery(r.Id, node, empty?.Resources.Single(e => e.Id == r.Id).Node, took))],
+            Timeline = await Timeline.Collect(
+                lab, hosts, date, new Moment(TimeSpan.Zero, "maintenance-begin", node.Value, "the maintenance begins"))
+                .ConfigureAwait(false),
+            Vms = [.. before.Resources.Where(r => r.Node == node)
+                .Select(r => new VmRecovery(r.Id, node, empty?.Resources.Single(e => e.Id == r.Id).Node, took))],
             Failover = null,
             Conflicts = conflicts,
             Issues = issues.ToImmutable(),

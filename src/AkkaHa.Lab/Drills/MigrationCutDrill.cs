@@ -5,8 +5,8 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Lab.Drills;
 
 /// <summary>
-/// Cuts the power of the CRM's node while a VM moves between the two others: the next CRM brings the migration to an end, one way or the other.
-/// The move must take long enough to be cut in its middle (<c>--migration-bandwidth</c>).
+/// Powers off the CRM's node while a VM migrates between two others. The next CRM must complete or abort the migration.
+/// Set <c>--migration-bandwidth</c> so that it is still in progress at the power cut.
 /// </summary>
 internal sealed class MigrationCutDrill(LabCluster lab)
 {
@@ -21,17 +21,21 @@ internal sealed class MigrationCutDrill(LabCluster lab)
         var target = survivors.First(n => n != moved.Node);
         var date = lab.Time.GetUtcNow();
         var issues = ImmutableList.CreateBuilder<string>();
-        await lab.SubmitUntilCommitted(crm, new MoveResource(moved.Id, target, MoveKind.Migrate, "a drill"), stop).ConfigureAwait(false);
+        await lab.SubmitUntilCommitted(crm, new MoveResource(moved.Id, target, MoveKind.Migrate, "a drill"), stop)
+            .ConfigureAwait(false);
         var during = await lab.WaitFor(
-            s => s.Resources.Any(r => r.Id == moved.Id && r.Actual != "started"), lab.Plan.Hosts, Patience, $"{moved.Id} to begin to move", stop).ConfigureAwait(false);
-        tell($"{moved.Id} moves from {moved.Node} to {target} ({during.Resources.Single(r => r.Id == moved.Id).Actual}); cutting the CRM's node {crm}");
+            s => s.Resources.Any(r => r.Id == moved.Id && r.Actual != "started"),
+            lab.Plan.Hosts, Patience, $"{moved.Id} to begin to move", stop).ConfigureAwait(false);
+        var state = during.Resources.Single(r => r.Id == moved.Id).Actual;
+        tell($"{moved.Id} moves from {moved.Node} to {target} ({state}); cutting the CRM's node {crm}");
         var struckAt = lab.Time.GetUtcNow();
         await lab.Machine(crm).PowerOffAsync(stop).ConfigureAwait(false);
         ClusterStatus? after = null;
         try
         {
-            after = await lab.WaitFor(s => lab.AllRun(s) && s.Resources.All(r => r.Node is { } at && at != crm), survivors, Patience, "all VMs to run on the survivors", stop)
-                .ConfigureAwait(false);
+            after = await lab.WaitFor(
+                s => lab.AllRun(s) && s.Resources.All(r => r.Node is { } at && at != crm),
+                survivors, Patience, "all VMs to run on the survivors", stop).ConfigureAwait(false);
         }
         catch (LabException e)
         {
@@ -42,7 +46,8 @@ internal sealed class MigrationCutDrill(LabCluster lab)
         var restarted = owners.Where(o => o.Key != moved.Id).ToDictionary(o => o.Key, o => o.Value);
         var (conflicts, wrong) = await CanaryWitness.Question(lab, restarted, stop).ConfigureAwait(false);
         issues.AddRange(wrong);
-        var timeline = await Timeline.Collect(lab, survivors, struckAt, new Moment(TimeSpan.Zero, "power-cut", crm.Value, "the CRM's node is cut during a migration")).ConfigureAwait(false);
+        var powerCut = new Moment(TimeSpan.Zero, "power-cut", crm.Value, "the CRM's node is cut during a migration");
+        var timeline = await Timeline.Collect(lab, survivors, struckAt, powerCut).ConfigureAwait(false);
         tell($"{moved.Id} ended on {owners.GetValueOrDefault(moved.Id)}");
         return new DrillReport
         {
@@ -53,7 +58,8 @@ internal sealed class MigrationCutDrill(LabCluster lab)
             Hypervisor = lab.Plan.Hypervisor,
             FenceDevice = lab.Plan.FenceDevice,
             Timeline = timeline,
-            Vms = [.. owners.Select(o => new VmRecovery(o.Key, before.Resources.First(r => r.Id == o.Key).Node!.Value, o.Value, null))],
+            Vms = [.. owners.Select(o =>
+                new VmRecovery(o.Key, before.Resources.First(r => r.Id == o.Key).Node!.Value, o.Value, null))],
             Failover = null,
             Conflicts = conflicts,
             Issues = issues.ToImmutable(),

@@ -3,7 +3,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Lab.Drills;
 
-/// <summary>Moves every VM to the next node, one after the other, and demands that none starts anew and that none is ever written by two.</summary>
+/// <summary>Migrates each VM in turn to the next node. Checks that none restarts or has two writers.</summary>
 internal sealed class MigrationDrill(LabCluster lab)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -21,18 +21,24 @@ internal sealed class MigrationDrill(LabCluster lab)
             var from = vm.Node!.Value;
             var to = hosts[(hosts.IndexOf(from) + 1) % hosts.Count];
             var began = lab.Time.GetTimestamp();
-            await lab.SubmitUntilCommitted(before.CrmNode!.Value, new MoveResource(vm.Id, to, MoveKind.Migrate, "a drill"), stop).ConfigureAwait(false);
+            var move = new MoveResource(vm.Id, to, MoveKind.Migrate, "a drill");
+            await lab.SubmitUntilCommitted(before.CrmNode!.Value, move, stop).ConfigureAwait(false);
             var after = await lab.WaitFor(
-                s => s.Resources.Any(r => r.Id == vm.Id && r.Actual is "started" or "error"), hosts, Patience, $"{vm.Id} to move to {to}", stop).ConfigureAwait(false);
+                s => s.Resources.Any(r => r.Id == vm.Id && r.Actual is "started" or "error"),
+                hosts, Patience, $"{vm.Id} to move to {to}", stop).ConfigureAwait(false);
             var found = after.Resources.Single(r => r.Id == vm.Id);
             vms.Add(new VmRecovery(vm.Id, from, found.Node, lab.Time.GetElapsedTime(began)));
             tell($"{vm.Id}: {from} → {found.Node}");
             if (found.Node != to)
-                issues.Add($"{vm.Id} did not move from {from} to {to}: it is {found.Actual} on {found.Node?.Value ?? "no node"}. {found.Reason}");
+            {
+                issues.Add(
+                    $"{vm.Id} did not move from {from} to {to}: it is {found.Actual} on {found.Node?.Value ?? "no node"}. {found.Reason}");
+            }
         }
 
-        var (conflicts, wrong) = await CanaryWitness.Question(lab, vms.Where(v => v.To is not null).ToDictionary(v => v.Id, v => v.To!.Value), stop).ConfigureAwait(false);
-        // A guest that migrates live goes on naming the node that it was started on.
+        var owners = vms.Where(v => v.To is not null).ToDictionary(v => v.Id, v => v.To!.Value);
+        var (conflicts, wrong) = await CanaryWitness.Question(lab, owners, stop).ConfigureAwait(false);
+        // After a live migration, the canary still writes the name of the node that started it.
         issues.AddRange(wrong.Where(w => !lab.Plan.UsesQemu || !w.Contains("expected", StringComparison.Ordinal)));
         if (lab.Plan.UsesQemu)
         {
@@ -47,7 +53,9 @@ internal sealed class MigrationDrill(LabCluster lab)
             Expected = "every VM runs on the next node, none was started anew, no canary conflict",
             Hypervisor = lab.Plan.Hypervisor,
             FenceDevice = lab.Plan.FenceDevice,
-            Timeline = await Timeline.Collect(lab, hosts, date, new Moment(TimeSpan.Zero, "moves-begin", "cluster", "the moves begin")).ConfigureAwait(false),
+            Timeline = await Timeline.Collect(
+                lab, hosts, date, new Moment(TimeSpan.Zero, "moves-begin", "cluster", "the moves begin"))
+                .ConfigureAwait(false),
             Vms = vms.ToImmutable(),
             Failover = null,
             Conflicts = conflicts,

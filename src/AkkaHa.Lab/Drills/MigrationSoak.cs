@@ -8,8 +8,8 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Lab.Drills;
 
 /// <summary>
-/// Moves a VM from node to node many times, and in every second round cuts the power of the source or of the destination at a random
-/// moment: the VM must run at the end of each round, and no two may ever have written on its disk.
+/// Migrates VMs repeatedly. In every second round, it powers off the source or the destination at a random moment. The
+/// VM must run after each round, and its disk must never have two writers.
 /// </summary>
 internal sealed class MigrationSoak(LabCluster lab, int rounds)
 {
@@ -17,7 +17,7 @@ internal sealed class MigrationSoak(LabCluster lab, int rounds)
 
     private const int MaxAttempts = 5;
 
-    // How long the last migration took that nothing was cut in; before the first one nobody knows.
+    // The duration of the last undisturbed migration; initially an estimate.
     private TimeSpan _usual = TimeSpan.FromSeconds(2);
 
     private enum Cut
@@ -43,7 +43,8 @@ internal sealed class MigrationSoak(LabCluster lab, int rounds)
                 var result = await Round(vm, cut, stop).ConfigureAwait(false);
                 vms.Add(result.Recovery);
                 var text = FormattableString.Invariant($"round {round + 1} of {rounds}: {result.Text}");
-                timeline.Add(new Moment(lab.Time.GetUtcNow() - date, $"cut-{cut.ToString().ToLowerInvariant()}", vm.ToString(), text));
+                var kind = $"cut-{cut.ToString().ToLowerInvariant()}";
+                timeline.Add(new Moment(lab.Time.GetUtcNow() - date, kind, vm.ToString(), text));
                 tell(text);
                 issues.AddRange(result.Issues.Select(issue => FormattableString.Invariant($"round {round + 1}: {issue}")));
             }
@@ -53,13 +54,15 @@ internal sealed class MigrationSoak(LabCluster lab, int rounds)
             }
         }
 
-        var (conflicts, wrong) = await CanaryWitness.Question(lab, ImmutableDictionary<ResourceId, NodeName>.Empty, stop).ConfigureAwait(false);
+        var (conflicts, wrong) = await CanaryWitness.Question(lab, ImmutableDictionary<ResourceId, NodeName>.Empty, stop)
+            .ConfigureAwait(false);
         issues.AddRange(wrong);
         return new DrillReport
         {
             Drill = "soak-migrate",
             Date = date,
-            Method = FormattableString.Invariant($"{rounds} migrations in a row; in every second round the power of the source or of the destination is cut at a random moment"),
+            Method = FormattableString.Invariant(
+                $"{rounds} migrations in a row; in every second round the power of the source or of the destination is cut at a random moment"),
             Expected = "the VM runs at the end of every round, is not started anew where nothing was cut, and no canary finds a conflict",
             Hypervisor = lab.Plan.Hypervisor,
             FenceDevice = lab.Plan.FenceDevice,
@@ -71,15 +74,18 @@ internal sealed class MigrationSoak(LabCluster lab, int rounds)
         };
     }
 
-    private async Task<(VmRecovery Recovery, string Text, ImmutableList<string> Issues)> Round(ResourceId vm, Cut cut, CancellationToken stop)
+    private async Task<(VmRecovery Recovery, string Text, ImmutableList<string> Issues)> Round(
+        ResourceId vm, Cut cut, CancellationToken stop)
     {
         var hosts = lab.Plan.Hosts.ToList();
-        var before = await Whole("all nodes to be online and all VMs to run before the round", stop).ConfigureAwait(false);
+        var before = await Whole("all nodes to be online and all VMs to run before the round", stop)
+            .ConfigureAwait(false);
         var source = before.Resources.Single(r => r.Id == vm).Node!.Value;
         var target = hosts[(hosts.IndexOf(source) + 1) % hosts.Count];
         var boots = lab.Plan.ReadCanary(vm).State?.Boots;
         var began = lab.Time.GetTimestamp();
-        await lab.SubmitUntilCommitted(before.CrmNode!.Value, new MoveResource(vm, target, MoveKind.Migrate, "a soak"), stop).ConfigureAwait(false);
+        var move = new MoveResource(vm, target, MoveKind.Migrate, "a soak");
+        await lab.SubmitUntilCommitted(before.CrmNode!.Value, move, stop).ConfigureAwait(false);
         if (cut == Cut.None)
         {
             var (moved, attempts) = await Arrival(vm, source, target, stop).ConfigureAwait(false);
@@ -89,7 +95,8 @@ internal sealed class MigrationSoak(LabCluster lab, int rounds)
             var anew = lab.Plan.UsesQemu && lab.Plan.ReadCanary(vm).State?.Boots != boots;
             return (
                 new VmRecovery(vm, source, moved.Resources.Single(r => r.Id == vm).Node, took),
-                FormattableString.Invariant($"{vm} moved from {source} to {target} in {took.TotalSeconds:0.00} s{(attempts > 1 ? $", at attempt {attempts}" : "")}"),
+                FormattableString.Invariant(
+                    $"{vm} moved from {source} to {target} in {took.TotalSeconds:0.00} s{(attempts > 1 ? $", at attempt {attempts}" : "")}"),
                 [.. written, .. anew ? [$"{vm} was restarted instead of migrated live"] : Array.Empty<string>()]);
         }
 
@@ -100,43 +107,60 @@ internal sealed class MigrationSoak(LabCluster lab, int rounds)
         var struck = lab.Time.GetTimestamp();
         var survivors = hosts.Where(n => n != victim).ToList();
         var after = await lab.WaitFor(
-            s => lab.AllRun(s) && s.Resources.All(r => r.Node is { } at && at != victim), survivors, Patience, $"{vm} to run without {victim}", stop).ConfigureAwait(false);
+            s => lab.AllRun(s) && s.Resources.All(r => r.Node is { } at && at != victim),
+            survivors, Patience, $"{vm} to run without {victim}", stop).ConfigureAwait(false);
         var recovery = lab.Time.GetElapsedTime(struck);
         var at = after.Resources.Single(r => r.Id == vm).Node;
         var issues = await Written(vm, stop).ConfigureAwait(false);
-        // Switched on before that, it would be switched off again by the fencing that is still to come, and stay so.
-        await lab.WaitFor(s => s.Nodes.Any(n => n.Name == victim && n.Condition == "offline"), survivors, Patience, $"{victim} to be proven off", stop).ConfigureAwait(false);
+        // Wait for the fence first. It would power the host off again and leave it off.
+        await lab.WaitFor(
+            s => s.Nodes.Any(n => n.Name == victim && n.Condition == "offline"),
+            survivors, Patience, $"{victim} to be proven off", stop).ConfigureAwait(false);
         await lab.Machine(victim).PowerOnAsync(stop).ConfigureAwait(false);
         return (
             new VmRecovery(vm, source, at, recovery),
-            FormattableString.Invariant($"{vm} was on its way from {source} to {target} for {moment.TotalSeconds:0.00} s when {victim} lost its power; it ran on {at} {recovery.TotalSeconds:0.00} s later"),
+            FormattableString.Invariant(
+                $"{vm} was on its way from {source} to {target} for {moment.TotalSeconds:0.00} s when {victim} lost its power; it ran on {at} {recovery.TotalSeconds:0.00} s later"),
             issues);
     }
 
-    /// <summary>Waits until the VM runs on the target. Where HA gave the move up and let it run on, as on a machine too busy to answer in time, it is ordered again.</summary>
-    private async Task<(ClusterStatus Status, int Attempts)> Arrival(ResourceId vm, NodeName source, NodeName target, CancellationToken stop)
+    /// <summary>
+    /// Waits until the VM runs on the target. Retries a migration that HA aborted, as it may on an overloaded host.
+    /// </summary>
+    private async Task<(ClusterStatus Status, int Attempts)> Arrival(
+        ResourceId vm, NodeName source, NodeName target, CancellationToken stop)
     {
         for (var attempt = 1; ; attempt++)
         {
-            var after = await lab.WaitFor(
-                s => s.Resources.Any(r => r.Id == vm && r.Actual == "started" && (r.Node == target || r.Reason.Length > 0)), lab.Plan.Hosts, Patience, $"{vm} to move to {target}", stop)
+            var after = await lab.WaitFor(HasArrivedOrAborted, lab.Plan.Hosts, Patience, $"{vm} to move to {target}", stop)
                 .ConfigureAwait(false);
             var found = after.Resources.Single(r => r.Id == vm);
             if (found.Node == target)
                 return (after, attempt);
             if (attempt == MaxAttempts || found.Node != source)
                 throw new LabException($"{vm} did not move from {source} to {target}: {found.Reason}.");
-            var whole = await Whole("all nodes to be online before the move is tried again", stop).ConfigureAwait(false);
-            await lab.SubmitUntilCommitted(whole.CrmNode!.Value, new MoveResource(vm, target, MoveKind.Migrate, "a soak"), stop).ConfigureAwait(false);
+            var whole = await Whole("all nodes to be online before the move is tried again", stop)
+                .ConfigureAwait(false);
+            var move = new MoveResource(vm, target, MoveKind.Migrate, "a soak");
+            await lab.SubmitUntilCommitted(whole.CrmNode!.Value, move, stop).ConfigureAwait(false);
         }
+
+        bool HasArrivedOrAborted(ClusterStatus status) =>
+            status.Resources.Any(r => r.Id == vm && r.Actual == "started" && (r.Node == target || r.Reason.Length > 0));
     }
 
-    private Task<ClusterStatus> Whole(string what, CancellationToken stop) => lab.WaitFor(
-        s => lab.AllRun(s) && s.CrmNode is not null && s.Nodes.Count(n => n.Condition == "online") == lab.Plan.Nodes.Count(), lab.Plan.Hosts, Patience, what, stop);
+    private Task<ClusterStatus> Whole(string what, CancellationToken stop) =>
+        lab.WaitFor(IsHealthy, lab.Plan.Hosts, Patience, what, stop);
+
+    private bool IsHealthy(ClusterStatus status) =>
+        lab.AllRun(status)
+        && status.CrmNode is not null
+        && status.Nodes.Count(n => n.Condition == "online") == lab.Plan.Nodes.Count();
 
     private async Task<ImmutableList<string>> Written(ResourceId vm, CancellationToken stop)
     {
-        var (conflicts, wrong) = await CanaryWitness.Question(lab, ImmutableDictionary<ResourceId, NodeName>.Empty, stop).ConfigureAwait(false);
+        var (conflicts, wrong) = await CanaryWitness.Question(lab, ImmutableDictionary<ResourceId, NodeName>.Empty, stop)
+            .ConfigureAwait(false);
         var silent = conflicts == 0 && !(await CanaryWitness.WrittenOn(lab, stop).ConfigureAwait(false)).Contains(vm);
         return silent ? wrong.Add($"{vm} is reported as running, but its disk is not being written") : wrong;
     }

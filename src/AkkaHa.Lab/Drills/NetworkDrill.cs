@@ -5,8 +5,8 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Lab.Drills;
 
 /// <summary>
-/// Breaks the networks of a lab, and demands that the nodes that are cut off are fenced before their VMs run on the others; that nobody
-/// else is lost; and that every VM runs when the network is whole again.
+/// Injects a network fault. Checks that isolated nodes are fenced before their VMs start elsewhere, that no other node
+/// is lost, and that every VM runs once the network is restored.
 /// </summary>
 internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan limit)
 {
@@ -17,7 +17,10 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
         var network = lab.Network
             ?? throw new LabException($"The drill {fault.Name} needs network namespaces: add --namespaces.");
         if (fault.Victims > 0 && lab.Plan.Nodes.Count() < (2 * fault.Victims) + 1)
-            throw new LabException(FormattableString.Invariant($"The drill {fault.Name} cuts {fault.Victims} nodes off, and the others must be a majority: give --nodes {(2 * fault.Victims) + 1} or more."));
+        {
+            throw new LabException(FormattableString.Invariant(
+                $"The drill {fault.Name} cuts {fault.Victims} nodes off, and the others must be a majority: give --nodes {(2 * fault.Victims) + 1} or more."));
+        }
         var before = await lab.WaitForVms(stop).ConfigureAwait(false);
         var crm = before.CrmNode!.Value;
         ImmutableList<NodeName> victims = [.. lab.Plan.Hosts.OrderBy(n => n != crm).Take(fault.Victims)];
@@ -29,7 +32,11 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
         await network.ApplyAsync(fault.Faults(lab.Plan, victims), stop).ConfigureAwait(false);
         var writes = FirstWrites.Watch(lab, before, victims, struckAt, Patience, stop);
         if (!victims.IsEmpty)
-            await Demand(issues, s => lab.AllRun(s) && s.Resources.All(r => r.Node is { } at && !victims.Contains(at)), others, $"all VMs to run on {string.Join(", ", others)}", stop).ConfigureAwait(false);
+        {
+            await Demand(
+                issues, s => lab.AllRun(s) && s.Resources.All(r => r.Node is { } at && !victims.Contains(at)),
+                others, $"all VMs to run on {string.Join(", ", others)}", stop).ConfigureAwait(false);
+        }
         if (fault.Duration - lab.Time.GetElapsedTime(began) is var left && left > TimeSpan.Zero)
             await Task.Delay(left, lab.Time, stop).ConfigureAwait(false);
         await network.ApplyAsync([], stop).ConfigureAwait(false);
@@ -44,7 +51,8 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
         await StillWritten(issues, stop).ConfigureAwait(false);
         var (conflicts, wrong) = await CanaryWitness.Question(lab, owners, stop).ConfigureAwait(false);
         issues.AddRange(wrong);
-        var timeline = await Timeline.Collect(lab, others, struckAt, new Moment(TimeSpan.Zero, fault.Name, string.Join(",", victims), fault.Description)).ConfigureAwait(false);
+        var injection = new Moment(TimeSpan.Zero, fault.Name, string.Join(",", victims), fault.Description);
+        var timeline = await Timeline.Collect(lab, others, struckAt, injection).ConfigureAwait(false);
         timeline = FirstWrites.AddTo(timeline, vms);
         issues.AddRange(FirstWrites.Missing(vms));
         var failover = vms.IsEmpty || vms.Any(v => v.Recovery is null) ? null : vms.Max(v => v.Recovery);
@@ -68,7 +76,8 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
     }
 
     private async Task<ClusterStatus?> Demand(
-        ImmutableList<string>.Builder issues, Func<ClusterStatus, bool> wanted, ImmutableList<NodeName> nodes, string what, CancellationToken stop)
+        ImmutableList<string>.Builder issues, Func<ClusterStatus, bool> wanted, ImmutableList<NodeName> nodes,
+        string what, CancellationToken stop)
     {
         try
         {
@@ -81,7 +90,7 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
         }
     }
 
-    /// <summary>A guest whose disk was out of reach goes on when what it waits for is sent again, which can take TCP a while.</summary>
+    /// <summary>A guest whose disk was unreachable resumes only when TCP retransmits, which can take a while.</summary>
     private async Task StillWritten(ImmutableList<string>.Builder issues, CancellationToken stop)
     {
         var began = lab.Time.GetTimestamp();
@@ -91,11 +100,16 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
         issues.AddRange(silent.Select(vm => $"{vm} is not writing although the networks are restored"));
     }
 
-    private void Judge(ImmutableList<Moment> timeline, ImmutableList<NodeName> victims, TimeSpan? failover, ImmutableList<string>.Builder issues)
+    private void Judge(
+        ImmutableList<Moment> timeline, ImmutableList<NodeName> victims, TimeSpan? failover,
+        ImmutableList<string>.Builder issues)
     {
         if (failover > limit)
-            issues.Add(FormattableString.Invariant($"the failover took {failover.Value.TotalSeconds:0.00} s; expected at most {limit.TotalSeconds:0.#} s"));
-        foreach (var lost in timeline.Where(m => m.Event is EventKinds.NodeLost or EventKinds.FenceStarted && victims.All(v => v.Value != m.Subject)))
+        {
+            issues.Add(FormattableString.Invariant(
+                $"the failover took {failover.Value.TotalSeconds:0.00} s; expected at most {limit.TotalSeconds:0.#} s"));
+        }
+        foreach (var lost in timeline.Where(IsUnexpectedLoss))
             issues.Add($"{lost.Subject} was lost although it can reach a majority: {lost.Text}");
         foreach (var victim in victims)
         {
@@ -106,7 +120,13 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
         if (victims.IsEmpty)
             issues.AddRange(timeline.Where(m => m.Event == EventKinds.ResourcePlaced)
                 .Select(m => $"{m.Subject} was placed again: {m.Text}"));
-        else if (timeline.FirstOrDefault(m => m.Event == EventKinds.ResourcePlaced) is { } placed && timeline.All(m => m.Event != EventKinds.FenceConfirmed || m.At > placed.At))
+        else if (timeline.FirstOrDefault(m => m.Event == EventKinds.ResourcePlaced) is { } placed && PrecedesAllProofs(placed))
             issues.Add($"{placed.Subject} was placed before any node was proven off");
+
+        bool IsUnexpectedLoss(Moment moment) =>
+            moment.Event is EventKinds.NodeLost or EventKinds.FenceStarted && victims.All(v => v.Value != moment.Subject);
+
+        bool PrecedesAllProofs(Moment moment) =>
+            timeline.All(m => m.Event != EventKinds.FenceConfirmed || m.At > moment.At);
     }
 }

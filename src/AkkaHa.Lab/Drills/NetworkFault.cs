@@ -4,16 +4,16 @@ using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Lab.Drills;
 
-/// <summary>How a drill breaks a lab's networks.</summary>
+/// <summary>A network fault that a drill injects.</summary>
 /// <param name="Name">The drill's name.</param>
-/// <param name="Description">What is done, for people who choose one.</param>
-/// <param name="Duration">How long it lasts.</param>
-/// <param name="Victims">How many nodes it cuts off: the CRM's is the first of them. None may be lost if it is 0.</param>
-/// <param name="Faults">The faults, for the lab's nodes and those that are cut off.</param>
+/// <param name="Description">The help text.</param>
+/// <param name="Duration">How long the fault lasts.</param>
+/// <param name="Victims">How many nodes it isolates, starting with the CRM's. If 0, no node may be lost.</param>
+/// <param name="Faults">Returns the link faults for a lab and its victims.</param>
 internal sealed record NetworkFault(
-    string Name, string Description, TimeSpan Duration, int Victims, Func<LabPlan, ImmutableList<NodeName>, ImmutableList<LinkFault>> Faults)
+    string Name, string Description, TimeSpan Duration, int Victims,
+    Func<LabPlan, ImmutableList<NodeName>, ImmutableList<LinkFault>> Faults)
 {
-    /// <summary>Every drill of this kind.</summary>
     public static ImmutableList<NetworkFault> All { get; } =
     [
         new(
@@ -23,16 +23,24 @@ internal sealed record NetworkFault(
         new(
             "one-way", "Drop all packets from the CRM's node to the others; it still receives theirs.",
             TimeSpan.FromSeconds(20), 1,
-            (plan, victims) => [.. ClusterLinks.Select(link => new LinkFault(link, Numbers(victims), Numbers(plan.Nodes.Except(victims))))]),
+            (plan, victims) => [.. ClusterLinks.Select(link =>
+                new LinkFault(link, Numbers(victims), Numbers(plan.Nodes.Except(victims))))]),
         new(
             "storage-cut", "Disconnect all nodes from storage for 20 s; the cluster networks stay up.",
             TimeSpan.FromSeconds(20), 0,
-            (plan, _) => [new LinkFault(LabLink.Storage, Numbers(plan.Nodes), [0]), new LinkFault(LabLink.Storage, [0], Numbers(plan.Nodes))]),
+            (plan, _) =>
+            [
+                new LinkFault(LabLink.Storage, Numbers(plan.Nodes), [0]),
+                new LinkFault(LabLink.Storage, [0], Numbers(plan.Nodes)),
+            ]),
         new("loss", "Drop 30 % of the packets on the cluster networks for a minute.", TimeSpan.FromMinutes(1), 0,
-            (plan, _) => [.. ClusterLinks.Select(link => new LinkFault(link, Numbers(plan.Nodes), Numbers(plan.Nodes), LossPercent: 30))]),
+            (plan, _) => [.. ClusterLinks.Select(link =>
+                new LinkFault(link, Numbers(plan.Nodes), Numbers(plan.Nodes), LossPercent: 30))]),
         new("switch-off", "Lose the switch of the first cluster link for 20 s.", TimeSpan.FromSeconds(20), 0,
             (plan, _) => [new LinkFault(LabLink.Cluster, Numbers(plan.Nodes), Numbers(plan.Nodes))]),
-        new("switch-reboot", "Lose both cluster links of all nodes for 20 s; the disks stay reachable.", TimeSpan.FromSeconds(20), 0,
+        new(
+            "switch-reboot", "Lose both cluster links of all nodes for 20 s; the disks stay reachable.",
+            TimeSpan.FromSeconds(20), 0,
             (plan, _) => [.. ClusterLinks.Select(link => new LinkFault(link, Numbers(plan.Nodes), Numbers(plan.Nodes)))]),
     ];
 

@@ -5,10 +5,9 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Lab.Drills;
 
 /// <summary>
-/// Cuts the power of all nodes but a minority and demands that the rest starts nothing, says why, and keeps its guests running.
+/// Powers off all nodes but one. Checks that the survivor starts nothing, reports why, and keeps its guests running for
+/// <paramref name="watch"/> after that report, which must be longer than a lease.
 /// </summary>
-/// <param name="lab">The lab.</param>
-/// <param name="watch">How long to look on after the loss of the majority was told; longer than a lease.</param>
 internal sealed class NoQuorumDrill(LabCluster lab, TimeSpan watch)
 {
     public async Task<DrillReport> Run(Action<string> tell, CancellationToken stop)
@@ -41,15 +40,16 @@ internal sealed class NoQuorumDrill(LabCluster lab, TimeSpan watch)
                 issues.Add($"{vm} was started on {survivor}, which has no quorum");
         }
 
-        var timeline = await Timeline.Collect(
-            lab, [survivor], struckAt, new Moment(TimeSpan.Zero, "power-cut", string.Join(",", victims), "SIGKILL of the machines")).ConfigureAwait(false);
+        var powerCut = new Moment(TimeSpan.Zero, "power-cut", string.Join(",", victims), "SIGKILL of the machines");
+        var timeline = await Timeline.Collect(lab, [survivor], struckAt, powerCut).ConfigureAwait(false);
         if (told is not null)
             timeline = timeline.Add(told);
         foreach (var moment in timeline.Where(m => m.Event is EventKinds.ResourcePlaced or EventKinds.FenceStarted))
             issues.Add($"{survivor} acted without quorum: {moment.Text}");
         foreach (var vm in own.Except(await CanaryWitness.WrittenOn(lab, stop).ConfigureAwait(false)))
             issues.Add($"{vm} has stopped, although {survivor} is healthy");
-        var (conflicts, wrong) = await CanaryWitness.Question(lab, ImmutableDictionary<ResourceId, NodeName>.Empty, stop).ConfigureAwait(false);
+        var (conflicts, wrong) = await CanaryWitness.Question(lab, ImmutableDictionary<ResourceId, NodeName>.Empty, stop)
+            .ConfigureAwait(false);
         issues.AddRange(wrong);
         return new DrillReport
         {

@@ -3,7 +3,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Lab.Drills;
 
-/// <summary>Breaks a node, and while the cluster deals with that, does something more to it: every VM must run once all the same.</summary>
+/// <summary>Injects a <see cref="SecondFault"/>, and checks that every VM still runs exactly once.</summary>
 internal sealed class SecondFaultDrill(LabCluster lab, SecondFault fault)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
@@ -11,7 +11,10 @@ internal sealed class SecondFaultDrill(LabCluster lab, SecondFault fault)
     public async Task<DrillReport> Run(Action<string> tell, CancellationToken stop)
     {
         if (lab.Plan.Nodes.Count() < fault.MinNodes)
-            throw new LabException(FormattableString.Invariant($"{fault.Name} leaves no majority of {lab.Plan.Nodes.Count()} nodes; give --nodes {fault.MinNodes}."));
+        {
+            throw new LabException(FormattableString.Invariant(
+                $"{fault.Name} leaves no majority of {lab.Plan.Nodes.Count()} nodes; give --nodes {fault.MinNodes}."));
+        }
         var before = await lab.WaitForVms(stop).ConfigureAwait(false);
         var crm = before.CrmNode!.Value;
         var victim = before.Resources.First(r => r.Node is { } at && at != crm).Node!.Value;
@@ -23,7 +26,9 @@ internal sealed class SecondFaultDrill(LabCluster lab, SecondFault fault)
         ClusterStatus? after = null;
         try
         {
-            await lab.WaitFor(s => fault.IsTime(s, victim, vms), others, Patience, $"the cluster to deal with the loss of {victim}", stop).ConfigureAwait(false);
+            await lab.WaitFor(
+                s => fault.IsTime(s, victim, vms), others, Patience, $"the cluster to deal with the loss of {victim}", stop)
+                .ConfigureAwait(false);
             tell($"{fault.Name}: {victim} is lost and {crm} hosts the CRM; now the second blow");
             await fault.Second(lab, victim, crm, stop).ConfigureAwait(false);
             after = await lab.WaitFor(
@@ -47,8 +52,11 @@ internal sealed class SecondFaultDrill(LabCluster lab, SecondFault fault)
             Expected = "every VM runs once, on a node that is sound; no canary conflict",
             Hypervisor = lab.Plan.Hypervisor,
             FenceDevice = lab.Plan.FenceDevice,
-            Timeline = await Timeline.Collect(lab, others, date, new Moment(TimeSpan.Zero, "first-blow", victim.Value, fault.Method)).ConfigureAwait(false),
-            Vms = [.. owners.Select(o => new VmRecovery(o.Key, before.Resources.First(r => r.Id == o.Key).Node!.Value, o.Value, null))],
+            Timeline = await Timeline.Collect(
+                lab, others, date, new Moment(TimeSpan.Zero, "first-blow", victim.Value, fault.Method))
+                .ConfigureAwait(false),
+            Vms = [.. owners.Select(o =>
+                new VmRecovery(o.Key, before.Resources.First(r => r.Id == o.Key).Node!.Value, o.Value, null))],
             Failover = null,
             Conflicts = conflicts,
             Issues = issues.ToImmutable(),

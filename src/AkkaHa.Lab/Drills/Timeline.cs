@@ -4,11 +4,12 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Lab.Drills;
 
-/// <summary>Puts the events of several nodes onto one line, with offsets from the fault. All nodes of a lab share one clock.</summary>
+/// <summary>Merges the events of several nodes by their time since the fault. All lab nodes share one clock.</summary>
 internal static class Timeline
 {
-    /// <summary>The events since the fault, as the given nodes recorded them. What several recorded of one thing is told once, by the first.</summary>
-    public static async Task<ImmutableList<Moment>> Collect(LabCluster lab, IEnumerable<NodeName> nodes, DateTimeOffset fault, Moment first)
+    /// <summary>The events since the fault. Of equal membership events, only the first is kept.</summary>
+    public static async Task<ImmutableList<Moment>> Collect(
+        LabCluster lab, IEnumerable<NodeName> nodes, DateTimeOffset fault, Moment first)
     {
         var events = new List<EventRecord>();
         foreach (var node in nodes)
@@ -24,5 +25,6 @@ internal static class Timeline
     }
 
     private static bool IsMembership(string kind) =>
-        kind is EventKinds.NodeUnreachable or EventKinds.NodeReachable or EventKinds.NodeDowned or EventKinds.NodeRemoved or EventKinds.NodeUp;
+        kind is EventKinds.NodeUnreachable or EventKinds.NodeReachable or EventKinds.NodeDowned
+            or EventKinds.NodeRemoved or EventKinds.NodeUp;
 }

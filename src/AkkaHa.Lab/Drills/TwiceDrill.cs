@@ -1,6 +1,6 @@
 namespace AkkaHa.Lab.Drills;
 
-/// <summary>Cuts the power of the CRM's node, switches it on again, waits until it is back, and cuts the power of the CRM's node again.</summary>
+/// <summary>Powers off the CRM's node, brings it back, and then powers off the new CRM's node.</summary>
 internal sealed class TwiceDrill(LabCluster lab, TimeSpan limit)
 {
     public async Task<DrillReport> Run(Action<string> tell, CancellationToken stop)

@@ -33,8 +33,8 @@ internal static class BmcScripts
         """);
 
     /// <summary>
-    /// What ipmi_sim calls for the chassis. It waits for the script and answers nobody meanwhile, so slow work goes to the background: a
-    /// client's retransmissions would be carried out as further orders.
+    /// The chassis control script. ipmi_sim answers no requests while it runs, so slow work runs in the background.
+    /// Otherwise a client's retransmissions would be executed as new commands.
     /// </summary>
     public static string Chassis(BmcSettings settings) => $$"""
         #!/bin/sh

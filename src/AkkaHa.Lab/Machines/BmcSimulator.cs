@@ -7,20 +7,20 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Lab.Machines;
 
-/// <summary>A simulated BMC of a lab machine.</summary>
+/// <summary>The settings of a lab machine's simulated BMC.</summary>
 /// <param name="Name">The machine's name.</param>
-/// <param name="Folder">Its own folder.</param>
+/// <param name="Folder">The BMC's directory.</param>
 /// <param name="Port">Its UDP port.</param>
-/// <param name="PowerScript">What switches the machine: <c>SCRIPT on|off|status</c>.</param>
+/// <param name="PowerScript">The machine's power script: <c>SCRIPT on|off|status</c>.</param>
 public sealed record BmcSettings(string Name, string Folder, int Port, string PowerScript)
 {
     /// <summary>The address it listens on.</summary>
     public string Address { get; init; } = "127.0.0.1";
 
-    /// <summary>What it calls its machine: its own, given by its name.</summary>
+    /// <summary>The system UUID that it reports, derived from the machine's name.</summary>
     public string SystemUuid => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Name)))[..32];
 
-    /// <summary>User with administrator privilege.</summary>
+    /// <summary>The user with administrator privilege.</summary>
     public string User { get; init; } = "admin";
 
     /// <summary>Its password, at most 16 characters.</summary>
@@ -30,22 +30,22 @@ public sealed record BmcSettings(string Name, string Folder, int Port, string Po
 /// <summary>How a simulated BMC misbehaves.</summary>
 public enum BmcFault
 {
-    /// <summary>It does as it should.</summary>
+    /// <summary>It works correctly.</summary>
     None,
 
-    /// <summary>It answers OK to every order and does nothing.</summary>
+    /// <summary>It acknowledges every power command and does nothing.</summary>
     Lies,
 
-    /// <summary>It obeys only seconds after it has answered OK.</summary>
+    /// <summary>It executes a power command seconds after acknowledging it.</summary>
     Slow,
 
-    /// <summary>It stops answering in the middle, without closing anything.</summary>
+    /// <summary>It stops answering, but its port stays open.</summary>
     Hangs,
 }
 
 /// <summary>
-/// A BMC by <c>ipmi_sim</c> (package openipmi): real IPMI over UDP, whose chassis control switches a lab machine. It runs in a session of
-/// its own and is found again through its folder.
+/// A BMC simulated by <c>ipmi_sim</c> (package openipmi), which powers a lab machine through real IPMI over UDP. It
+/// runs in its own session, and other processes find it through its directory.
 /// </summary>
 public sealed class BmcSimulator
 {
@@ -70,15 +70,15 @@ public sealed class BmcSimulator
     /// <summary>Its UDP port.</summary>
     public int Port => _settings.Port;
 
-    /// <summary>What it calls its machine.</summary>
+    /// <summary>The system UUID that it reports.</summary>
     public string SystemUuid => _settings.SystemUuid;
 
-    /// <summary>File with the password, mode 0600: for the fence device.</summary>
+    /// <summary>The password file for the fence device, with mode 0600.</summary>
     public string PasswordFile => Path.Combine(_settings.Folder, "password");
 
     private string SimulatorPidFile => Path.Combine(_settings.Folder, "ipmi_sim.pid");
 
-    /// <summary>Writes the simulator's folder; one that runs from it goes on. Nothing is started.</summary>
+    /// <summary>Writes the simulator's files. It starts nothing and does not disturb a running simulator.</summary>
     public static BmcSimulator Create(BmcSettings settings, TimeProvider time)
     {
         Directory.CreateDirectory(Path.Combine(settings.Folder, "state"));
@@ -89,7 +89,9 @@ public sealed class BmcSimulator
         File.WriteAllText(bmc.PasswordFile, settings.Password + "\n");
         if (!OperatingSystem.IsWindows())
         {
-            File.SetUnixFileMode(Path.Combine(settings.Folder, "chassis.sh"), UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            File.SetUnixFileMode(
+                Path.Combine(settings.Folder, "chassis.sh"),
+                UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
             foreach (var secret in (string[])[bmc.PasswordFile, Path.Combine(settings.Folder, "bmc.conf")])
                 File.SetUnixFileMode(secret, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         }
@@ -98,7 +100,7 @@ public sealed class BmcSimulator
 
     /// <summary>Starts it and waits until it answers.</summary>
     /// <exception cref="ToolMissingException">ipmi_sim is not installed.</exception>
-    /// <exception cref="InvalidOperationException">It did not start, for example because the port is in use.</exception>
+    /// <exception cref="InvalidOperationException">It did not start, for example on a port in use.</exception>
     public async Task StartAsync(CancellationToken cancellationToken = default)
     {
         if (PidFile.Open(SimulatorPidFile) is not null)
@@ -110,7 +112,8 @@ public sealed class BmcSimulator
         }
         var log = Path.Combine(_settings.Folder, "ipmi_sim.log");
         File.Delete(log);
-        using var child = ChildProcess.Start(new ChildOptions("ipmi_sim", ["-n", "-c", "bmc.conf", "-f", "bmc.emu", "-s", "state"])
+        string[] arguments = ["-n", "-c", "bmc.conf", "-f", "bmc.emu", "-s", "state"];
+        using var child = ChildProcess.Start(new ChildOptions("ipmi_sim", arguments)
         {
             WorkingDirectory = _settings.Folder,
             Output = ChildStream.AppendTo(log),
@@ -129,21 +132,21 @@ public sealed class BmcSimulator
         }
     }
 
-    /// <summary>Stops it: the BMC loses its power, too. The machine goes on.</summary>
+    /// <summary>Stops the BMC, as if it had lost power. The machine keeps running.</summary>
     public async Task StopAsync()
     {
         if (PidFile.Open(SimulatorPidFile) is { } simulator)
             await simulator.KillAndWaitAsync(StartTimeout, _time).ConfigureAwait(false);
     }
 
-    /// <summary>Makes it misbehave from now on.</summary>
+    /// <summary>Sets the fault that applies from now on.</summary>
     public void SetFault(BmcFault fault)
     {
         File.WriteAllText(Path.Combine(_settings.Folder, "fault"), fault.ToString().ToLowerInvariant());
         PidFile.Open(SimulatorPidFile)?.Signal(fault == BmcFault.Hangs ? LibC.SigStop : LibC.SigCont);
     }
 
-    // Asked first: another simulator on the port would answer in place of this one.
+    // Checked before the start: another simulator on the port would answer the ping instead.
     private bool IsPortFree()
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
@@ -166,7 +169,8 @@ public sealed class BmcSimulator
         var started = _time.GetTimestamp();
         try
         {
-            await socket.ConnectAsync(new IPEndPoint(IPAddress.Parse(_settings.Address), _settings.Port), patience.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(new IPEndPoint(IPAddress.Parse(_settings.Address), _settings.Port), patience.Token)
+                .ConfigureAwait(false);
             await socket.SendAsync(PresencePing, patience.Token).ConfigureAwait(false);
             var answer = new byte[64];
             var count = await socket.ReceiveAsync(answer, patience.Token).ConfigureAwait(false);
@@ -176,7 +180,7 @@ public sealed class BmcSimulator
         catch (Exception e) when (e is SocketException or OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            // A closed port answers at once: no hurry to ask again.
+            // A closed port fails at once, so delay the retry.
             var left = TimeSpan.FromMilliseconds(20) - _time.GetElapsedTime(started);
             if (left > TimeSpan.Zero)
                 await Task.Delay(left, _time, cancellationToken).ConfigureAwait(false);

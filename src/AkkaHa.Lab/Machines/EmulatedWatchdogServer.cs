@@ -6,25 +6,23 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Lab.Machines;
 
 /// <summary>
-/// The hardware side of the lab machines: ends one whose watchdog file says that the time after its last feeding has passed; it stays off, as one
-/// whose firmware waits for an administrator. A file of an earlier boot counts for nothing. What a machine's kernel is told by its SysRq file is done.
+/// Emulates the lab machines' watchdog hardware and SysRq triggers. A machine is powered off when the deadline in its
+/// watchdog file passes, and stays off, as if its firmware waited for an administrator. A file from an earlier boot is
+/// ignored.
 /// </summary>
 public static class EmulatedWatchdogServer
 {
-    /// <summary>The file in a machine's folder.</summary>
+    /// <summary>The watchdog file in a machine's directory.</summary>
     public const string FileName = "watchdog";
 
-    /// <summary>The file in a machine's folder that stands for its kernel's SysRq trigger.</summary>
+    /// <summary>The file in a machine's directory that emulates the kernel's SysRq trigger.</summary>
     public const string SysRqFileName = "sysrq";
 
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan ScriptTimeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>Runs until it is stopped; called by a hidden sub-command of the lab.</summary>
-    /// <param name="arguments">The folder that holds the machines' folders.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="stop">Ends it.</param>
-    /// <returns>The exit code: 2 for wrong arguments.</returns>
+    /// <summary>Runs until cancelled. The only argument is the parent of the machines' directories.</summary>
+    /// <returns>The exit code: 2 for invalid arguments.</returns>
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments, TimeProvider time, CancellationToken stop)
     {
         if (arguments is not [var machines])
@@ -34,14 +32,19 @@ public static class EmulatedWatchdogServer
         }
 
         var tools = new ToolRunner(time);
-        // Once for each expiry: a second order would wait for whoever switches the machine on, and undo that.
+        // Fire once per expiry. A second power-off could queue behind a power-on and undo it.
         var fired = new HashSet<(string Machine, long At)>();
         while (!stop.IsCancellationRequested)
         {
             foreach (var machine in Directory.EnumerateDirectories(machines))
             {
-                if ((TakeOrder(machine) ?? (ExpiredAt(machine) is { } at && fired.Add((machine, at)) ? "off" : null)) is { } action)
-                    await tools.RunAsync(new ToolCommand(Path.Combine(machine, "power.sh"), [action], ScriptTimeout), stop).ConfigureAwait(false);
+                var action = TakeOrder(machine)
+                    ?? (ExpiredAt(machine) is { } at && fired.Add((machine, at)) ? "off" : null);
+                if (action is not null)
+                {
+                    var command = new ToolCommand(Path.Combine(machine, "power.sh"), [action], ScriptTimeout);
+                    await tools.RunAsync(command, stop).ConfigureAwait(false);
+                }
             }
 
             await Task.Delay(LookInterval, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -62,12 +65,12 @@ public static class EmulatedWatchdogServer
         }
         catch (IOException)
         {
-            // It was never switched on.
+            // The machine was never powered on.
             return null;
         }
     }
 
-    /// <summary>When the machine's watchdog has expired in its present boot; null if it has not.</summary>
+    /// <summary>When the machine's watchdog expired in its current boot; null if it has not.</summary>
     private static long? ExpiredAt(string machine)
     {
         try

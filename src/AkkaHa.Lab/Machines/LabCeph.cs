@@ -22,7 +22,7 @@ public sealed class LabCeph(string directory, string address, int osds = 1)
         ? $"A lab on Ceph needs {missing}: apt install ceph-mon ceph-osd ceph-common qemu-block-extra"
         : null;
 
-    /// <summary>How clients reach its pool. Their own configuration file keeps that of the host out of the lab.</summary>
+    /// <summary>The clients' access to the pool. They use their own configuration file, never the host's.</summary>
     public CephAccess Access => new(Pool)
     {
         Monitors = $"{address}:3300",
@@ -35,7 +35,7 @@ public sealed class LabCeph(string directory, string address, int osds = 1)
     public string AdminConfig => PathOf("admin.conf");
 
     /// <summary>Creates and starts it, and waits until its pool accepts writes.</summary>
-    /// <param name="at">What precedes a command that is to run where the address is.</param>
+    /// <param name="at">The command prefix that enters the storage server's network namespace, if any.</param>
     /// <param name="tools">Runs the tools.</param>
     /// <param name="stop">Cancels it.</param>
     public async Task StartAsync(IReadOnlyList<string> at, IToolRunner tools, CancellationToken stop)
@@ -89,7 +89,7 @@ public sealed class LabCeph(string directory, string address, int osds = 1)
         }
     }
 
-    /// <summary>Kills its daemons, and with them its data.</summary>
+    /// <summary>Kills its daemons, which discards its data.</summary>
     public async Task StopAsync(TimeProvider time)
     {
         foreach (var file in Directory.Exists(directory) ? Directory.GetFiles(directory, "ceph-*.pid") : [])

@@ -6,26 +6,27 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Lab.Machines;
 
-/// <summary>A lab machine.</summary>
-/// <param name="Node">The node it is.</param>
-/// <param name="Folder">Its own folder: scripts, pid files, boot id, logs. An absolute path.</param>
-/// <param name="Command">The daemon it runs: program and arguments.</param>
-/// <param name="Isolation">What makes its processes a whole.</param>
-public sealed record LabMachineSettings(NodeName Node, string Folder, IReadOnlyList<string> Command, MachineIsolation Isolation)
+/// <summary>The settings of a lab machine.</summary>
+/// <param name="Node">Its node name.</param>
+/// <param name="Folder">The absolute path of the directory for its scripts, PID files, boot ID and logs.</param>
+/// <param name="Command">The daemon's program and arguments.</param>
+/// <param name="Isolation">How its processes are grouped.</param>
+public sealed record LabMachineSettings(
+    NodeName Node, string Folder, IReadOnlyList<string> Command, MachineIsolation Isolation)
 {
-    /// <summary>Its place in a network of the lab's own; null for the host's.</summary>
+    /// <summary>Its connection to the lab's networks; null if it uses the host's.</summary>
     public LabPlug? Plug { get; init; }
 }
 
 /// <summary>How a lab machine is plugged into a network.</summary>
-/// <param name="At">The beginning of a command that runs in it.</param>
-/// <param name="PlugScript">Shell commands for when its power comes.</param>
-/// <param name="UnplugScript">Shell commands for when its power goes.</param>
+/// <param name="At">The command prefix that enters its network namespace.</param>
+/// <param name="PlugScript">Shell commands to run at power-on.</param>
+/// <param name="UnplugScript">Shell commands to run at power-off.</param>
 public sealed record LabPlug(IReadOnlyList<string> At, string PlugScript, string UnplugScript);
 
 /// <summary>
-/// A "machine" of the lab: processes that live and die together. Its power state is what the kernel says of them; cutting the power is
-/// SIGKILL for all of them, the guests included. Everything is kept in its folder, so that another process can take it over.
+/// A group of processes that stands in for a host. It is on while they run, and a power cut sends SIGKILL to all of
+/// them, including the guests. All its state is in its directory, so that other processes can control it.
 /// </summary>
 public sealed class LabMachine
 {
@@ -43,24 +44,24 @@ public sealed class LabMachine
         _time = time;
     }
 
-    /// <summary>The node it is.</summary>
+    /// <summary>Its node name.</summary>
     public NodeName Node => _settings.Node;
 
-    /// <summary>Its folder.</summary>
+    /// <summary>Its directory.</summary>
     public string Folder => _settings.Folder;
 
-    /// <summary>The command that switches it: <c>power.sh on|off|status</c>.</summary>
+    /// <summary>Its power script: <c>power.sh on|off|status</c>.</summary>
     public string PowerScript => Path.Combine(Folder, "power.sh");
 
-    /// <summary>The file with the id of its present boot; new at each power on.</summary>
+    /// <summary>The file with its boot ID, which changes at each power-on.</summary>
     public string BootIdFile => Path.Combine(Folder, "boot-id");
 
-    /// <summary>What its daemon writes.</summary>
+    /// <summary>The daemon's log file.</summary>
     public string DaemonLog => Path.Combine(Folder, "daemon.log");
 
     private string MachinePidFile => Path.Combine(Folder, "machine.pid");
 
-    /// <summary>Writes the machine's folder; a machine that runs from it goes on. Nothing is started.</summary>
+    /// <summary>Writes the machine's files. It starts nothing and does not disturb a running machine.</summary>
     public static LabMachine Create(LabMachineSettings settings, IToolRunner tools, TimeProvider time)
     {
         Directory.CreateDirectory(settings.Folder);
@@ -69,7 +70,7 @@ public sealed class LabMachine
         return new LabMachine(settings, tools, time);
     }
 
-    /// <summary>Whether any of it lives.</summary>
+    /// <summary>Reads the power state: on while any of its processes is alive.</summary>
     public async Task<PowerState> StatusAsync(CancellationToken cancellationToken = default)
     {
         var result = await ScriptAsync("status", cancellationToken).ConfigureAwait(false);
@@ -81,17 +82,20 @@ public sealed class LabMachine
         };
     }
 
-    /// <summary>Switches it on: a new boot id, its init, its daemon. Nothing happens if it is on.</summary>
+    /// <summary>Creates a new boot ID and starts init and the daemon. Does nothing if it is already on.</summary>
     /// <exception cref="InvalidOperationException">It did not come up.</exception>
     public async Task PowerOnAsync(CancellationToken cancellationToken = default)
     {
         var result = await ScriptAsync("on", cancellationToken).ConfigureAwait(false);
         if (!result.Succeeded)
-            throw new InvalidOperationException($"The lab machine {Node} did not come up: {result.LastWords} {ConsoleWords()}".TrimEnd());
+        {
+            throw new InvalidOperationException(
+                $"The lab machine {Node} did not come up: {result.LastWords} {ConsoleWords()}".TrimEnd());
+        }
     }
 
-    /// <summary>Cuts its power and waits until nothing of it is left.</summary>
-    /// <exception cref="InvalidOperationException">Something of it is still there.</exception>
+    /// <summary>Cuts its power and waits until all its processes have exited.</summary>
+    /// <exception cref="InvalidOperationException">Some are still running.</exception>
     public async Task PowerOffAsync(CancellationToken cancellationToken = default)
     {
         var init = PidFile.Open(MachinePidFile);
@@ -106,7 +110,7 @@ public sealed class LabMachine
         }
     }
 
-    /// <summary>Kills its daemon alone, as <c>kill -9</c> does: init and guests live on.</summary>
+    /// <summary>Sends SIGKILL to the daemon only. Init and the guests keep running.</summary>
     /// <returns>False if no daemon runs.</returns>
     public async Task<bool> KillDaemonAsync()
     {
@@ -115,13 +119,13 @@ public sealed class LabMachine
         return await daemon.KillAndWaitAsync(ScriptTimeout, _time).ConfigureAwait(false);
     }
 
-    /// <summary>Stops its daemon alone, as SIGSTOP does: it stands still, init and guests live on.</summary>
+    /// <summary>Sends SIGSTOP to the daemon only. Init and the guests keep running.</summary>
     /// <returns>False if no daemon runs.</returns>
     public bool FreezeDaemon() => DaemonPid() is { } pid && LibC.Kill(pid, LibC.SigStop) == 0;
 
-    /// <summary>Starts its daemon again in the same boot; only where that is dead.</summary>
+    /// <summary>Restarts a dead daemon within the same boot.</summary>
     /// <returns>False if the machine is off.</returns>
-    /// <exception cref="InvalidOperationException">Its daemon runs.</exception>
+    /// <exception cref="InvalidOperationException">The daemon is still running.</exception>
     public bool StartDaemon()
     {
         if (DaemonPid() is { } pid)
@@ -130,7 +134,7 @@ public sealed class LabMachine
         return PidFile.Open(MachinePidFile)?.Signal(SigUsr1) == true;
     }
 
-    /// <summary>Stops every process of the machine, as a host that hangs or a virtual one that is paused; all stand still when this ends.</summary>
+    /// <summary>Suspends all its processes, like a hung host or a paused VM, and waits until none runs.</summary>
     public async Task FreezeAsync(CancellationToken cancellationToken = default)
     {
         IReadOnlyList<ProcessStat> moving;
@@ -145,25 +149,26 @@ public sealed class LabMachine
         while (moving.Count > 0);
     }
 
-    /// <summary>Lets a frozen machine go on.</summary>
+    /// <summary>Resumes all suspended processes.</summary>
     public void Thaw()
     {
         foreach (var process in Processes())
             LibC.Kill(process.Id, LibC.SigCont);
     }
 
-    /// <summary>Every live process of the machine: its descendants, and what carries its mark.</summary>
+    /// <summary>Its live processes: init with its descendants, and those with the machine's mark.</summary>
     public IReadOnlyList<ProcessStat> Processes()
     {
         if (PidFile.Open(MachinePidFile) is not { } init)
             return [];
         var all = ProcessStat.ReadAll();
+        bool IsNotInitsParent(ProcessStat process) => process.Id != ProcessStat.Read(init.Id)?.ParentId;
         return [.. ProcessTree.Of(init.Id, all)
-            .Concat(all.Where(process => !process.IsDead && process.Id != ProcessStat.Read(init.Id)?.ParentId && IsMarked(process.Id)))
+            .Concat(all.Where(process => !process.IsDead && IsNotInitsParent(process) && IsMarked(process.Id)))
             .DistinctBy(process => process.Id)];
     }
 
-    /// <summary>The daemon's process id as this host sees it; null if it does not run.</summary>
+    /// <summary>The daemon's PID in the host's namespace; null if it is not running.</summary>
     public int? DaemonPid()
     {
         if (PidFile.Open(MachinePidFile) is not { } init || !TryReadNumber(Path.Combine(Folder, "daemon.pid"), out var inner))

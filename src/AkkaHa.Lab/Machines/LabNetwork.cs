@@ -4,10 +4,10 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Lab.Machines;
 
-/// <summary>The networks of a lab. Each is a switch of its own.</summary>
+/// <summary>The networks of a lab. Each has its own switch.</summary>
 public enum LabLink
 {
-    /// <summary>What remoting runs over.</summary>
+    /// <summary>The first cluster link, which carries Akka.Remote.</summary>
     Cluster = 1,
 
     /// <summary>Disks and migrations.</summary>
@@ -17,35 +17,36 @@ public enum LabLink
     Second = 3,
 }
 
-/// <summary>A fault of a lab's network: of what the first machines send to the others so much is lost.</summary>
-/// <param name="Link">On which network.</param>
+/// <summary>One-way packet loss between lab machines.</summary>
+/// <param name="Link">The affected network.</param>
 /// <param name="From">The senders, by number.</param>
 /// <param name="To">The receivers, by number.</param>
-/// <param name="LossPercent">100 is a cut.</param>
-public sealed record LinkFault(LabLink Link, IReadOnlyCollection<int> From, IReadOnlyCollection<int> To, int LossPercent = 100);
+/// <param name="LossPercent">The share of packets dropped; 100 cuts the link.</param>
+public sealed record LinkFault(
+    LabLink Link, IReadOnlyCollection<int> From, IReadOnlyCollection<int> To, int LossPercent = 100);
 
 /// <summary>
-/// Machines with networks of their own: a network namespace for each, plugged into switches that live in a namespace too, so that nothing
-/// of the host's own network is touched but one interface, by which the host looks on. Needs root, <c>ip</c> and <c>nft</c>.
+/// Gives each machine a network namespace, connected to switches in another namespace. The host's own network only
+/// gains one interface, through which it reaches the lab. Needs root, <c>ip</c> and <c>nft</c>.
 /// </summary>
-/// <param name="name">Tells this lab's namespaces and interface from others'; at most eight letters and digits.</param>
-/// <param name="prefix">The first two numbers of its addresses: <c>10.77</c>.</param>
-/// <param name="machines">How many machines.</param>
+/// <param name="name">A unique name for the lab's namespaces and interface; at most eight letters and digits.</param>
+/// <param name="prefix">The first two octets of its addresses, such as <c>10.77</c>.</param>
+/// <param name="machines">The number of machines.</param>
 /// <param name="tools">Runs the tools.</param>
 public sealed class LabNetwork(string name, string prefix, int machines, IToolRunner tools)
 {
-    /// <summary>The number of the host that looks on, in the cluster network.</summary>
+    /// <summary>The last octet of the host's own address in the lab.</summary>
     public const int Observer = 254;
 
-    // BMCs have addresses of their own in the cluster network, and the host answers for them: no fault between machines reaches them.
+    // The BMCs' addresses are on the host's interface in the cluster network, so faults between machines spare them.
     private const int FirstBmc = 100;
 
-    /// <summary>The number of the server of the disks, in the storage network.</summary>
+    /// <summary>The last octet of the storage server's address.</summary>
     public const int StorageServer = 253;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
-    // The rules that the package brings for remoting: a lab's machine has them, too.
+    // Lab machines use the same nftables rules for remoting as the package.
     private static readonly string Rules = ReadRules();
     private static readonly LabLink[] Links = [LabLink.Cluster, LabLink.Storage, LabLink.Second];
 
@@ -54,26 +55,28 @@ public sealed class LabNetwork(string name, string prefix, int machines, IToolRu
     private string Storage => name + "st";
 
     /// <summary>The address of a machine on a network.</summary>
-    public string Address(LabLink link, int machine) => string.Create(CultureInfo.InvariantCulture, $"{prefix}.{(int)link}.{machine}");
+    public string Address(LabLink link, int machine) =>
+        string.Create(CultureInfo.InvariantCulture, $"{prefix}.{(int)link}.{machine}");
 
     /// <summary>The address of a machine's BMC.</summary>
     public string BmcAddress(int machine) => Address(LabLink.Cluster, FirstBmc + machine);
 
-    /// <summary>A network as <c>10.77.2.0/24</c>.</summary>
+    /// <summary>A network in CIDR notation, such as <c>10.77.2.0/24</c>.</summary>
     public string Network(LabLink link) => string.Create(CultureInfo.InvariantCulture, $"{prefix}.{(int)link}.0/24");
 
-    /// <summary>The beginning of a command that runs at a machine.</summary>
+    /// <summary>The command prefix that enters a machine's network namespace.</summary>
     public IReadOnlyList<string> At(int machine) => ["nsenter", $"--net=/run/netns/{Machine(machine)}"];
 
-    /// <summary>The beginning of a command that runs at the server of the disks.</summary>
+    /// <summary>The command prefix that enters the storage server's network namespace.</summary>
     public IReadOnlyList<string> AtStorage => ["nsenter", $"--net=/run/netns/{Storage}"];
 
-    /// <summary>Why there can be no such networks here; null if there can.</summary>
+    /// <summary>Why this host cannot create such networks; null if it can.</summary>
     public static async Task<string?> ObstacleAsync(IToolRunner tools, CancellationToken cancellationToken = default)
     {
         if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
             return "Network namespaces need Linux and root.";
-        var probe = new LabNetwork(string.Create(CultureInfo.InvariantCulture, $"ah{Environment.ProcessId % 1_000_000}"), "10.127", 1, tools);
+        var probe = new LabNetwork(
+            string.Create(CultureInfo.InvariantCulture, $"ah{Environment.ProcessId % 1_000_000}"), "10.127", 1, tools);
         try
         {
             await probe.CreateAsync(cancellationToken).ConfigureAwait(false);
@@ -90,13 +93,20 @@ public sealed class LabNetwork(string name, string prefix, int machines, IToolRu
         }
     }
 
-    /// <summary>Makes the switches, the server's place and the host's interface. Machines are plugged in when they are switched on.</summary>
-    /// <exception cref="InvalidOperationException">A tool refused.</exception>
+    /// <summary>
+    /// Creates the switches, the storage server's namespace and the host's interface. Machines are plugged in at
+    /// power-on.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">A tool failed.</exception>
     public async Task CreateAsync(CancellationToken cancellationToken = default)
     {
         var script = new StringBuilder($"ip netns add {Switches}\n");
         foreach (var link in Links)
-            script.Append(CultureInfo.InvariantCulture, $"ip -n {Switches} link add {Bridge(link)} type bridge; ip -n {Switches} link set {Bridge(link)} up\n");
+        {
+            script.Append(
+                CultureInfo.InvariantCulture,
+                $"ip -n {Switches} link add {Bridge(link)} type bridge; ip -n {Switches} link set {Bridge(link)} up\n");
+        }
         script.Append(CultureInfo.InvariantCulture, $"""
             ip link add {name} type veth peer name {Port(LabLink.Cluster, 0)} netns {Switches}
             ip -n {Switches} link set {Port(LabLink.Cluster, 0)} master {Bridge(LabLink.Cluster)} up
@@ -123,7 +133,7 @@ public sealed class LabNetwork(string name, string prefix, int machines, IToolRu
         return RunAsync("sh", ["-e"], script, cancellationToken);
     }
 
-    /// <summary>Shell commands that plug a machine in: a network namespace as new as its boot.</summary>
+    /// <summary>Shell commands that plug a machine in. Each boot gets a new network namespace.</summary>
     public string PlugScript(int machine)
     {
         var script = new StringBuilder(UnplugScript(machine));
@@ -144,7 +154,7 @@ public sealed class LabNetwork(string name, string prefix, int machines, IToolRu
     }
 
     /// <summary>
-    /// Shell commands that unplug a machine: without its cables nothing that its kernel still holds is ever sent, as after a real power cut.
+    /// Shell commands that unplug a machine, so that packets still queued in the kernel are lost, as in a power cut.
     /// </summary>
     public string UnplugScript(int machine)
     {
@@ -155,34 +165,42 @@ public sealed class LabNetwork(string name, string prefix, int machines, IToolRu
         return script.ToString();
     }
 
-    /// <summary>Plugs a machine in without switching anything on.</summary>
-    public Task PlugAsync(int machine, CancellationToken cancellationToken = default) => RunAsync("sh", [], PlugScript(machine), cancellationToken);
+    /// <summary>Plugs a machine in without powering it on.</summary>
+    public Task PlugAsync(int machine, CancellationToken cancellationToken = default) =>
+        RunAsync("sh", [], PlugScript(machine), cancellationToken);
 
-    /// <summary>From now on these faults hold and no others; without any, all is well again.</summary>
+    /// <summary>Replaces the active faults. An empty list restores the networks.</summary>
     public Task ApplyAsync(IReadOnlyCollection<LinkFault> faults, CancellationToken cancellationToken = default)
     {
-        var rules = new StringBuilder("add table bridge faults\ndelete table bridge faults\ntable bridge faults {\n  chain forwarded {\n    type filter hook forward priority 0\n");
+        var rules = new StringBuilder(
+            "add table bridge faults\ndelete table bridge faults\ntable bridge faults {\n  chain forwarded {\n    type filter hook forward priority 0\n");
         foreach (var fault in faults)
         {
-            var share = fault.LossPercent >= 100 ? "" : string.Create(CultureInfo.InvariantCulture, $"numgen random mod 100 < {fault.LossPercent} ");
-            rules.Append(CultureInfo.InvariantCulture, $"    iifname {{ {Ports(fault.Link, fault.From)} }} oifname {{ {Ports(fault.Link, fault.To)} }} {share}drop\n");
+            var share = fault.LossPercent >= 100
+                ? ""
+                : string.Create(CultureInfo.InvariantCulture, $"numgen random mod 100 < {fault.LossPercent} ");
+            rules.Append(
+                CultureInfo.InvariantCulture,
+                $"    iifname {{ {Ports(fault.Link, fault.From)} }} oifname {{ {Ports(fault.Link, fault.To)} }} {share}drop\n");
         }
 
         rules.Append("  }\n}\n");
         return RunAsync("nsenter", [$"--net=/run/netns/{Switches}", "nft", "-f", "-"], rules.ToString(), cancellationToken);
     }
 
-    /// <summary>Pulls a machine's cable of a network, or plugs it in again: it sees that the carrier is gone.</summary>
+    /// <summary>Unplugs or reconnects one of a machine's cables. The machine sees the carrier change.</summary>
     public Task SetCarrierAsync(LabLink link, int machine, bool up, CancellationToken cancellationToken = default) =>
         RunAsync("ip", ["-n", Switches, "link", "set", Port(link, machine), up ? "up" : "down"], "", cancellationToken);
 
-    /// <summary>Removes everything. Never fails because something is gone already.</summary>
+    /// <summary>Removes the networks. Ignores parts that are already gone.</summary>
     public async Task RemoveAsync()
     {
         var script = new StringBuilder();
         for (var machine = 1; machine <= machines; machine++)
             script.Append(UnplugScript(machine));
-        script.Append(CultureInfo.InvariantCulture, $"ip link del {name} 2> /dev/null; ip netns del {Storage} 2> /dev/null; ip netns del {Switches} 2> /dev/null; true\n");
+        script.Append(
+            CultureInfo.InvariantCulture,
+            $"ip link del {name} 2> /dev/null; ip netns del {Storage} 2> /dev/null; ip netns del {Switches} 2> /dev/null; true\n");
         await RunAsync("sh", [], script.ToString(), CancellationToken.None).ConfigureAwait(false);
     }
 
@@ -192,20 +210,28 @@ public sealed class LabNetwork(string name, string prefix, int machines, IToolRu
         return string.Join('\n', reader.ReadToEnd().Split('\n').Where(line => !line.StartsWith('#')));
     }
 
-    private static string Device(LabLink link) => link switch { LabLink.Cluster => "eth0", LabLink.Storage => "eth1", _ => "eth2" };
+    private static string Device(LabLink link) =>
+        link switch { LabLink.Cluster => "eth0", LabLink.Storage => "eth1", _ => "eth2" };
 
     private static string Bridge(LabLink link) => string.Create(CultureInfo.InvariantCulture, $"br{(int)link}");
 
-    private static string Port(LabLink link, int machine) => string.Create(CultureInfo.InvariantCulture, $"p{(int)link}x{machine}");
+    private static string Port(LabLink link, int machine) =>
+        string.Create(CultureInfo.InvariantCulture, $"p{(int)link}x{machine}");
 
-    private static string Ports(LabLink link, IEnumerable<int> machines) => string.Join(", ", machines.Select(machine => $"\"{Port(link, machine)}\""));
+    private static string Ports(LabLink link, IEnumerable<int> machines) =>
+        string.Join(", ", machines.Select(machine => $"\"{Port(link, machine)}\""));
 
     private string Machine(int machine) => string.Create(CultureInfo.InvariantCulture, $"{name}m{machine}");
 
-    private async Task RunAsync(string program, IReadOnlyList<string> arguments, string input, CancellationToken cancellationToken)
+    private async Task RunAsync(
+        string program, IReadOnlyList<string> arguments, string input, CancellationToken cancellationToken)
     {
-        var result = await tools.RunAsync(new ToolCommand(program, arguments, Timeout) { Input = input }, cancellationToken).ConfigureAwait(false);
+        var command = new ToolCommand(program, arguments, Timeout) { Input = input };
+        var result = await tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
         if (!result.Succeeded)
-            throw new InvalidOperationException($"The lab's network {name}: '{program} {string.Join(' ', arguments)}' failed: {result.LastWords}");
+        {
+            throw new InvalidOperationException(
+                $"The lab's network {name}: '{program} {string.Join(' ', arguments)}' failed: {result.LastWords}");
+        }
     }
 }

@@ -2,20 +2,22 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Lab.Machines;
 
-/// <summary>What makes a lab machine's processes a whole that lives and dies together.</summary>
+/// <summary>How a lab machine's processes are grouped, so that a power cut kills them all.</summary>
 public enum MachineIsolation
 {
-    /// <summary>A pid namespace: the kernel itself kills everything with its init. Needs root.</summary>
+    /// <summary>A PID namespace: the kernel kills all its processes when init dies. Needs root.</summary>
     PidNamespace,
 
-    /// <summary>A pid namespace inside a user namespace: the same without root, where the host allows it.</summary>
+    /// <summary>A PID namespace inside a user namespace. Needs no root, if the host allows it.</summary>
     UserNamespace,
 
-    /// <summary>A mark in the environment of every process; killed by looking for it until none is left. Works everywhere.</summary>
+    /// <summary>
+    /// An environment variable marks the processes, which are killed until a scan finds none. Works on any host.
+    /// </summary>
     Mark,
 }
 
-/// <summary>Finds out what this host allows.</summary>
+/// <summary>Detects which isolation this host supports.</summary>
 public static class MachineIsolations
 {
     /// <summary>The strongest isolation that works here.</summary>
@@ -25,9 +27,9 @@ public static class MachineIsolations
         {
             try
             {
-                var tried = await tools.RunAsync(
-                    new ToolCommand("unshare", [.. Arguments(isolation), "mount", "-t", "proc", "proc", "/proc"], TimeSpan.FromSeconds(5)), cancellationToken)
-                    .ConfigureAwait(false);
+                var command = new ToolCommand(
+                    "unshare", [.. Arguments(isolation), "mount", "-t", "proc", "proc", "/proc"], TimeSpan.FromSeconds(5));
+                var tried = await tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
                 if (tried.Succeeded)
                     return isolation;
             }

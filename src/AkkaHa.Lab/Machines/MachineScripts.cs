@@ -3,14 +3,14 @@ using AkkaHa.Devices.Host;
 namespace AkkaHa.Lab.Machines;
 
 /// <summary>
-/// The scripts of a lab machine. They are shell because a BMC simulator runs one for every packet that asks for the power state, and
-/// because the init of a machine must outlive the daemon it starts.
+/// The scripts of a lab machine. They are shell scripts because the BMC simulator runs one for every power status
+/// request, and because a machine's init must outlive the daemon.
 /// </summary>
 internal static class MachineScripts
 {
     /// <summary>
-    /// The machine's first process. It starts the daemon (again at SIGUSR1), stays when the daemon dies, and reaps whatever loses its
-    /// parent. It writes down its own id as the host sees it before its namespace gets a /proc of its own.
+    /// The machine's init. It starts the daemon, restarts it on SIGUSR1, outlives it, and reaps orphans. It records its
+    /// host PID before it mounts the namespace's own /proc.
     /// </summary>
     public static string Init(LabMachineSettings settings) => $$"""
         #!/bin/sh
@@ -36,8 +36,8 @@ internal static class MachineScripts
         """;
 
     /// <summary>
-    /// The machine's power: <c>on</c>, <c>off</c>, <c>cycle</c>, <c>status</c> (exit code 0 on, 2 off). In a namespace the init's death is the death of
-    /// all: the kernel lets it end last.
+    /// The power script: <c>on</c>, <c>off</c>, <c>cycle</c>, <c>status</c> (exit code 0 for on, 2 for off). In a PID
+    /// namespace init exits last, so its exit shows that all processes are gone.
     /// </summary>
     public static string Power(LabMachineSettings settings) => $$"""
         #!/bin/sh
@@ -91,7 +91,7 @@ internal static class MachineScripts
 
         """;
 
-    /// <summary>A text as one word of a shell command.</summary>
+    /// <summary>Quotes a string as one shell argument.</summary>
     public static string Quote(string text) => "'" + text.Replace("'", "'\\''", StringComparison.Ordinal) + "'";
 
     private static IEnumerable<string> Starter(LabMachineSettings settings) =>

@@ -8,9 +8,8 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Lab.Machines;
 
 /// <summary>
-/// The lab's power controller for machines without <c>ipmi_sim</c>: a process beside the machines that switches them on request. A
-/// request is one line, <c>off pve1</c>; the answer is one line that begins with the exit code a fence command would have (0 done or on,
-/// 2 off, 1 error) and goes on with a sentence.
+/// A process that powers lab machines on and off where <c>ipmi_sim</c> is not used. A request is one line, such as
+/// <c>off pve1</c>. The reply is one line: a fence command's exit code (0 done or on, 2 off, 1 error), then a message.
 /// </summary>
 public sealed class PowerControllerServer
 {
@@ -29,9 +28,10 @@ public sealed class PowerControllerServer
         _time = time;
     }
 
-    /// <summary>Serves until cancelled; called by a hidden sub-command with the arguments <c>SOCKET MACHINES_FOLDER</c>.</summary>
+    /// <summary>Serves until cancelled. The arguments are <c>SOCKET MACHINES_FOLDER</c>.</summary>
     /// <returns>The exit code.</returns>
-    public static async Task<int> RunAsync(IReadOnlyList<string> arguments, TimeProvider time, CancellationToken cancellationToken = default)
+    public static async Task<int> RunAsync(
+        IReadOnlyList<string> arguments, TimeProvider time, CancellationToken cancellationToken = default)
     {
         if (arguments is not [var socketPath, var machinesFolder])
         {
@@ -56,7 +56,8 @@ public sealed class PowerControllerServer
         }
         catch (Exception e) when (e is SocketException or IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync($"The power controller cannot listen on {socketPath}: {e.Message}").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"The power controller cannot listen on {socketPath}: {e.Message}")
+                .ConfigureAwait(false);
             return 1;
         }
     }
@@ -74,7 +75,7 @@ public sealed class PowerControllerServer
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException)
         {
-            // A client that hangs up or dawdles gets no answer; it takes that for a failure.
+            // The client disconnected or timed out. It treats the missing reply as a failure.
         }
     }
 
@@ -101,9 +102,11 @@ public sealed class PowerControllerServer
             return $"1 The power controller has no machine '{name}'.";
         try
         {
-            var result = await _tools.RunAsync(new ToolCommand(script, [action], RequestTimeout), cancellationToken).ConfigureAwait(false);
+            var result = await _tools.RunAsync(new ToolCommand(script, [action], RequestTimeout), cancellationToken)
+                .ConfigureAwait(false);
             var code = result.Exit.Code is 0 or 2 ? result.Exit.Code.Value : 1;
-            return string.Create(CultureInfo.InvariantCulture, $"{code} {name}: {action} {(result.LastWords.Length > 0 ? result.LastWords : "done")}");
+            var message = result.LastWords.Length > 0 ? result.LastWords : "done";
+            return string.Create(CultureInfo.InvariantCulture, $"{code} {name}: {action} {message}");
         }
         catch (Exception e) when (e is ToolMissingException or Win32Exception)
         {
@@ -112,7 +115,7 @@ public sealed class PowerControllerServer
     }
 }
 
-/// <summary>Asks the lab's power controller: the command of the <c>exec</c> fence device in such a lab.</summary>
+/// <summary>The power controller's client, which the lab's <c>exec</c> fence device runs.</summary>
 public static class PowerControllerClient
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
@@ -125,13 +128,13 @@ public static class PowerControllerClient
         """.ReplaceLineEndings(" ");
 
     /// <summary>
-    /// The same client as a command that starts at once; null where perl is missing. A fence of two nodes calls it a dozen times, and so many starts of .NET add
-    /// seconds to a drill's failover.
+    /// The same client in Perl; null if Perl is missing. Fencing two nodes calls it a dozen times, and that many .NET
+    /// starts would add seconds to a drill's failover.
     /// </summary>
     public static IReadOnlyList<string>? InPerl => ToolPath.Find("perl") is { } perl ? [perl, "-e", Script] : null;
 
-    /// <summary>Called by a hidden sub-command with the arguments <c>SOCKET on|off|status NODE</c>.</summary>
-    /// <returns>The exit code a fence command has: 0 done or on, 2 off, 1 error.</returns>
+    /// <summary>Sends one request. The arguments are <c>SOCKET on|off|status NODE</c>.</summary>
+    /// <returns>A fence command's exit code: 0 done or on, 2 off, 1 error.</returns>
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments, TimeProvider time)
     {
         if (arguments is not [var socketPath, var action, var node])
@@ -151,12 +154,14 @@ public static class PowerControllerClient
                 await (answer[0] == '1' ? Console.Error : Console.Out).WriteLineAsync(answer[2..]).ConfigureAwait(false);
                 return answer[0] - '0';
             }
-            await Console.Error.WriteLineAsync($"The power controller at {socketPath} answered '{answer}'.").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"The power controller at {socketPath} answered '{answer}'.")
+                .ConfigureAwait(false);
             return 1;
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync($"The power controller at {socketPath} does not answer: {e.Message}").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"The power controller at {socketPath} does not answer: {e.Message}")
+                .ConfigureAwait(false);
             return 1;
         }
     }

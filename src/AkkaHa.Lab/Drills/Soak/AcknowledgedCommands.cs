@@ -3,18 +3,17 @@ using System.Collections.Immutable;
 namespace AkkaHa.Lab.Drills.Soak;
 
 /// <summary>
-/// What operators were told is done, and so must be true once the cluster is at rest. A command without an answer may or may not have been
-/// carried out, also later than one that was given after it.
+/// The acknowledged commands, which must be in effect once the cluster has settled. An unanswered command may or may
+/// not take effect, even after a later command.
 /// </summary>
 internal sealed class AcknowledgedCommands
 {
     private readonly SortedDictionary<string, string> _done = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, ImmutableHashSet<string>> _unsure = new(StringComparer.Ordinal);
 
-    /// <summary>How many commands were acknowledged.</summary>
     public int Count { get; private set; }
 
-    /// <summary>What is asked for, and stands to be checked.</summary>
+    /// <summary>The subjects that have an acknowledged value.</summary>
     public IEnumerable<string> Subjects => _done.Keys;
 
     public void Acknowledge(string subject, string value)
@@ -23,9 +22,13 @@ internal sealed class AcknowledgedCommands
         Count++;
     }
 
-    public void Doubt(string subject, string value) => _unsure[subject] = _unsure.GetValueOrDefault(subject, []).Add(value);
+    public void Doubt(string subject, string value) =>
+        _unsure[subject] = _unsure.GetValueOrDefault(subject, []).Add(value);
 
-    /// <summary>What is wrong with how a subject stands at rest; null where that is as acknowledged. From here on it stands as found.</summary>
+    /// <summary>
+    /// Describes a mismatch with the acknowledged value; null if there is none. The found value becomes the expected
+    /// one.
+    /// </summary>
     public string? Compare(string subject, string found)
     {
         var wanted = _done[subject];

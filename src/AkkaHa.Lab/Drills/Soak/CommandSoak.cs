@@ -6,12 +6,12 @@ using AkkaHa.Simulation;
 namespace AkkaHa.Lab.Drills.Soak;
 
 /// <summary>
-/// Random operator commands and failures, chapter after chapter. After each the lab is repaired and questioned: every acknowledged command must
-/// hold, every VM that is said to run must write, alone, and once all are wanted all must run.
+/// Runs random operator commands and faults in chapters, and repairs the lab after each. Then every acknowledged
+/// command must be in effect, every running VM must be its disk's only writer, and all VMs must start on request.
 /// </summary>
 /// <param name="lab">The lab.</param>
-/// <param name="duration">How long new chapters begin.</param>
-/// <param name="seed">What is drawn follows from it; when it strikes does not quite.</param>
+/// <param name="duration">No chapter starts after this time.</param>
+/// <param name="seed">Determines the random choices, but not their exact timing.</param>
 internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
 {
     private static readonly TimeSpan Chapter = TimeSpan.FromSeconds(30);
@@ -52,7 +52,8 @@ internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
         {
             Drill = "soak-commands",
             Date = date,
-            Method = FormattableString.Invariant($"random operator commands and failures for {duration.TotalMinutes:0.#} minutes, seed {seed}: {person.Acknowledged.Count} commands acknowledged, {person.Refused} refused, {faults.Count} faults"),
+            Method = FormattableString.Invariant(
+                $"random operator commands and failures for {duration.TotalMinutes:0.#} minutes, seed {seed}: {person.Acknowledged.Count} commands acknowledged, {person.Refused} refused, {faults.Count} faults"),
             Expected = "after every chapter all acknowledged commands hold, every VM that is said to run writes alone, and all VMs run once they are wanted",
             Hypervisor = lab.Plan.Hypervisor,
             FenceDevice = lab.Plan.FenceDevice,
@@ -76,13 +77,17 @@ internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
         }
     }
 
-    /// <summary>Repairs all, compares, and has every VM run again.</summary>
-    private async Task<long> Rest(SoakOperator person, SoakFaults faults, ImmutableList<string>.Builder issues, CancellationToken stop)
+    /// <summary>
+    /// Repairs all machines, checks the state, and starts every VM again. Returns the conflict count.
+    /// </summary>
+    private async Task<long> Rest(
+        SoakOperator person, SoakFaults faults, ImmutableList<string>.Builder issues, CancellationToken stop)
     {
         var status = await Repaired(
             faults, IsAtRest, "all nodes to be back and every resource to settle", stop).ConfigureAwait(false);
         issues.AddRange(person.Lost(status, await lab.Resources(status.CrmNode!.Value).ConfigureAwait(false)));
-        issues.AddRange(status.Resources.Where(r => r.Reason.Contains("split-brain", StringComparison.Ordinal)).Select(r => $"{r.Id}: {r.Reason}"));
+        issues.AddRange(status.Resources.Where(r => r.Reason.Contains("split-brain", StringComparison.Ordinal))
+            .Select(r => $"{r.Id}: {r.Reason}"));
         await Question(status, issues, stop).ConfigureAwait(false);
         foreach (var rule in person.RuleNames)
             await person.Insist(() => person.Free(rule)).ConfigureAwait(false);
@@ -94,25 +99,31 @@ internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
 
         foreach (var vm in lab.Plan.Vms)
             await person.Insist(() => person.Request(vm, RequestedState.Started)).ConfigureAwait(false);
-        status = await Repaired(faults, s => lab.AllRun(s) && IsAtRest(s), "all VMs to run once all are wanted and nothing is broken", stop).ConfigureAwait(false);
+        status = await Repaired(
+            faults, s => lab.AllRun(s) && IsAtRest(s), "all VMs to run once all are wanted and nothing is broken", stop)
+            .ConfigureAwait(false);
         return await Question(status, issues, stop).ConfigureAwait(false);
     }
 
     private async Task<long> Question(ClusterStatus status, ImmutableList<string>.Builder issues, CancellationToken stop)
     {
-        // Who writes tells nothing: a guest that moved while it ran keeps the name it was started with.
+        // The writers' names are not checked: a live-migrated guest keeps the name of the node that started it.
         await Task.Delay(Look, lab.Time, stop).ConfigureAwait(false);
-        var (conflicts, wrong) = await CanaryWitness.Question(lab, ImmutableDictionary<ResourceId, NodeName>.Empty, stop).ConfigureAwait(false);
+        var (conflicts, wrong) = await CanaryWitness.Question(lab, ImmutableDictionary<ResourceId, NodeName>.Empty, stop)
+            .ConfigureAwait(false);
         issues.AddRange(wrong);
         var written = await CanaryWitness.WrittenOn(lab, stop).ConfigureAwait(false);
-        issues.AddRange(status.Resources.Where(r => r is { Actual: "started", Requested: "started" } && !written.Contains(r.Id))
+        issues.AddRange(status.Resources
+            .Where(r => r is { Actual: "started", Requested: "started" } && !written.Contains(r.Id))
             .Select(r => $"{r.Id} is reported as running on {r.Node}, but its disk is not being written"));
-        issues.AddRange(status.Resources.Where(r => r is { Actual: "stopped", Requested: "stopped" } && written.Contains(r.Id))
+        issues.AddRange(status.Resources
+            .Where(r => r is { Actual: "stopped", Requested: "stopped" } && written.Contains(r.Id))
             .Select(r => $"{r.Id} is reported as stopped, but its disk is being written"));
         return conflicts;
     }
 
-    private async Task<ClusterStatus> Repaired(SoakFaults faults, Func<ClusterStatus, bool> wanted, string what, CancellationToken stop)
+    private async Task<ClusterStatus> Repaired(
+        SoakFaults faults, Func<ClusterStatus, bool> wanted, string what, CancellationToken stop)
     {
         for (var began = lab.Time.GetTimestamp(); lab.Time.GetElapsedTime(began) < Patience;)
         {
@@ -122,14 +133,21 @@ internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
             await Task.Delay(Look, lab.Time, stop).ConfigureAwait(false);
         }
 
-        // Says how it stands.
+        // One last try, whose exception describes the cluster's state.
         return await lab.WaitFor(wanted, lab.Plan.Hosts, Look, what, stop).ConfigureAwait(false);
     }
 
     private bool IsAtRest(ClusterStatus status) =>
         !status.IsStale && status.CrmNode is not null
-        && lab.Plan.Hosts.All(host => status.Nodes.Any(n => n.Name == host && n is { IsMember: true, IsReachable: true, Condition: "online" or "maintenance" or "quarantined" }))
-        && status.Resources.All(r => r.Actual is "started" or "stopped" or "error" || (r.Actual == "recovery" && r.Reason.Length > 0));
+        && lab.Plan.Hosts.All(host => status.Nodes.Any(n => n.Name == host && IsBack(n)))
+        && status.Resources.All(IsStable);
 
-    private void Note(string kind, string text) => _timeline.Add(new Moment(lab.Time.GetElapsedTime(_began), kind, "", text));
+    private static bool IsBack(NodeStatus node) =>
+        node is { IsMember: true, IsReachable: true, Condition: "online" or "maintenance" or "quarantined" };
+
+    private static bool IsStable(ResourceStatus vm) =>
+        vm.Actual is "started" or "stopped" or "error" || (vm.Actual == "recovery" && vm.Reason.Length > 0);
+
+    private void Note(string kind, string text) =>
+        _timeline.Add(new Moment(lab.Time.GetElapsedTime(_began), kind, "", text));
 }

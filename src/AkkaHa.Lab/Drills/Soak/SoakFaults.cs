@@ -4,7 +4,7 @@ using AkkaHa.Simulation;
 
 namespace AkkaHa.Lab.Drills.Soak;
 
-/// <summary>Breaks machines at random and repairs them; it leaves a majority alone.</summary>
+/// <summary>Breaks and repairs machines at random, always leaving a majority intact.</summary>
 internal sealed class SoakFaults(LabCluster lab, Chance chance)
 {
     private static readonly TimeSpan LongestFreeze = TimeSpan.FromSeconds(8);
@@ -13,7 +13,7 @@ internal sealed class SoakFaults(LabCluster lab, Chance chance)
 
     public int Count { get; private set; }
 
-    /// <summary>One fault, or one repair where enough is broken already; says which.</summary>
+    /// <summary>Injects a fault or repairs a machine, and returns a description.</summary>
     public async Task<string> StrikeAny(CancellationToken stop)
     {
         var broken = new List<NodeName>();
@@ -45,7 +45,9 @@ internal sealed class SoakFaults(LabCluster lab, Chance chance)
         }
     }
 
-    /// <summary>Repairs what is broken now. A node may be fenced after that, so this is to be done until all are well.</summary>
+    /// <summary>
+    /// Repairs the broken machines. A pending fence may power one off again, so call this repeatedly.
+    /// </summary>
     public async Task RepairAll(CancellationToken stop)
     {
         foreach (var node in _nodes)
@@ -70,11 +72,12 @@ internal sealed class SoakFaults(LabCluster lab, Chance chance)
         }
         catch (InvalidOperationException e)
         {
-            // It was switched off, or started, since.
+            // The daemon has been started since the check.
             return e.Message;
         }
     }
 
     private async Task<bool> IsBroken(NodeName node, CancellationToken stop) =>
-        await lab.Machine(node).StatusAsync(stop).ConfigureAwait(false) != PowerState.On || lab.Machine(node).DaemonPid() is null;
+        await lab.Machine(node).StatusAsync(stop).ConfigureAwait(false) != PowerState.On
+        || lab.Machine(node).DaemonPid() is null;
 }

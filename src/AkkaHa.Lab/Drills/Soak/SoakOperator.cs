@@ -7,7 +7,7 @@ using AkkaHa.Simulation;
 
 namespace AkkaHa.Lab.Drills.Soak;
 
-/// <summary>An operator who gives commands at random, through whichever node answers, and notes what was acknowledged.</summary>
+/// <summary>Submits random commands through random nodes, and records which were acknowledged.</summary>
 internal sealed class SoakOperator(LabCluster lab, Chance chance)
 {
     private const int Rules = 2;
@@ -19,7 +19,7 @@ internal sealed class SoakOperator(LabCluster lab, Chance chance)
 
     public int Refused { get; private set; }
 
-    /// <summary>One command; says which and what came of it.</summary>
+    /// <summary>Submits one command, and returns a description with its outcome.</summary>
     public Task<string> GiveAny()
     {
         var vm = _vms[chance.Below(_vms.Count)];
@@ -28,7 +28,8 @@ internal sealed class SoakOperator(LabCluster lab, Chance chance)
         {
             < 3 => Request(vm, (RequestedState)chance.Below(4)),
             3 or 4 => Request(vm, RequestedState.Started),
-            < 8 => Give(new MoveResource(vm, node, chance.Below(3) == 0 ? MoveKind.Relocate : MoveKind.Migrate, "a soak"), null, ""),
+            < 8 => Give(
+                new MoveResource(vm, node, chance.Below(3) == 0 ? MoveKind.Relocate : MoveKind.Migrate, "a soak"), null, ""),
             8 => Maintain(node, isOn: true),
             9 => Maintain(node, isOn: false),
             10 => Bind(FormattableString.Invariant($"soak{chance.Below(Rules)}")),
@@ -36,7 +37,7 @@ internal sealed class SoakOperator(LabCluster lab, Chance chance)
         };
     }
 
-    /// <summary>Gives a command until it is acknowledged or refused: for what must be so before the soak goes on.</summary>
+    /// <summary>Retries a command that the soak depends on, until it is acknowledged or refused.</summary>
     public async Task Insist(Func<Task<string>> command)
     {
         for (var tries = 0; tries < 20; tries++)
@@ -49,24 +50,27 @@ internal sealed class SoakOperator(LabCluster lab, Chance chance)
     public Task<string> Request(ResourceId vm, RequestedState requested) =>
         Give(new SetRequested(vm, requested), RequestOf(vm), requested.ToString().ToLowerInvariant());
 
-    public Task<string> Maintain(NodeName node, bool isOn) => Give(new SetMaintenance(node, isOn), MaintenanceOf(node), isOn ? "on" : "off");
+    public Task<string> Maintain(NodeName node, bool isOn) =>
+        Give(new SetMaintenance(node, isOn), MaintenanceOf(node), isOn ? "on" : "off");
 
     public Task<string> Release(NodeName node) => Give(new ReleaseNode(node), null, "");
 
-    /// <summary>Removes a rule; where there is none, that is as good.</summary>
+    /// <summary>Removes a rule, which need not exist.</summary>
     public Task<string> Free(string rule) => Give(new RemoveAffinity(new RuleName(rule)), RuleOf(rule), "gone");
 
     public IEnumerable<string> RuleNames => Enumerable.Range(0, Rules).Select(n => FormattableString.Invariant($"soak{n}"));
 
-    /// <summary>Compares all that was acknowledged with how the cluster stands.</summary>
+    /// <summary>Describes the acknowledged commands that are not in effect.</summary>
     public IEnumerable<string> Lost(ClusterStatus status, ResourceReply resources)
     {
         foreach (var subject in Acknowledged.Subjects.ToList())
         {
             var found = subject.Split(' ') switch
             {
-                ["request", "of", var id] => status.Resources.FirstOrDefault(r => r.Id.ToString() == id)?.Requested ?? "gone",
-                ["maintenance", "of", var node] => status.Nodes.Any(n => n.Name.Value == node && n.Condition == "maintenance") ? "on" : "off",
+                ["request", "of", var id] =>
+                    status.Resources.FirstOrDefault(r => r.Id.ToString() == id)?.Requested ?? "gone",
+                ["maintenance", "of", var node] =>
+                    status.Nodes.Any(n => n.Name.Value == node && n.Condition == "maintenance") ? "on" : "off",
                 ["rule", var name] => resources.Rules.Any(r => r.Name.Value == name) ? "there" : "gone",
                 _ => throw new InvalidOperationException($"unknown subject: {subject}"),
             };
@@ -88,13 +92,17 @@ internal sealed class SoakOperator(LabCluster lab, Chance chance)
         var first = _vms[chance.Below(_vms.Count)];
         var second = _vms[(_vms.IndexOf(first) + 1 + chance.Below(_vms.Count - 1)) % _vms.Count];
         var kind = chance.Below(2) == 0 ? AffinityKind.Apart : AffinityKind.Together;
-        return Give(new PutAffinity(new AffinityRule(new RuleName(rule), kind, chance.Below(2) == 0, [first, second])), RuleOf(rule), "there");
+        var affinity = new AffinityRule(new RuleName(rule), kind, chance.Below(2) == 0, [first, second]);
+        return Give(new PutAffinity(affinity), RuleOf(rule), "there");
     }
 
     private async Task<string> Give(LogCommand command, string? subject, string value)
     {
         var node = _hosts[chance.Below(_hosts.Count)];
-        var text = $"{(command is MoveResource move ? $"{move.Kind} {move.Id} to {move.Target}" : subject is null ? command.Describe() : $"{subject}: {value}")} through {node}";
+        var description = command is MoveResource move ? $"{move.Kind} {move.Id} to {move.Target}"
+            : subject is null ? command.Describe()
+            : $"{subject}: {value}";
+        var text = $"{description} through {node}";
         try
         {
             await lab.Submit(node, command).ConfigureAwait(false);
