@@ -34,10 +34,10 @@ internal static class AkkaConfiguration
               scheduler.implementation = {{Quoted(SleepingScheduler.ClassName)}}
               remote {
                 retry-gate-closed-for = {{Time(settings.Timing.HeartbeatInterval)}}
-                # Heartbeats take the acknowledgements along. Looking for some that are left costs every connection two wake-ups in this time.
+                # Acknowledgements piggyback on heartbeats. Polling for leftover ones wakes each connection twice per timeout.
                 system-message-ack-piggyback-timeout = 1s
-                # Less than after which Linux asks for a connection again (1 s). Akka.Remote can have two dials to a node that was removed; one of them that
-                # succeeds late, beside a connection from the node's next actor system, costs that one, too (ConnectionKeeper).
+                # Shorter than Linux's SYN retransmission (1 s). Akka.Remote can dial a removed node twice. A dial that
+                # succeeds late also breaks the connection from that node's next actor system (see ConnectionKeeper).
                 dot-netty.tcp.dial-timeout = 900ms
               }
               cluster {
@@ -46,9 +46,9 @@ internal static class AkkaConfiguration
                 leader-actions-interval = {{Time(settings.Timing.GossipInterval)}}
                 unreachable-nodes-reaper-interval = {{Time(settings.Timing.GossipInterval)}}
                 periodic-tasks-initial-delay = {{Time(settings.Timing.GossipInterval)}}
-                # A node that comes back at once is joined before the others give it up: they fence it else.
+                # A node that restarts at once must rejoin before the others declare it lost and fence it.
                 retry-unsuccessful-join-after = 500ms
-                # Where there is no CRM, status and log say so with the reason.
+                # The status and the log already report a missing CRM, with the reason.
                 singleton-proxy.log-singleton-identification-failure = off
                 allow-weakly-up-members = off
                 run-coordinated-shutdown-when-down = on
@@ -80,7 +80,7 @@ internal static class AkkaConfiguration
                 exit-clr = off
                 run-by-clr-shutdown-hook = off
                 terminate-actor-system = on
-                # Of nodes that leave together the last one waits for answers that nobody can give.
+                # When nodes leave together, the last one waits for replies that never come.
                 phases {
                   cluster-leave.timeout = 3s
                   cluster-exiting.timeout = 3s

@@ -13,13 +13,13 @@ public static class RemotingConfiguration
     /// <param name="tls">Its certificate; null if the cluster does not use TLS.</param>
     /// <param name="nodes">The known names and addresses of the cluster's nodes.</param>
     public static Config Of(string host, int port, TlsSettings? tls, params IEnumerable<string> nodes) => ConfigurationFactory.ParseString($$"""
-        # A port that is taken fails at once. This only ends a start that is slow, as on a host that boots.
+        # A port in use fails at once. This timeout only limits a slow start, as on a booting host.
         akka.remote.startup-timeout = 2m
         akka.remote.dot-netty.tcp {
           transport-class = "{{typeof(NodeTransport).FullName}}, AkkaHa.Node"
-          # A batch of entries, a snapshot of the state, a full status: what one message may need.
+          # One message may hold a batch of log entries, a state snapshot or a full status.
           maximum-frame-size = 64MiB
-          # For the TCP connection alone. Akka.Remote's connection-timeout also ends the introduction of two systems, which takes long on a busy machine.
+          # For the TCP connect only. Akka.Remote's connection-timeout also limits its handshake, which is slow on a busy host.
           dial-timeout = 15s
           hostname = {{Quoted(host)}}
           port = {{FormattableString.Invariant($"{port}")}}
