@@ -51,8 +51,6 @@ internal static class EventsCommand
                                 .ConfigureAwait(false);
                     }
 
-                    // Polls overlap, because a node can report an event late.
-                    from = reply.Events.IsEmpty || reply.Events[^1].At - Late < from ? from : reply.Events[^1].At - Late;
                     if (!parsed.GetValue(follow))
                     {
                         if (told.Count == 0)
@@ -64,6 +62,8 @@ internal static class EventsCommand
                         return ExitCodes.Ok;
                     }
 
+                    // Polls overlap, because a node can report an event late.
+                    from = reply.Events.IsEmpty || reply.Events[^1].At - Late < from ? from : reply.Events[^1].At - Late;
                     await Task.Delay(Pause, SystemClock.Instance, stop).ConfigureAwait(false);
                 }
             };

@@ -148,13 +148,11 @@ internal static class FenceCommand
                         + $"expected one of {string.Join(", ", status.Nodes.Select(n => n.Name))}.");
                 if (node.Boot.Length == 0)
                     throw new FormatException($"{name} was never admitted, so there is nothing to confirm.");
-                var confirmation = new ConfirmOff(name, new BootId(parsed.GetValue(boot) ?? node.Boot))
-                {
-                    IsForced = parsed.GetValue(force),
-                };
+                var bootId = parsed.GetValue(boot) ?? node.Boot;
+                var confirmation = new ConfirmOff(name, new BootId(bootId)) { IsForced = parsed.GetValue(force) };
                 var accepted = await client.Ask(endpoint, confirmation).ConfigureAwait(false);
                 await Console.Out.WriteLineAsync(FormattableString.Invariant(
-                    $"boot {node.Boot} of {name} is proven off by confirmation, committed by entry {accepted.Index}"))
+                    $"boot {bootId} of {name} is proven off by confirmation, committed by entry {accepted.Index}"))
                     .ConfigureAwait(false);
                 return ExitCodes.Ok;
             };
