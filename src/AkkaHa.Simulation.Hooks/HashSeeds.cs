@@ -4,13 +4,17 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaHa.Simulation.Hooks;
 
-/// <summary>Each process draws its own hash codes of strings, and sets are gone through in their order: here they are the same in all processes.</summary>
+/// <summary>
+/// Makes hash codes equal in all processes. .NET randomizes them per process, and they determine the iteration order of
+/// sets.
+/// </summary>
 public static class HashSeeds
 {
-    /// <summary>Fixes them. To be called before anything is hashed.</summary>
+    /// <summary>Sets fixed seeds. Call it before anything is hashed.</summary>
     public static void Fix()
     {
-        Set(typeof(string).Assembly.GetType("System.Marvin", throwOnError: true)!, "<DefaultSeed>k__BackingField", 0x0123456789ABCDEFUL);
+        var marvin = typeof(string).Assembly.GetType("System.Marvin", throwOnError: true)!;
+        Set(marvin, "<DefaultSeed>k__BackingField", 0x0123456789ABCDEFUL);
         Set(typeof(HashCode), "s_seed", 0x12345678U);
     }
 
@@ -18,8 +22,9 @@ public static class HashSeeds
         where T : struct
     {
         RuntimeHelpers.RunClassConstructor(type.TypeHandle);
-        var field = type.GetField(name, BindingFlags.NonPublic | BindingFlags.Static) ?? throw new MissingFieldException(type.FullName, name);
-        // Reflection refuses to write a field that is read-only.
+        var field = type.GetField(name, BindingFlags.NonPublic | BindingFlags.Static)
+            ?? throw new MissingFieldException(type.FullName, name);
+        // Reflection cannot write a read-only field.
         var method = new DynamicMethod("Set", typeof(void), [typeof(T)], type, skipVisibility: true);
         var code = method.GetILGenerator();
         code.Emit(OpCodes.Ldarg_0);

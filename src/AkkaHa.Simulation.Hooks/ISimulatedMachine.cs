@@ -1,15 +1,15 @@
 namespace AkkaHa.Simulation.Hooks;
 
-/// <summary>Answers what Akka.NET asks of the machine while a simulation runs.</summary>
+/// <summary>Provides time, randomness and blocking waits to Akka.NET during a simulation.</summary>
 public interface ISimulatedMachine
 {
-    /// <summary>The clock of the process in whose name the thread works now.</summary>
+    /// <summary>The clock of the simulated process whose step is running.</summary>
     TimeProvider Clock { get; }
 
-    /// <summary>The chance of that process.</summary>
+    /// <summary>The random number generator of that process.</summary>
     Random Chance { get; }
 
-    /// <summary>A step would block: the others go on until a task has ended.</summary>
-    /// <returns>Whether it has ended.</returns>
+    /// <summary>Runs other steps instead of blocking, until the task completes or the time is up.</summary>
+    /// <returns>Whether the task has completed.</returns>
     bool Await(Task task, TimeSpan atMost);
 }

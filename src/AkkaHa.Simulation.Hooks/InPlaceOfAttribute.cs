@@ -5,7 +5,7 @@ namespace AkkaHa.Simulation.Hooks;
 [AttributeUsage(AttributeTargets.Method, AllowMultiple = true)]
 public sealed class InPlaceOfAttribute(string call) : Attribute
 {
-    /// <summary>The call.</summary>
+    /// <summary>The replaced call.</summary>
     public string Call => call;
 
     /// <summary>The only type in which the call is replaced; null for everywhere.</summary>

@@ -4,17 +4,17 @@ using System.Runtime.CompilerServices;
 namespace AkkaHa.Simulation.Hooks;
 
 /// <summary>
-/// What the rewritten assemblies of Akka.NET call in place of clock, chance and blocking waits. Each method has the parameters of the call that it
-/// replaces, an instance first. Outside of a simulation it does what that call did.
+/// Replaces the calls for time, randomness and blocking waits in the rewritten Akka.NET assemblies. Each method has the
+/// parameters of the call that it replaces, with the instance first. Outside a simulation it behaves like that call.
 /// </summary>
 public static class MachineCalls
 {
     private static readonly ConditionalWeakTable<CancellationTokenSource, ITimer> _cancellations = [];
 
-    /// <summary>Answers while a simulation runs; null outside of one.</summary>
+    /// <summary>The running simulation; null outside of one.</summary>
     public static ISimulatedMachine? Machine { get; set; }
 
-#pragma warning disable CS1591, RS0030 // Their names are those of the calls that they replace, and outside of a simulation they make them.
+#pragma warning disable CS1591, RS0030 // Named after the calls that they replace, and make outside a simulation.
     private static TimeProvider Clock => Machine?.Clock ?? TimeProvider.System;
 
     [InPlaceOf("System.DateTime::get_UtcNow()")]
@@ -31,14 +31,16 @@ public static class MachineCalls
     public static int TickCount() => (int)TickCount64();
 
     [InPlaceOf("System.Environment::get_TickCount64()")]
-    public static long TickCount64() => Machine is null ? Environment.TickCount64 : SimulatedTime().Ticks / TimeSpan.TicksPerMillisecond;
+    public static long TickCount64() =>
+        Machine is null ? Environment.TickCount64 : SimulatedTime().Ticks / TimeSpan.TicksPerMillisecond;
 
-    // Akka.NET's stopwatches run from the start of the process on, and only differences matter.
+    // Akka.NET starts its stopwatches with the process, and uses only differences.
     [InPlaceOf("System.Diagnostics.Stopwatch::get_Elapsed()")]
     public static TimeSpan Elapsed(Stopwatch watch) => Machine is null ? watch.Elapsed : SimulatedTime();
 
     [InPlaceOf("System.Diagnostics.Stopwatch::get_ElapsedTicks()")]
-    public static long ElapsedTicks(Stopwatch watch) => Machine is null ? watch.ElapsedTicks : (long)(SimulatedTime().TotalSeconds * Stopwatch.Frequency);
+    public static long ElapsedTicks(Stopwatch watch) =>
+        Machine is null ? watch.ElapsedTicks : (long)(SimulatedTime().TotalSeconds * Stopwatch.Frequency);
 
     [InPlaceOf("System.Diagnostics.Stopwatch::get_ElapsedMilliseconds()")]
     public static long ElapsedMilliseconds(Stopwatch watch) => (long)Elapsed(watch).TotalMilliseconds;
@@ -74,10 +76,12 @@ public static class MachineCalls
     public static CancellationTokenSource NewCancellation(TimeSpan span) => new(span, Clock);
 
     [InPlaceOf("System.Threading.CancellationTokenSource::.ctor(System.Int32)")]
-    public static CancellationTokenSource NewCancellation(int milliseconds) => NewCancellation(TimeSpan.FromMilliseconds(milliseconds));
+    public static CancellationTokenSource NewCancellation(int milliseconds) =>
+        NewCancellation(TimeSpan.FromMilliseconds(milliseconds));
 
     [InPlaceOf("System.Threading.CancellationTokenSource::CancelAfter(System.Int32)")]
-    public static void CancelAfter(CancellationTokenSource source, int milliseconds) => CancelAfter(source, TimeSpan.FromMilliseconds(milliseconds));
+    public static void CancelAfter(CancellationTokenSource source, int milliseconds) =>
+        CancelAfter(source, TimeSpan.FromMilliseconds(milliseconds));
 
     [InPlaceOf("System.Threading.CancellationTokenSource::CancelAfter(System.TimeSpan)")]
     public static void CancelAfter(CancellationTokenSource source, TimeSpan span)
@@ -110,7 +114,8 @@ public static class MachineCalls
     }
 
     [InPlaceOf("System.Threading.Tasks.Task::Wait(System.TimeSpan)")]
-    public static bool Wait(Task task, TimeSpan span) => Machine is null ? task.Wait(span) : (task.IsCompleted || Machine.Await(task, span)) && task.Wait(0);
+    public static bool Wait(Task task, TimeSpan span) =>
+        Machine is null ? task.Wait(span) : (task.IsCompleted || Machine.Await(task, span)) && task.Wait(0);
 
     [InPlaceOf("System.Threading.Tasks.Task::Wait(System.Int32)")]
     public static bool Wait(Task task, int milliseconds) => Wait(task, TimeSpan.FromMilliseconds(milliseconds));
@@ -131,17 +136,20 @@ public static class MachineCalls
     [InPlaceOf("System.Threading.Thread::Sleep(System.TimeSpan)")]
     public static void Sleep(TimeSpan span) => Wait(Delay(span));
 
-    // Akka.NET asks for the arguments of each actor by an expression of its own, which is used once.
+    // Akka.NET compiles a single-use expression for each actor's arguments, so interpreting it is faster.
     [InPlaceOf("System.Linq.Expressions.LambdaExpression::Compile()", Within = "Akka.Util.Reflection.ExpressionBasedParser")]
-    public static Delegate Compile(System.Linq.Expressions.LambdaExpression expression) => expression.Compile(preferInterpretation: Machine is not null);
+    public static Delegate Compile(System.Linq.Expressions.LambdaExpression expression) =>
+        expression.Compile(preferInterpretation: Machine is not null);
 
     [InPlaceOf("System.Linq.Expressions.Expression`1::Compile()", Within = "Akka.Util.Reflection.ExpressionBasedParser")]
-    public static T Compile<T>(System.Linq.Expressions.Expression<T> expression) => expression.Compile(preferInterpretation: Machine is not null);
+    public static T Compile<T>(System.Linq.Expressions.Expression<T> expression) =>
+        expression.Compile(preferInterpretation: Machine is not null);
 
-    // A part of Akka.NET adds its reference configuration below the others unless all of it is there. What another one has set otherwise is there as well: to add it
-    // changes nothing, and costs the actor system all of its serializers, which it makes anew.
+    // An Akka.NET module adds its reference configuration as a fallback unless all of it is present. An overridden key
+    // counts as present here: the fallback would change nothing, but the system would recreate all its serializers.
     [InPlaceOf("System.String::op_Inequality(System.String,System.String)", Within = "Akka.Configuration.Config")]
-    public static bool IsMissing(string? wanted, string? found) => TakenThreadPool.IsTaken ? found is null && wanted is not null : wanted != found;
+    public static bool IsMissing(string? wanted, string? found) =>
+        TakenThreadPool.IsTaken ? found is null && wanted is not null : wanted != found;
 #pragma warning restore CS1591, RS0030
 
     private static TimeSpan SimulatedTime() => Clock.GetElapsedTime(0);
@@ -160,7 +168,7 @@ public static class MachineCalls
         }
         catch (ObjectDisposedException)
         {
-            // Its owner needs it no more.
+            // Its owner has already disposed it.
         }
     }
 }

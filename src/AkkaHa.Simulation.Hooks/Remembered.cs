@@ -4,20 +4,21 @@ using System.Runtime.CompilerServices;
 namespace AkkaHa.Simulation.Hooks;
 
 /// <summary>
-/// Results of methods that give the same for the same arguments, kept for the next call. Akka.NET reads and merges its reference configuration anew for each
-/// actor system, and a run starts dozens of them; each member of a cluster asks five times a second who leads it.
+/// Caches the results of pure Akka.NET methods. Akka.NET parses and merges its reference configuration for each actor
+/// system, and a run starts dozens. Each cluster member also computes the leader five times a second.
 /// </summary>
 public static class Remembered
 {
-    // Each run has some configurations of its own.
+    // Each run adds configurations of its own, so the cache needs a limit.
     private const int Most = 10_000;
 
     private static readonly Dictionary<Call, object> _results = [];
 
-    // What is asked of an object alone is asked of the newest ones. Kept for long, they and all that hangs on them would be carried through every collection.
+    // Calls on a single object only repeat for recent objects. Caching them for long would keep those alive through
+    // every collection.
     private static readonly (Call Call, object Result)[] _newest = new (Call, object)[64];
 
-    /// <summary>The result for these arguments; null if there is none yet, or no simulation runs.</summary>
+    /// <summary>The cached result for these arguments; null if there is none, or no simulation runs.</summary>
     public static object? Find(string method, object first, object? second)
     {
         if (!TakenThreadPool.IsTaken)
@@ -29,8 +30,7 @@ public static class Remembered
         return newest.Call.Equals(call) ? newest.Result : null;
     }
 
-    /// <summary>Keeps a result.</summary>
-    /// <returns>The result.</returns>
+    /// <summary>Caches a result and returns it.</summary>
     public static object? Keep(object? result, string method, object first, object? second)
     {
         if (!TakenThreadPool.IsTaken || result is null)
@@ -47,9 +47,12 @@ public static class Remembered
         return _results[call] = result;
     }
 
-    private static ref (Call Call, object Result) NewestOf(object first) => ref _newest[RuntimeHelpers.GetHashCode(first) % _newest.Length];
+    private static ref (Call Call, object Result) NewestOf(object first) =>
+        ref _newest[RuntimeHelpers.GetHashCode(first) % _newest.Length];
 
-    /// <summary>Texts are the same if they say the same, other arguments if they are one object. The method's name is always the same literal.</summary>
+    /// <summary>
+    /// Compares string arguments by value and others by reference. The method name is always the same literal.
+    /// </summary>
     private readonly struct Call(string method, object first, object? second) : IEquatable<Call>
     {
         private readonly string _method = method;
@@ -58,14 +61,17 @@ public static class Remembered
 
         public bool IsOfOneObject => _second is null && _first is not string;
 
-        public bool Equals(Call other) => ReferenceEquals(_method, other._method) && IsSame(_first, other._first) && IsSame(_second, other._second);
+        public bool Equals(Call other) =>
+            ReferenceEquals(_method, other._method) && IsSame(_first, other._first) && IsSame(_second, other._second);
 
         public override bool Equals([NotNullWhen(true)] object? obj) => obj is Call other && Equals(other);
 
         public override int GetHashCode() => HashCode.Combine(RuntimeHelpers.GetHashCode(_method), Hash(_first), Hash(_second));
 
-        private static bool IsSame(object? one, object? other) => ReferenceEquals(one, other) || (one is string text && other is string same && text == same);
+        private static bool IsSame(object? one, object? other) =>
+            ReferenceEquals(one, other) || (one is string text && other is string same && text == same);
 
-        private static int Hash(object? argument) => argument is string text ? text.GetHashCode(StringComparison.Ordinal) : RuntimeHelpers.GetHashCode(argument);
+        private static int Hash(object? argument) =>
+            argument is string text ? text.GetHashCode(StringComparison.Ordinal) : RuntimeHelpers.GetHashCode(argument);
     }
 }

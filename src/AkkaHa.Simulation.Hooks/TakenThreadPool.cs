@@ -6,29 +6,30 @@ using System.Runtime.CompilerServices;
 namespace AkkaHa.Simulation.Hooks;
 
 /// <summary>
-/// The thread pool of a process that simulates. .NET queues continuations there by itself, and their order must follow from the seed: the only worker that
-/// the pool may have is kept busy with waiting, and the simulation runs what is queued.
+/// Captures the thread pool of a simulating process. .NET queues continuations there, and the seed must determine their
+/// order. So the pool's only worker is blocked, and the simulation runs the queued work.
 /// </summary>
 public static class TakenThreadPool
 {
     private static ConcurrentQueue<object>? _queue;
     private static ConcurrentQueue<object>? _urgent;
 
-    /// <summary>Whether real timers are left from work before the simulation. They are dropped when they fire.</summary>
+    /// <summary>Whether real timers remain from before the simulation. They are dropped when they fire.</summary>
     public static bool HasLeftoverTimers { get; set; }
 
     /// <summary>Whether this process simulates.</summary>
     public static bool IsTaken => _queue is not null;
 
 #pragma warning disable RS0030 // The one place that touches the pool itself.
-    /// <summary>Takes the pool over, for the rest of the process.</summary>
-    /// <exception cref="InvalidOperationException">This version of .NET has another thread pool.</exception>
+    /// <summary>Captures the pool for the rest of the process's life.</summary>
+    /// <exception cref="InvalidOperationException">This .NET version's thread pool is not supported.</exception>
     public static void Take()
     {
         if (IsTaken)
             return;
         if (!ThreadPool.SetMinThreads(1, 1) || !ThreadPool.SetMaxThreads(1, 1))
-            throw new InvalidOperationException("The thread pool does not go down to one worker; unset DOTNET_ThreadPool_* in the environment.");
+            throw new InvalidOperationException(
+                "The thread pool does not go down to one worker; unset DOTNET_ThreadPool_* in the environment.");
         using var isThere = new ManualResetEventSlim();
         ThreadPool.UnsafeQueueUserWorkItem(
             _ =>
@@ -44,14 +45,14 @@ public static class TakenThreadPool
     }
 #pragma warning restore RS0030
 
-    /// <summary>What was queued next.</summary>
+    /// <summary>Dequeues the next work item.</summary>
     public static bool TryTake([NotNullWhen(true)] out object? work)
     {
         work = null;
         return _urgent?.TryDequeue(out work) == true || _queue?.TryDequeue(out work) == true;
     }
 
-    /// <summary>Runs something that was queued.</summary>
+    /// <summary>Runs a dequeued work item.</summary>
     public static void Run(object work)
     {
         if (work is Task task)
@@ -64,8 +65,10 @@ public static class TakenThreadPool
     }
 
     private static ConcurrentQueue<object> Queue(object? pool, string name) =>
-        pool?.GetType().GetField(name, BindingFlags.NonPublic | BindingFlags.Public | BindingFlags.Instance)?.GetValue(pool) as ConcurrentQueue<object>
-        ?? throw new InvalidOperationException($"The thread pool of this version of .NET has no queue '{name}': the simulation must learn of the new one.");
+        pool?.GetType().GetField(name, BindingFlags.NonPublic | BindingFlags.Public | BindingFlags.Instance)
+            ?.GetValue(pool) as ConcurrentQueue<object>
+        ?? throw new InvalidOperationException(
+            $"The thread pool of this version of .NET has no queue '{name}': the simulation must learn of the new one.");
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "ExecuteFromThreadPool")]
     private static extern void ExecuteFromThreadPool(Task task, Thread thread);

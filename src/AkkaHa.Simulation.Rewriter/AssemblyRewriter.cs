@@ -5,20 +5,33 @@ using Mono.Cecil.Cil;
 
 namespace AkkaHa.Simulation.Rewriter;
 
-/// <summary>Redirects what an assembly asks of clock, chance and threads to <see cref="MachineCalls"/>, and lists what it leaves.</summary>
+/// <summary>
+/// Redirects an assembly's calls for time, randomness and threads to <see cref="MachineCalls"/>, and lists the
+/// suspicious calls that remain.
+/// </summary>
 internal sealed class AssemblyRewriter
 {
-    /// <summary>Calls that make a run differ from its seed where they are reached. Each place that has one must be known.</summary>
+    /// <summary>
+    /// Calls that make a run nondeterministic if they are reached. Each call site must be listed as known.
+    /// </summary>
     private static readonly string[] _suspicious =
     [
-        "System.Threading.Timer::", "System.Timers.", "System.Threading.PeriodicTimer", "System.Threading.Thread::.ctor", "System.Threading.Thread::Start",
-        "System.Diagnostics.Stopwatch::GetTimestamp", "System.Diagnostics.Stopwatch::GetElapsedTime", "System.TimeProvider::get_System",
-        "System.Threading.WaitHandle::", "System.Threading.ManualResetEventSlim::Wait", "System.Threading.Monitor::Wait", "System.Threading.SemaphoreSlim::Wait",
-        "System.Threading.CountdownEvent::Wait", "System.Threading.Tasks.Task::Wait", "System.Threading.Tasks.Task`1::Wait", "System.Threading.Tasks.Parallel::",
-        "System.Security.Cryptography.RandomNumberGenerator::", "System.Runtime.CompilerServices.RuntimeHelpers::GetHashCode",
+        "System.Threading.Timer::", "System.Timers.", "System.Threading.PeriodicTimer",
+        "System.Threading.Thread::.ctor", "System.Threading.Thread::Start",
+        "System.Diagnostics.Stopwatch::GetTimestamp", "System.Diagnostics.Stopwatch::GetElapsedTime",
+        "System.TimeProvider::get_System",
+        "System.Threading.WaitHandle::", "System.Threading.ManualResetEventSlim::Wait",
+        "System.Threading.Monitor::Wait", "System.Threading.SemaphoreSlim::Wait",
+        "System.Threading.CountdownEvent::Wait", "System.Threading.Tasks.Task::Wait",
+        "System.Threading.Tasks.Task`1::Wait", "System.Threading.Tasks.Parallel::",
+        "System.Security.Cryptography.RandomNumberGenerator::",
+        "System.Runtime.CompilerServices.RuntimeHelpers::GetHashCode",
     ];
 
-    /// <summary>Methods of up to two arguments, an instance among them, whose result follows from these and is never changed: <see cref="Remembered"/>.</summary>
+    /// <summary>
+    /// The methods that <see cref="Remembered"/> caches. Each must be pure, have at most two arguments including the
+    /// instance, and return a result that is never modified.
+    /// </summary>
     private static readonly string[] _remembered =
     [
         "Akka.Configuration.ConfigurationFactory::ParseString(System.String)",
@@ -30,17 +43,19 @@ internal sealed class AssemblyRewriter
     ];
 
     private readonly DefaultAssemblyResolver _resolver = new();
-    private readonly Dictionary<string, (MethodInfo Method, string? Within)> _replacements = typeof(MachineCalls).GetMethods()
-        .SelectMany(method => method.GetCustomAttributes<InPlaceOfAttribute>().Select(a => (a.Call, method, a.Within))).ToDictionary(r => r.Call, r => (r.method, r.Within));
+    private readonly Dictionary<string, (MethodInfo Method, string? Within)> _replacements = typeof(MachineCalls)
+        .GetMethods()
+        .SelectMany(method => method.GetCustomAttributes<InPlaceOfAttribute>().Select(a => (a.Call, method, a.Within)))
+        .ToDictionary(r => r.Call, r => (r.method, r.Within));
 
-    /// <param name="folders">Where the assemblies lie that the rewritten ones refer to.</param>
+    /// <param name="folders">The directories in which referenced assemblies are resolved.</param>
     public AssemblyRewriter(IEnumerable<string> folders)
     {
         foreach (var folder in folders.Distinct())
             _resolver.AddSearchDirectory(folder);
     }
 
-    /// <summary>The suspicious calls that were left, each with its place: "Assembly Type.Method calls Call".</summary>
+    /// <summary>The suspicious calls that remain, each as "Assembly Type.Method calls Call".</summary>
     public SortedSet<string> Left { get; } = new(StringComparer.Ordinal);
 
     /// <summary>How many calls were redirected.</summary>
@@ -52,11 +67,12 @@ internal sealed class AssemblyRewriter
         var module = assembly.MainModule;
         foreach (var method in module.GetTypes().SelectMany(type => type.Methods).Where(method => method.HasBody))
         {
-            foreach (var instruction in method.Body.Instructions.Where(i => i.OpCode.Code is Code.Call or Code.Callvirt or Code.Newobj or Code.Ldftn))
+            foreach (var instruction in method.Body.Instructions.Where(IsCall))
             {
                 var called = (MethodReference)instruction.Operand;
                 var call = NameOf(called);
-                if (_replacements.TryGetValue(call, out var replacement) && (replacement.Within ?? method.DeclaringType.FullName) == method.DeclaringType.FullName)
+                var caller = method.DeclaringType.FullName;
+                if (_replacements.TryGetValue(call, out var replacement) && (replacement.Within ?? caller) == caller)
                 {
                     instruction.Operand = Reference(module, replacement.Method, called);
                     if (instruction.OpCode.Code != Code.Ldftn)
@@ -65,7 +81,7 @@ internal sealed class AssemblyRewriter
                 }
                 else if (_suspicious.Any(s => call.StartsWith(s, StringComparison.Ordinal)))
                 {
-                    Left.Add($"{assembly.Name.Name} {method.DeclaringType.FullName}.{method.Name} calls {call}");
+                    Left.Add($"{assembly.Name.Name} {caller}.{method.Name} calls {call}");
                 }
             }
         }
@@ -75,7 +91,10 @@ internal sealed class AssemblyRewriter
         assembly.Write(to);
     }
 
-    /// <summary>Lets a method return what it has returned for the same arguments before.</summary>
+    private static bool IsCall(Instruction instruction) =>
+        instruction.OpCode.Code is Code.Call or Code.Callvirt or Code.Newobj or Code.Ldftn;
+
+    /// <summary>Makes a method return its cached result for the same arguments.</summary>
     private static void Remember(MethodDefinition method)
     {
         var module = method.Module;
@@ -88,25 +107,33 @@ internal sealed class AssemblyRewriter
         Instruction Call(string name) => code.Create(OpCodes.Call, module.ImportReference(typeof(Remembered).GetMethod(name)));
         foreach (var end in method.Body.Instructions.Where(i => i.OpCode.Code == Code.Ret).ToList())
         {
-            foreach (var instruction in (Instruction[])
-                [code.Create(OpCodes.Box, method.ReturnType), .. Arguments(), Call(nameof(Remembered.Keep)), code.Create(OpCodes.Unbox_Any, method.ReturnType)])
-            {
+            Instruction[] epilogue =
+            [
+                code.Create(OpCodes.Box, method.ReturnType), .. Arguments(), Call(nameof(Remembered.Keep)),
+                code.Create(OpCodes.Unbox_Any, method.ReturnType),
+            ];
+            foreach (var instruction in epilogue)
                 code.InsertBefore(end, instruction);
-            }
         }
 
         var first = method.Body.Instructions[0];
-        // What was found stays on the stack where it is null.
+        // On a cache miss, the null result is still on the stack.
         var isNew = code.Create(OpCodes.Pop);
-        foreach (var instruction in (Instruction[])
-            [.. Arguments(), Call(nameof(Remembered.Find)), code.Create(OpCodes.Dup), code.Create(OpCodes.Brfalse, isNew), code.Create(OpCodes.Unbox_Any, method.ReturnType), code.Create(OpCodes.Ret), isNew])
-        {
+        Instruction[] prologue =
+        [
+            .. Arguments(), Call(nameof(Remembered.Find)), code.Create(OpCodes.Dup),
+            code.Create(OpCodes.Brfalse, isNew), code.Create(OpCodes.Unbox_Any, method.ReturnType),
+            code.Create(OpCodes.Ret), isNew,
+        ];
+        foreach (var instruction in prologue)
             code.InsertBefore(first, instruction);
-        }
     }
 
-    private static string NameOf(MethodReference method) =>
-        $"{method.DeclaringType.GetElementType().FullName}::{method.Name}({string.Join(',', method.Parameters.Select(p => p.ParameterType.FullName))})";
+    private static string NameOf(MethodReference method)
+    {
+        var parameters = string.Join(',', method.Parameters.Select(p => p.ParameterType.FullName));
+        return $"{method.DeclaringType.GetElementType().FullName}::{method.Name}({parameters})";
+    }
 
     private static MethodReference Reference(ModuleDefinition module, MethodInfo replacement, MethodReference called)
     {

@@ -1,20 +1,23 @@
 using AkkaHa.Simulation.Rewriter;
 
 // AkkaHa.Simulation.Rewriter KNOWN-CALLS FOLDER ASSEMBLY...
-// Writes copies of the assemblies to the folder, for the simulation alone, and fails on a suspicious call that KNOWN-CALLS does not list.
+// Writes rewritten copies of the assemblies to FOLDER, for the simulation only. Fails on a suspicious call that
+// KNOWN-CALLS does not list.
 if (args is not [var knownFile, var folder, .. { Length: > 0 } assemblies])
 {
     Console.Error.WriteLine("usage: AkkaHa.Simulation.Rewriter KNOWN-CALLS FOLDER ASSEMBLY...");
     return 2;
 }
 
-var rewriter = new AssemblyRewriter(assemblies.Select(a => Path.GetDirectoryName(a)!).Append(Path.GetDirectoryName(typeof(object).Assembly.Location)!));
+var runtimeDirectory = Path.GetDirectoryName(typeof(object).Assembly.Location)!;
+var rewriter = new AssemblyRewriter(assemblies.Select(a => Path.GetDirectoryName(a)!).Append(runtimeDirectory));
 foreach (var assembly in assemblies)
     rewriter.Rewrite(assembly, Path.Combine(folder, Path.GetFileName(assembly)));
 var known = File.ReadLines(knownFile).Where(line => line.Length > 0 && !line.StartsWith('#')).ToHashSet(StringComparer.Ordinal);
 // MSBuild shows lines of this form as errors.
 foreach (var call in rewriter.Left.Except(known))
-    Console.Error.WriteLine($"{knownFile}: error AKKAHA1: {call}. Where a simulation reaches it, a run does not follow from its seed: redirect it in MachineCalls, or list it if none does.");
+    Console.Error.WriteLine(
+        $"{knownFile}: error AKKAHA1: {call}. Where a simulation reaches it, a run does not follow from its seed: redirect it in MachineCalls, or list it if none does.");
 foreach (var call in known.Except(rewriter.Left))
     Console.Error.WriteLine($"{knownFile}: error AKKAHA2: '{call}' is listed, and is not there any more: take it out.");
 return known.SetEquals(rewriter.Left) ? 0 : 1;

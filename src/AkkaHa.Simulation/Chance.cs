@@ -1,8 +1,8 @@
 namespace AkkaHa.Simulation;
 
 /// <summary>
-/// SplitMix64: the same numbers for a seed in every process and on every machine. Each purpose has a sequence of its own, so that one more
-/// number drawn here changes nothing there, and a shrunk run stays close to the one it came from.
+/// A SplitMix64 generator, which gives the same numbers for a seed in every process. Each purpose has its own sequence,
+/// so an extra draw for one does not affect the others, and a shrunk run stays close to the original.
 /// </summary>
 internal sealed class Chance
 {
@@ -10,7 +10,7 @@ internal sealed class Chance
 
     public Chance(long seed, string purpose)
     {
-        // FNV-1a: string hash codes differ from process to process.
+        // FNV-1a, because string hash codes differ between processes.
         var hash = 14695981039346656037UL ^ (ulong)seed;
         foreach (var c in purpose)
             hash = (hash ^ c) * 1099511628211UL;
@@ -26,10 +26,10 @@ internal sealed class Chance
         return z ^ (z >> 31);
     }
 
-    /// <summary>From 0 to below <paramref name="below"/>.</summary>
+    /// <summary>At least 0 and less than <paramref name="below"/>.</summary>
     public int Below(int below) => (int)(NextBits() % (ulong)below);
 
-    /// <summary>Both bounds included.</summary>
+    /// <summary>Both bounds are inclusive.</summary>
     public int Between(int min, int max) => min + Below(max - min + 1);
 
     public double NextDouble() => (NextBits() >> 11) * (1.0 / (1UL << 53));

@@ -4,13 +4,17 @@ using AkkaHa.Simulation.Commands;
 using AkkaHa.Simulation.Hooks;
 using AkkaHa.Simulation.Workers;
 
-// Before anything is hashed.
+// Must run before anything is hashed.
 HashSeeds.Fix();
-// Installed, this program lies in a folder below that of akkaha, with what differs there.
+// When installed, this program is in a subdirectory of akkaha's, which holds only the assemblies that differ.
 AssemblyLoadContext.Default.Resolving += (context, name) =>
-    Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", $"{name.Name}.dll")) is var file && File.Exists(file) ? context.LoadFromAssemblyPath(file) : null;
+{
+    var file = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", $"{name.Name}.dll"));
+    return File.Exists(file) ? context.LoadFromAssemblyPath(file) : null;
+};
 return Start(args);
 
-// A method of its own: what it needs is looked for when it is compiled.
+// A separate method, because its assemblies are resolved when it is compiled, which needs the handler above.
 [MethodImpl(MethodImplOptions.NoInlining)]
-static int Start(string[] args) => args is [Worker.Command, var kind, .. var rest] ? Worker.Serve(kind, rest) : SimulateCommand.Run(args);
+static int Start(string[] args) =>
+    args is [Worker.Command, var kind, .. var rest] ? Worker.Serve(kind, rest) : SimulateCommand.Run(args);

@@ -14,7 +14,7 @@ using AkkaHa.Simulation.Workers;
 
 namespace AkkaHa.Simulation.Commands;
 
-/// <summary><c>akkaha simulate</c>: whole clusters in one process, in virtual time, broken on purpose.</summary>
+/// <summary><c>akkaha simulate</c>: runs whole clusters in virtual time and injects faults.</summary>
 internal static class SimulateCommand
 {
     private static readonly Option<string?> _seeds = new("--seeds") { Description = "Range of seeds to run, A..B." };
@@ -32,7 +32,11 @@ internal static class SimulateCommand
     {
         Description = "Simulated minutes of faults for each seed. Default: 5.",
     };
-    private static readonly Option<string?> _faults = new("--faults") { Description = $"Kinds of faults, separated by commas: {string.Join(", ", Enum.GetValues<FaultKind>().Select(Name))}." };
+    private static readonly Option<string?> _faults = new("--faults")
+    {
+        Description =
+            $"Kinds of faults, separated by commas: {string.Join(", ", Enum.GetValues<FaultKind>().Select(Name))}.",
+    };
     private static readonly Option<int?> _jobs = new("--jobs")
     {
         Description = "Seeds to run in parallel. Default: the number of CPUs.",
@@ -91,15 +95,17 @@ internal static class SimulateCommand
         Arity = ArgumentArity.ZeroOrMore,
     };
 
-    /// <summary>Does what the arguments say, and turns what went wrong into one sentence on standard error and an exit code.</summary>
+    /// <summary>Runs the command. An error becomes one line on standard error and an exit code.</summary>
     public static int Run(string[] args)
     {
-        var command = new Command("simulate", "Run whole clusters in virtual time under seeded faults and check the safety rules after every event.")
+        var command = new Command(
+            "simulate",
+            "Run whole clusters in virtual time under seeded faults and check the safety rules after every event.")
         {
             _scenarios, _falseAlarms, _seeds, _seed, _nodes, _vms, _hours, _minutes, _faults, _jobs, _trace, _log, _json,
             _replay, _save, _shrink, _stopAfter, _config, _state, _drill, _decisions, new HelpOption(),
         };
-        // Ctrl-C still gives the summary. The simulation looks at the token by itself: nothing else could run in its process.
+        // Ctrl-C still prints the summary. The simulation polls the token, because nothing else can run in its process.
         using var interrupted = new CancellationTokenSource();
         void Interrupt(PosixSignalContext signal)
         {
@@ -113,7 +119,12 @@ internal static class SimulateCommand
         var akkaha = new Command("akkaha") { command };
         try
         {
-            return akkaha.Parse(["simulate", .. args]).Invoke(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
+            var invocation = new InvocationConfiguration
+            {
+                EnableDefaultExceptionHandler = false,
+                ProcessTerminationTimeout = null,
+            };
+            return akkaha.Parse(["simulate", .. args]).Invoke(invocation);
         }
         catch (OperationCanceledException)
         {
@@ -135,7 +146,9 @@ internal static class SimulateCommand
     private static int Simulate(ParseResult parsed, CancellationToken stop)
     {
         if (parsed.GetValue(_scenarios) is { Length: > 0 } scenarios)
-            return SimulateScenarios.Run(scenarios, parsed.GetValue(_seed) ?? 1, parsed.GetValue(_trace), parsed.GetValue(_log), parsed.GetValue(_json), stop);
+            return SimulateScenarios.Run(
+                scenarios, parsed.GetValue(_seed) ?? 1, parsed.GetValue(_trace), parsed.GetValue(_log),
+                parsed.GetValue(_json), stop);
         if (parsed.GetValue(_drill) is { Length: > 0 } drill)
         {
             var config = parsed.GetValue(_config)
@@ -144,7 +157,9 @@ internal static class SimulateCommand
         }
 
         if (parsed.GetValue(_falseAlarms) is { } file)
-            return SimulateFalseAlarms.Run(file, [.. Range(Seeds(parsed.GetValue(_seeds) ?? "1..200"))], parsed.GetValue(_jobs), parsed.GetValue(_json), stop);
+            return SimulateFalseAlarms.Run(
+                file, [.. Range(Seeds(parsed.GetValue(_seeds) ?? "1..200"))], parsed.GetValue(_jobs),
+                parsed.GetValue(_json), stop);
         if (parsed.GetValue(_replay) is { } replay)
             return Single(RunPlan.FromJson(File.ReadAllText(replay.FullName)), parsed, stop).ExitCode;
         var options = new SwarmOptions
@@ -171,10 +186,13 @@ internal static class SimulateCommand
     {
         TakenThreadPool.Take();
         var isTraced = parsed.GetValue(_trace);
-        var result = Runs.Run.Of(plan, isTraced ? Console.Out.WriteLine : null, isTraced && parsed.GetValue(_log) ? "INFO" : null, stop);
+        var logLevel = isTraced && parsed.GetValue(_log) ? "INFO" : null;
+        var result = Runs.Run.Of(plan, isTraced ? Console.Out.WriteLine : null, logLevel, stop);
         var summary = new SwarmSummary();
         summary.Add(result);
-        Console.Out.WriteLine(parsed.GetValue(_json) ? summary.ToJson() : $"{SimulationText.Of(summary)}{Environment.NewLine}trace {result.Hash}");
+        Console.Out.WriteLine(parsed.GetValue(_json)
+            ? summary.ToJson()
+            : $"{SimulationText.Of(summary)}{Environment.NewLine}trace {result.Hash}");
         if (result.IsCutShort)
             stop.ThrowIfCancellationRequested();
         return (result.Violation is null ? ExitCodes.Ok : ExitCodes.Failed, result);
@@ -196,7 +214,7 @@ internal static class SimulateCommand
             if (result.Violation is not null)
             {
                 failed.Add(result);
-                // A long run is worth looking at before its end.
+                // Reported at once, because the remaining seeds may take long.
                 Console.Error.WriteLine($"seed {result.Plan.Seed}: {result.Violation}");
             }
 
@@ -207,7 +225,7 @@ internal static class SimulateCommand
         if (isTold)
             Console.Error.WriteLine();
         Console.Out.WriteLine(parsed.GetValue(_json) ? summary.ToJson() : SimulationText.Of(summary, clock.GetElapsedTime(began)));
-        // Who ends it wants the summary, not some minutes of shrinking.
+        // After an interrupt, skip the shrinking, which takes minutes.
         stop.ThrowIfCancellationRequested();
         foreach (var result in failed)
             Save(result, parsed);
@@ -234,12 +252,17 @@ internal static class SimulateCommand
 
     private static ImmutableArray<FaultKind> Kinds(string? text) => text is null
         ? []
-        : [.. text.Split(',', StringSplitOptions.TrimEntries).Select(word => Enum.GetValues<FaultKind>().Where(k => Name(k) == word).Select(k => (FaultKind?)k).FirstOrDefault()
-            ?? throw new FormatException($"--faults has '{word}'; expected one of {string.Join(", ", Enum.GetValues<FaultKind>().Select(Name))}."))];
+        : [.. text.Split(',', StringSplitOptions.TrimEntries).Select(ParseKind)];
 
-    private static string Name(FaultKind kind) =>
-        string.Concat(kind.ToString().Select((c, n) => char.IsUpper(c) && n > 0 ? $"-{char.ToLowerInvariant(c)}" : $"{char.ToLowerInvariant(c)}"));
+    private static FaultKind ParseKind(string word) =>
+        Enum.GetValues<FaultKind>().Where(k => Name(k) == word).Select(k => (FaultKind?)k).FirstOrDefault()
+        ?? throw new FormatException(
+            $"--faults has '{word}'; expected one of {string.Join(", ", Enum.GetValues<FaultKind>().Select(Name))}.");
 
-    private static int InRange(int value, string option, int min, int max) =>
-        value >= min && value <= max ? value : throw new FormatException(FormattableString.Invariant($"{option} is {value}; expected {min} to {max}."));
+    private static string Name(FaultKind kind) => string.Concat(kind.ToString().Select(
+        (c, n) => char.IsUpper(c) && n > 0 ? $"-{char.ToLowerInvariant(c)}" : $"{char.ToLowerInvariant(c)}"));
+
+    private static int InRange(int value, string option, int min, int max) => value >= min && value <= max
+        ? value
+        : throw new FormatException(FormattableString.Invariant($"{option} is {value}; expected {min} to {max}."));
 }

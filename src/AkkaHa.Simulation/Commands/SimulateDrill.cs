@@ -9,16 +9,14 @@ using AkkaHa.Simulation.Hooks;
 
 namespace AkkaHa.Simulation.Commands;
 
-/// <summary><c>akkaha simulate --config FILE --drill power-off NODE</c>: what a fault would do to the live cluster, tried on a copy of its state.</summary>
+/// <summary>
+/// <c>akkaha simulate --config FILE --drill power-off NODE</c>: tries a fault on a copy of the live cluster's state.
+/// </summary>
 internal static class SimulateDrill
 {
     private static readonly JsonSerializerOptions _format = new() { WriteIndented = true };
 
-    /// <param name="config">The HOCON file of a node.</param>
-    /// <param name="state">A backup of the state log; null for the node's own journal, which may be in use.</param>
-    /// <param name="drill">The fault and the node.</param>
-    /// <param name="seed">Decides about what is left to chance.</param>
-    /// <param name="isJson">Whether the answer is one JSON object.</param>
+    /// <summary>Without a backup in <paramref name="state"/>, reads the node's journal, which may be in use.</summary>
     public static int Run(FileInfo config, FileInfo? state, string[] drill, long seed, bool isJson)
     {
         if (drill is not [var word, var name])
@@ -28,9 +26,10 @@ internal static class SimulateDrill
         if (!PlannedDrill.Faults.TryGetValue(word, out var fault))
             throw new FormatException($"--drill has '{word}'; expected one of {string.Join(", ", PlannedDrill.Faults.Keys)}.");
         var settings = SettingsReader.ReadFile(config.FullName);
-        // A real actor system reads the journal, before this process simulates.
+        // A real actor system reads the journal before the simulation starts.
         SharedCounters.Reset();
-        var content = StateStore.Verify(state?.FullName ?? StateStore.JournalIn(settings.DataDirectory), settings.Node).GetAwaiter().GetResult();
+        var journal = state?.FullName ?? StateStore.JournalIn(settings.DataDirectory);
+        var content = StateStore.Verify(journal, settings.Node).GetAwaiter().GetResult();
         TakenThreadPool.HasLeftoverTimers = true;
         TakenThreadPool.Take();
         var answer = PlannedDrill.Run(config.FullName, content, fault, new NodeName(name), seed);
@@ -46,8 +45,11 @@ internal static class SimulateDrill
             : $"  {r.Id,-10} does not run: {r.Reason}");
         var head = answer.Resources.IsEmpty
             ? $"{word} of {answer.Node}, on a copy: nothing runs there"
-            : FormattableString.Invariant($"{word} of {answer.Node}, on a copy: {runs} of {answer.Resources.Length} resources run again");
-        return string.Join(Environment.NewLine, lines.Prepend(head).Concat(answer.Violation is { } violation ? [$"VIOLATION {violation}"] : []));
+            : FormattableString.Invariant(
+                $"{word} of {answer.Node}, on a copy: {runs} of {answer.Resources.Length} resources run again");
+        return string.Join(
+            Environment.NewLine,
+            lines.Prepend(head).Concat(answer.Violation is { } violation ? [$"VIOLATION {violation}"] : []));
     }
 
     private static string Json(DrillAnswer answer) => JsonSerializer.Serialize(
@@ -56,7 +58,8 @@ internal static class SimulateDrill
             node = answer.Node.Value,
             recovered = answer.IsRecovered,
             violation = answer.Violation,
-            resources = answer.Resources.Select(r => new { id = r.Id.ToString(), node = r.Node?.Value, seconds = r.Seconds, reason = r.Reason }),
+            resources = answer.Resources.Select(
+                r => new { id = r.Id.ToString(), node = r.Node?.Value, seconds = r.Seconds, reason = r.Reason }),
         },
         _format);
 }

@@ -10,7 +10,9 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Commands;
 
-/// <summary><c>akkaha simulate --false-alarms FILE</c>: how often settings take a healthy node for dead.</summary>
+/// <summary>
+/// <c>akkaha simulate --false-alarms FILE</c>: how often the settings mistake a healthy node for dead.
+/// </summary>
 internal static class SimulateFalseAlarms
 {
     private static readonly JsonSerializerOptions _format = new() { WriteIndented = true };
@@ -19,22 +21,26 @@ internal static class SimulateFalseAlarms
     {
         var settings = SettingsOf(file.FullName);
         var counts = new List<FalseAlarmCount>();
+        var work = Disturbance.All.Select(d => new DisturbanceWork(settings, d, seeds));
         WorkerPool.Run<DisturbanceWork, FalseAlarmCount>(
-            Worker.FalseAlarms, Disturbance.All.Select(d => new DisturbanceWork(settings, d, seeds)), jobs ?? Environment.ProcessorCount, count =>
+            Worker.FalseAlarms, work, jobs ?? Environment.ProcessorCount, count =>
             {
                 counts.Add(count);
                 return true;
             }, stop);
         stop.ThrowIfCancellationRequested();
         counts.Sort((a, b) => Disturbance.All.IndexOf(a.Disturbance).CompareTo(Disturbance.All.IndexOf(b.Disturbance)));
-        Console.Out.WriteLine(isJson
-            ? JsonSerializer.Serialize(counts.Select(c => new { disturbance = c.Disturbance.ToString(), runs = c.Runs, lost = c.Lost, fenced = c.Fenced }), _format)
-            : Text(file.Name, counts));
+        var rows = counts.Select(
+            c => new { disturbance = c.Disturbance.ToString(), runs = c.Runs, lost = c.Lost, fenced = c.Fenced });
+        Console.Out.WriteLine(isJson ? JsonSerializer.Serialize(rows, _format) : Text(file.Name, counts));
         return ExitCodes.Ok;
     }
 
-    /// <summary>What a file and its includes set, as one text. Of a node's whole file only the times count: its nodes and devices are not those of the simulation.</summary>
-    /// <exception cref="SettingsException">A simulated node would refuse them.</exception>
+    /// <summary>
+    /// The settings of a file and its includes as one text. From a complete node file it takes only the timing
+    /// settings, because the simulation has its own nodes and devices.
+    /// </summary>
+    /// <exception cref="SettingsException">A simulated node would reject the settings.</exception>
     internal static string SettingsOf(string path)
     {
         var root = SettingsReader.Parse(path).Value;
@@ -47,12 +53,18 @@ internal static class SimulateFalseAlarms
         }
 
         var settings = Written(fields);
-        // A mistake is told here, once, and not by each worker.
-        _ = new WorldConfiguration(new WorldSettings { Seed = 1, Nodes = [.. Enumerable.Range(1, 3).Select(n => new NodeName(Swarm.Node(n)))], OwnFile = settings });
+        // Reports invalid settings once, instead of in each worker.
+        _ = new WorldConfiguration(new WorldSettings
+        {
+            Seed = 1,
+            Nodes = [.. Enumerable.Range(1, 3).Select(n => new NodeName(Swarm.Node(n)))],
+            OwnFile = settings,
+        });
         return settings;
     }
 
-    private static string Written(IEnumerable<KeyValuePair<string, HoconValue>> fields) => string.Join('\n', fields.Select(field => $"{JsonSerializer.Serialize(field.Key)} = {Written(field.Value)}"));
+    private static string Written(IEnumerable<KeyValuePair<string, HoconValue>> fields) =>
+        string.Join('\n', fields.Select(field => $"{JsonSerializer.Serialize(field.Key)} = {Written(field.Value)}"));
 
     private static string Written(HoconValue value) => value switch
     {

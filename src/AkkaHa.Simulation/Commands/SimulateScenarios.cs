@@ -5,14 +5,14 @@ using AkkaHa.Simulation.Scenarios;
 
 namespace AkkaHa.Simulation.Commands;
 
-/// <summary><c>akkaha simulate FILE…</c>: scenario files on the real actors in virtual time.</summary>
+/// <summary><c>akkaha simulate FILE…</c>: runs scenario files on the real actors in virtual time.</summary>
 internal static class SimulateScenarios
 {
     private static readonly JsonSerializerOptions _format = new() { WriteIndented = true };
 
     public static int Run(FileInfo[] files, long seed, bool isTraced, bool isLogged, bool isJson, CancellationToken stop)
     {
-        // All are read before one runs: a wrong file is told at once.
+        // Reads all files first, so that an invalid one is reported at once.
         var scenarios = new List<(string Name, string Text)>();
         foreach (var file in files)
         {
@@ -28,15 +28,17 @@ internal static class SimulateScenarios
         foreach (var (name, text) in scenarios)
         {
             stop.ThrowIfCancellationRequested();
-            var result = ScenarioRun.Of(text, name, seed, isTraced ? Console.Out.WriteLine : null, isTraced && isLogged ? "INFO" : null);
+            var logLevel = isTraced && isLogged ? "INFO" : null;
+            var result = ScenarioRun.Of(text, name, seed, isTraced ? Console.Out.WriteLine : null, logLevel);
             results.Add(result);
             if (!isJson)
                 Console.Out.WriteLine(Text(result));
         }
 
         var failed = results.Count(r => !r.IsAsExpected);
+        var rows = results.Select(r => new { name = r.Name, asExpected = r.IsAsExpected, differences = r.Differences });
         Console.Out.WriteLine(isJson
-            ? JsonSerializer.Serialize(results.Select(r => new { name = r.Name, asExpected = r.IsAsExpected, differences = r.Differences }), _format)
+            ? JsonSerializer.Serialize(rows, _format)
             : $"{results.Count - failed} as expected, {failed} not");
         return failed == 0 ? ExitCodes.Ok : ExitCodes.Failed;
     }

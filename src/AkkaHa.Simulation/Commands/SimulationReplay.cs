@@ -4,14 +4,10 @@ using AkkaHa.Simulation.Runs;
 
 namespace AkkaHa.Simulation.Commands;
 
-/// <summary>What is kept of a run that broke a rule: the smallest plan that still does, for <c>akkaha simulate --replay</c>.</summary>
+/// <summary>Saves the smallest plan that reproduces a violation, for <c>akkaha simulate --replay</c>.</summary>
 internal static class SimulationReplay
 {
-    /// <summary>Shrinks a failing run, saves its plan, and tells where and what it takes.</summary>
-    /// <param name="failed">The run.</param>
-    /// <param name="folder">Where to; made if it is not there.</param>
-    /// <param name="maxRuns">How many runs the shrinking may take.</param>
-    /// <returns>The file.</returns>
+    /// <summary>Shrinks a failing run, saves and reports its plan, and returns the file's path.</summary>
     public static string Save(RunResult failed, string folder, int maxRuns)
     {
         TakenThreadPool.Take();

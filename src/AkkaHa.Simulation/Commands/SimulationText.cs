@@ -4,19 +4,22 @@ using AkkaHa.Simulation.Runs;
 
 namespace AkkaHa.Simulation.Commands;
 
-/// <summary>What a simulation found, for people.</summary>
+/// <summary>Formats simulation results for the terminal.</summary>
 internal static class SimulationText
 {
     public static string Of(SwarmSummary summary, TimeSpan? took = null)
     {
         var text = new StringBuilder();
-        void Line(string name, FormattableString value) => text.Append(CultureInfo.InvariantCulture, $"{name,-24}").AppendLine(FormattableString.Invariant(value));
+        void Line(string name, FormattableString value) =>
+            text.Append(CultureInfo.InvariantCulture, $"{name,-24}").AppendLine(FormattableString.Invariant(value));
         Line("seeds", $"{summary.Seeds}");
         Line("simulated hours", $"{summary.SimulatedHours:0.00}");
         if (took is { } span)
         {
-            Line("took", $"{span.TotalSeconds:0.0} s, {summary.SimulatedHours * 3600 / Math.Max(span.TotalSeconds, 0.001):0} simulated seconds a second");
-            Line("processor time", $"{summary.ProcessorSeconds:0.0} s, {summary.SimulatedHours * 3600 / Math.Max(summary.ProcessorSeconds, 0.001):0} simulated seconds a second of it");
+            var speed = summary.SimulatedHours * 3600 / Math.Max(span.TotalSeconds, 0.001);
+            var cpuSpeed = summary.SimulatedHours * 3600 / Math.Max(summary.ProcessorSeconds, 0.001);
+            Line("took", $"{span.TotalSeconds:0.0} s, {speed:0} simulated seconds a second");
+            Line("processor time", $"{summary.ProcessorSeconds:0.0} s, {cpuSpeed:0} simulated seconds a second of it");
         }
 
         Line("events", $"{summary.Steps}");
@@ -43,9 +46,12 @@ internal static class SimulationText
 
     public static string Of(RunResult failed, string file)
     {
+        var (plan, violation) = (failed.Plan, failed.Violation!);
         var text = new StringBuilder();
-        text.AppendLine(CultureInfo.InvariantCulture, $"seed {failed.Plan.Seed}: {failed.Violation!.Rule} at {failed.Violation.AtSeconds:0.000} s: {failed.Violation.Text}");
-        text.AppendLine(CultureInfo.InvariantCulture, $"shrunk to {failed.Plan.Faults.Length} faults, {failed.Plan.Operator.Length} commands, {failed.Plan.Vms} VMs on {failed.Plan.Nodes} nodes; again with: akkaha simulate --replay {file} --trace");
+        text.AppendLine(CultureInfo.InvariantCulture,
+            $"seed {plan.Seed}: {violation.Rule} at {violation.AtSeconds:0.000} s: {violation.Text}");
+        text.AppendLine(CultureInfo.InvariantCulture,
+            $"shrunk to {plan.Faults.Length} faults, {plan.Operator.Length} commands, {plan.Vms} VMs on {plan.Nodes} nodes; again with: akkaha simulate --replay {file} --trace");
         foreach (var line in failed.Tail.TakeLast(60))
             text.AppendLine(line);
         return text.ToString();

@@ -3,10 +3,12 @@ using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Simulation.Devices;
 
-/// <summary>A guest's process on a simulated machine. It outlives the daemon that started it, not the machine's boot.</summary>
+/// <summary>
+/// A guest's process on a simulated machine. It outlives the daemon that started it, but not the boot.
+/// </summary>
 internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int processId, TimeSpan spawnedAt)
 {
-    /// <summary>The boot that it was spawned in, as its daemon called it then.</summary>
+    /// <summary>The boot in which it was spawned.</summary>
     public Boot Boot => boot;
 
     public ResourceId Id => definition.Id;
@@ -21,13 +23,13 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
 
     public RunState State { get; set; } = RunState.Prelaunch;
 
-    /// <summary>Whether all that the node kept of it is lost: it lives, and nobody there knows before the hypervisor is asked for it.</summary>
+    /// <summary>Whether the node has no record of it, so that only a search through the hypervisor finds it.</summary>
     public bool IsForgotten { get; set; }
 
-    /// <summary>The disks that it writes: its own, and what somebody has attached by hand.</summary>
+    /// <summary>The disks that it writes, including those attached manually.</summary>
     public IEnumerable<string> Disks => definition.Disks.Concat(Attached).Select(disk => SharedDisks.Behind(disk.Path));
 
-    /// <summary>A copy that is moved by hand shares this list with its source.</summary>
+    /// <summary>The target of a manual migration shares this list with its source.</summary>
     public List<VmDisk> Attached { get; set; } = [];
 
     /// <summary>The paths of the disks whose storage refuses this process.</summary>
@@ -37,33 +39,39 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     public bool CanWrite => State == RunState.Running
         && (BlockedDisks.Count == 0 || !definition.Disks.Concat(Attached).All(disk => BlockedDisks.Contains(disk.Path)));
 
-    /// <summary>Whether somebody has paused it, for no migration.</summary>
+    /// <summary>Whether it was paused manually, outside any migration.</summary>
     public bool IsSuspended { get; set; }
 
-    /// <summary>Where its migration away stands.</summary>
+    /// <summary>The stage of its outgoing migration.</summary>
     public MigrationStage Stage { get; set; }
 
-    /// <summary>Where it is being sent.</summary>
+    /// <summary>The target of that migration, as <c>node:pid</c>.</summary>
     public string? SendsTo { get; set; }
 
     public bool IsHandingOver { get; set; }
 
-    /// <summary>Whether the target of its migration gets no <see cref="SourceLeft"/>, as from an older source.</summary>
+    /// <summary>
+    /// Whether the migration's target gets no <see cref="SourceLeft"/>, as with an older source node.
+    /// </summary>
     public bool IsHandOverUntold { get; set; }
 
-    /// <summary>Whether libvirt keeps it paused since the client of a migration by hand has died: the destination may run.</summary>
+    /// <summary>
+    /// Whether libvirt keeps it paused because the client of a manual migration died. The target may be running.
+    /// </summary>
     public bool IsLeftPaused { get; set; }
 
-    /// <summary>Whether it changes its memory as fast as a migration copies it.</summary>
+    /// <summary>Whether it dirties its memory as fast as a migration copies it.</summary>
     public bool IsCopyHeldUp { get; set; }
 
     /// <summary>The downtime that a migration must allow before it converges; null for an ordinary guest.</summary>
     public TimeSpan? NeededDowntime { get; set; }
 
-    /// <summary>Whether it is only the source of a migration, and may run on the other host.</summary>
+    /// <summary>
+    /// Whether it is only the remaining source of a migration, so the guest may run on the other host.
+    /// </summary>
     public bool HasLeft => IsLeftPaused || (State, Stage) is (RunState.Stopped, MigrationStage.Completed);
 
-    /// <summary>Whether it got a signal to end that has not taken effect yet.</summary>
+    /// <summary>Whether a kill signal is pending.</summary>
     public bool IsKilled { get; set; }
 
     /// <summary>Whether it was killed and executes nothing, while the kernel releases its memory.</summary>

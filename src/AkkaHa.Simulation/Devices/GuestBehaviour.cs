@@ -8,7 +8,7 @@ internal sealed class GuestBehaviour
     private int _failedStarts;
     private int _failedMigrations;
 
-    /// <summary>So many starts fail before one succeeds, counted over all nodes, then again from zero.</summary>
+    /// <summary>How many starts fail before each success, counted over all nodes.</summary>
     public int StartFailures { get; init; }
 
     /// <summary>The same for live migrations.</summary>
@@ -17,7 +17,7 @@ internal sealed class GuestBehaviour
     /// <summary>A stop never succeeds.</summary>
     public bool StopFails { get; init; }
 
-    /// <summary>The failures happen on that node alone; everywhere if null.</summary>
+    /// <summary>The only node on which the failures happen; null for all nodes.</summary>
     public NodeName? OnlyOn { get; init; }
 
     public bool FailsStart(NodeName node) => Concerns(node) && Count(ref _failedStarts, StartFailures);

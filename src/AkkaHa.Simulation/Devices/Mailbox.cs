@@ -3,7 +3,10 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Devices;
 
-/// <summary>The mailbox of a machine on the shared SBD disks. Its daemon looks into it by the rules of <see cref="Sentry"/>; only looks that find something are steps.</summary>
+/// <summary>
+/// A machine's mailbox on the shared SBD disks, which its daemon polls by the rules of <see cref="Sentry"/>. Polls that
+/// would find nothing are not simulated.
+/// </summary>
 internal sealed class Mailbox(Machine machine)
 {
     private static readonly TimeSpan Loop = TimeSpan.FromSeconds(1);
@@ -11,10 +14,9 @@ internal sealed class Mailbox(Machine machine)
     private SbdCommand _order;
     private bool _isReadable = true;
 
-    /// <summary>Whether an order stands in it.</summary>
     public bool HasOrder => _order != SbdCommand.Clear;
 
-    /// <summary>Whether the machine can read the disks.</summary>
+    /// <summary>Whether the machine can read the SBD disks.</summary>
     public bool IsReadable
     {
         get => _isReadable;
@@ -25,14 +27,13 @@ internal sealed class Mailbox(Machine machine)
         }
     }
 
-    /// <summary>Somebody writes an order.</summary>
     public void Write(SbdCommand order)
     {
         _order = order;
         LookSoon();
     }
 
-    /// <summary>A daemon has started and looks for the first time.</summary>
+    /// <summary>Schedules the first poll of a newly started daemon.</summary>
     public void Begin(Coroutines process) => process.Post(_ => Look(process, isFirst: true), null);
 
     private void LookSoon()
@@ -45,7 +46,7 @@ internal sealed class Mailbox(Machine machine)
     {
         if (!IsReadable)
         {
-            // The first look is the first that succeeds.
+            // Only a successful poll counts as the first.
             if (isFirst)
                 process.After(Loop, () => Look(process, isFirst));
             return;

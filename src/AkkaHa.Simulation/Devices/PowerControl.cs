@@ -4,7 +4,7 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Devices;
 
-/// <summary>How a power device behaves now.</summary>
+/// <summary>The current condition of a power device.</summary>
 internal enum ControlHealth
 {
     Sound,
@@ -12,25 +12,24 @@ internal enum ControlHealth
     /// <summary>It takes many seconds.</summary>
     Slow,
 
-    /// <summary>It does not answer.</summary>
     Dead,
 
-    /// <summary>It takes the order, and answers nothing until the caller's deadline; the power goes off all the same, later.</summary>
+    /// <summary>
+    /// It accepts the order but does not answer before the deadline. It still switches the power later.
+    /// </summary>
     Late,
 
-    /// <summary>It says that it has switched, and has not; read back, it says on.</summary>
+    /// <summary>It reports success without switching, so the state reads back unchanged.</summary>
     Lying,
 
-    /// <summary>It has just started over, and reads off whatever the machine does.</summary>
+    /// <summary>It has just restarted, and reads off regardless of the machine's power.</summary>
     Starting,
 }
 
-/// <summary>What switches the power of one machine, or of one of its outlets. It has a network of its own.</summary>
-/// <param name="machine">The machine.</param>
-/// <param name="loop">Its own time: it does not stop with the machine.</param>
-/// <param name="name">What it is called.</param>
-/// <param name="read">Reads what it switches.</param>
-/// <param name="turn">Switches it.</param>
+/// <summary>
+/// A BMC or a PDU outlet. It has its own network, and runs on <paramref name="loop"/>, so it does not stop with the
+/// machine.
+/// </summary>
 internal sealed class PowerControl(Machine machine, Coroutines loop, string name, Func<PowerState> read, Action<PowerState> turn)
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
@@ -51,7 +50,6 @@ internal sealed class PowerControl(Machine machine, Coroutines loop, string name
 
     private bool Answers => Health != ControlHealth.Dead && (HasOwnPower || !machine.MainsCut);
 
-    /// <param name="user">The machine that asks.</param>
     public Task<PowerReading> Status(Machine user) => loop.Run(async () =>
     {
         var isReached = Answers && !user.IsFencePathCut;

@@ -7,8 +7,8 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Devices;
 
 /// <summary>
-/// The disks on the storage that all machines share: half of them are files, half are exports of a server. An operator writes the name of one in several
-/// ways; which of them mean the same disk is known here without asking the product.
+/// The disks on the shared storage: half are files and half are NBD exports. Each has several names, which this class
+/// resolves independently of the product.
 /// </summary>
 internal static partial class SharedDisks
 {
@@ -23,13 +23,12 @@ internal static partial class SharedDisks
         """json:{{"driver":"raw","file":{{"driver":"nbd","host":"store","export":"{0}"}}}}""",
     ];
 
-    /// <summary>The name that a disk is usually given.</summary>
+    /// <summary>The usual name of a disk.</summary>
     public static string Name(string disk) => string.Format(null, NamesOf(disk)[0], disk);
 
-    /// <summary>One of its names.</summary>
     public static string AnyName(Chance chance, string disk) => string.Format(null, chance.Of(NamesOf(disk)), disk);
 
-    /// <summary>The disk behind a name.</summary>
+    /// <summary>The disk that a name refers to.</summary>
     public static string Behind(string name) => Disk().Match(name).Value;
 
     private static string[] NamesOf(string disk) => (disk[^1] - '0') % 2 == 0 ? Files : Exports;
@@ -38,13 +37,14 @@ internal static partial class SharedDisks
     private static partial Regex Disk();
 }
 
-/// <summary>What a machine sees behind the names of the shared disks.</summary>
+/// <summary>Resolves the paths of shared disks to their identities, as a machine would.</summary>
 internal sealed class SimulatedDiskSight(Machine machine, Coroutines process) : IDiskSight
 {
     public Task<DiskSights> LookAsync(IReadOnlyCollection<DiskUse> disks) => process.Run(async () =>
     {
         await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(20)));
         return new DiskSights(disks.Select(use => use.Identity.Path).OfType<string>().Distinct()
-            .ToImmutableDictionary(path => path, path => ImmutableArray.Create(new DiskIdentity($"file {SharedDisks.Behind(path)}", []))));
+            .ToImmutableDictionary(
+                path => path, path => ImmutableArray.Create(new DiskIdentity($"file {SharedDisks.Behind(path)}", []))));
     });
 }

@@ -58,7 +58,7 @@ internal sealed class SimulatedConfigHost(Machine machine) : IConfigHost
         NodeSettings running, NodeSettings next, IReadOnlyDictionary<string, byte[]> secrets)
     {
         var value = next.Placement.StartsPerNode;
-        // A change that was committed while this machine was away is not judged again.
+        // A change that was committed while this machine was offline is not checked again.
         if (!Unacceptable.Contains(value)
             || machine.World.Machines.Values.Any(m => m.Config.Load().Placement.StartsPerNode == value))
             return [];

@@ -5,7 +5,7 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Devices;
 
-/// <summary>Maintenance commands that outlive the daemon. <c>upgrade</c> restarts it, and <c>broken</c> fails.</summary>
+/// <summary>Maintenance commands that outlive the daemon. <c>upgrade</c> restarts it; <c>broken</c> fails.</summary>
 internal sealed class SimulatedHostJobs(Machine machine) : IHostJobs
 {
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(4);

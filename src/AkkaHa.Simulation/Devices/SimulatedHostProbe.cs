@@ -5,7 +5,7 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Devices;
 
-/// <summary>The kernel of another machine answers while that is on and both ways are open.</summary>
+/// <summary>Another machine's kernel answers while it is on and the link is open in both directions.</summary>
 internal sealed class SimulatedHostProbe(Machine machine, Coroutines loop) : IHostProbe
 {
     private static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(1);

@@ -8,8 +8,8 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Devices;
 
 /// <summary>
-/// Enforces a simulated machine's lease in its daemon's process: what the process does stops with it. The end of the lease is the machine's, as
-/// the file of a real one is.
+/// Enforces a machine's lease inside its daemon's process, and stops with that process. The expiry time is stored in
+/// the machine, like the lease file on a real host.
 /// </summary>
 internal sealed class SimulatedLeaseGuard : ILeaseGuard
 {
@@ -67,7 +67,7 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
             return Task.FromResult<string?>($"{Boot.Node} has let its lease go.");
         if (until > _machine.LeaseUntil)
             _machine.LeaseUntil = until;
-        // The watchdog first, as a real guard does it.
+        // The watchdog is updated first, as in the real guard.
         _machine.Watchdog.SendDeadline(_machine.LeaseUntil);
         LookLater();
         return Task.FromResult(_vmHost.OpenGate(until) ? null : $"{Boot.Node}: the gate of its VM host stays closed.");
@@ -156,10 +156,10 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
         var left = _machine.LeaseUntil - Now;
         if (_enforcing || (left <= TimeSpan.Zero && !_vmHost.IsGateOpen))
             return;
-        // Who gives himself the next one does so before the last one ends.
+        // A lease-free node renews its own lease before it expires.
         if (_machine.LeaseFreeSince is not null && !_retired)
             left /= 2;
-        // One that is due comes again where the lease has become longer, and too late where it was cut.
+        // An earlier check reschedules itself if the lease was extended. A later one would miss a shortened lease.
         var at = Now + left;
         if (_looksAt <= at)
             return;
@@ -172,7 +172,7 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
         });
     }
 
-    // What somebody starts here by hand before there is a lease again.
+    // Kills guests that are started manually before the node has a lease again.
     private void EndStrangers() => _process.After(StrangersPause, () =>
     {
         if (_vmHost.IsGateOpen || _enforcing)

@@ -5,8 +5,8 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Devices;
 
 /// <summary>
-/// What a machine's datagrams tell of another one: a daemon answers while it runs and both ways are open, whatever becomes of its streams. Lost packets
-/// alone silence nobody for as long as it takes here.
+/// The datagram link probe. A daemon answers while it runs and the link is open in both directions, regardless of its
+/// TCP connections. Packet loss alone never lasts long enough to silence it.
 /// </summary>
 internal sealed class SimulatedLinkWitness(Machine machine, TimeSpan silentAfter) : ILinkWitness
 {
@@ -21,7 +21,8 @@ internal sealed class SimulatedLinkWitness(Machine machine, TimeSpan silentAfter
     private TimeSpan? SilentFor(NodeName node)
     {
         var world = machine.World;
-        if (world.Machine(node) is { IsPaused: false, Daemon: { IsFrozen: false, IsDead: false } } && !world.Links.IsCut(machine.Name, node) && !world.Links.IsCut(node, machine.Name))
+        var isRunning = world.Machine(node) is { IsPaused: false, Daemon: { IsFrozen: false, IsDead: false } };
+        if (isRunning && !world.Links.IsCut(machine.Name, node) && !world.Links.IsCut(node, machine.Name))
             _answeredAt[node] = world.Elapsed;
         return _answeredAt.TryGetValue(node, out var at) ? world.Elapsed - at : null;
     }

@@ -3,7 +3,9 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Devices;
 
-/// <summary>What a simulated machine breaks of its own for a drill. Its kernel and the programs beside its daemon end it, so that no daemon is needed for that.</summary>
+/// <summary>
+/// The faults that a machine injects into itself for a drill. They end without the help of its daemon.
+/// </summary>
 internal sealed class SimulatedNodeFaults(Machine machine) : INodeFaults
 {
     private static readonly TimeSpan _pause = TimeSpan.FromMilliseconds(500);
@@ -19,7 +21,7 @@ internal sealed class SimulatedNodeFaults(Machine machine) : INodeFaults
             world.Links.Cut(other, machine.Name);
         }
 
-        // Rules do not outlive the kernel that has them.
+        // Firewall rules do not survive a reboot.
         void Look() => world.Loop.After(_pause, () =>
         {
             if (machine.IsOn && machine.Boot == boot && world.Elapsed < until)

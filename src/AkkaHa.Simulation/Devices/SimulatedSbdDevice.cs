@@ -5,7 +5,7 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Devices;
 
-/// <summary>Orders a machine through its mailbox to switch itself off, as a node's daemon does it. It proves nothing.</summary>
+/// <summary>Orders a machine through its SBD mailbox to power itself off. This is not a proof.</summary>
 internal sealed class SimulatedSbdDevice(Machine user, Machine target) : IFenceDevice
 {
     private static readonly TimeSpan MessageWait = TimeSpan.FromSeconds(10);
@@ -37,11 +37,13 @@ internal sealed class SimulatedSbdDevice(Machine user, Machine target) : IFenceD
     public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) =>
         Tell(SbdCommand.Clear, PowerState.On, TimeSpan.Zero, cancellationToken);
 
-    private Task<FenceOutcome> Tell(SbdCommand order, PowerState wanted, TimeSpan wait, CancellationToken stop) => user.World.Loop.Run(async () =>
-    {
-        target.Mailbox.Write(order);
-        await user.World.Loop.Delay(wait);
-        stop.ThrowIfCancellationRequested();
-        return new FenceOutcome(wanted, FenceVerdict.Claimed, false, $"{target.Name} was told {order} through its mailbox: no proof", wait);
-    });
+    private Task<FenceOutcome> Tell(SbdCommand order, PowerState wanted, TimeSpan wait, CancellationToken stop) =>
+        user.World.Loop.Run(async () =>
+        {
+            target.Mailbox.Write(order);
+            await user.World.Loop.Delay(wait);
+            stop.ThrowIfCancellationRequested();
+            var detail = $"{target.Name} was told {order} through its mailbox: no proof";
+            return new FenceOutcome(wanted, FenceVerdict.Claimed, false, detail, wait);
+        });
 }

@@ -4,26 +4,28 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Devices;
 
-/// <summary>How one machine sees the shared storage now.</summary>
+/// <summary>The state of the shared storage, as one machine sees it.</summary>
 internal enum StorageState
 {
     Sound,
 
-    /// <summary>Everything fails at once.</summary>
+    /// <summary>Every call fails at once.</summary>
     Failing,
 
-    /// <summary>Nothing is answered.</summary>
+    /// <summary>No call returns.</summary>
     Hanging,
 }
 
-/// <summary>Probes the storage on which all simulated disks lie.</summary>
+/// <summary>Probes the storage that holds all simulated disks.</summary>
 internal sealed class SimulatedStorageProbe(Machine machine, Coroutines process) : IStorageProbe
 {
     public StorageDefinition Storage { get; } = StorageDefinition.Create("shared", StorageType.Nfs, "/shared");
 
     public Task<ProbeResult> ProbeAsync(TimeSpan deadline, CancellationToken cancellationToken = default) => process.Run(async () =>
     {
-        var takes = machine.Storage == StorageState.Hanging ? deadline : machine.Chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(30));
+        var takes = machine.Storage == StorageState.Hanging
+            ? deadline
+            : machine.Chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(30));
         await process.Delay(takes);
         return machine.Storage switch
         {

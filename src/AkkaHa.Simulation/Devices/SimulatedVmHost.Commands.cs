@@ -4,12 +4,12 @@ using AkkaHa.Devices.Hypervisors;
 namespace AkkaHa.Simulation.Devices;
 
 /// <summary>
-/// Guests that commands of the host start, as an administrator's own or an OCF agent's. Such a command cannot spawn a guest paused, and what it has begun goes on when
-/// the daemon that called it has died: the next daemon ends that before it says that the guest does not run.
+/// Guests that are started by commands, such as scripts or OCF agents. A command cannot spawn a guest paused, and
+/// continues if the calling daemon dies. The next daemon aborts it before reporting that the guest does not run.
 /// </summary>
 internal sealed partial class SimulatedVmHost
 {
-    // Some agents wait until what runs in the guest answers, and others pull an image first.
+    // Some agents wait until the guest's service answers, and others pull an image first.
     private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(25);
     private const double ShareOfLongCalls = 0.25;
 
@@ -17,10 +17,11 @@ internal sealed partial class SimulatedVmHost
 
     private async Task<StartOutcome> StartByCommand(VmDefinition definition, Token token, CancellationToken cancellationToken)
     {
-        var fails = machine.StartsFail || machine.Storage != StorageState.Sound || World.BehaviourOf(definition.Id).FailsStart(machine.Name);
+        var fails = FailsStart(definition.Id);
         var guest = machine.Spawn(definition, token);
         _calledHere.Add(guest);
-        machine.CallStart(guest, machine.Chance.Span(World.Settings.GuestStartMin, machine.Chance.Is(ShareOfLongCalls) ? LongestCall : World.Settings.GuestStartMax));
+        var longest = machine.Chance.Is(ShareOfLongCalls) ? LongestCall : World.Settings.GuestStartMax;
+        machine.CallStart(guest, machine.Chance.Span(World.Settings.GuestStartMin, longest));
         while (IsStill(guest) && guest.State == RunState.Prelaunch)
         {
             await process.Delay(Poll);
@@ -35,7 +36,7 @@ internal sealed partial class SimulatedVmHost
             : new StartOutcome(StartVerdict.Failed, $"{definition.Id} did not start: its command reports an error.");
     }
 
-    /// <summary>Ends a start that an earlier daemon called, and lets one of this daemon come to its end.</summary>
+    /// <summary>Aborts a start that an earlier daemon began, or waits for one that this daemon began.</summary>
     private async Task SettleStart(Guest guest)
     {
         while (IsStill(guest) && guest.State == RunState.Prelaunch)

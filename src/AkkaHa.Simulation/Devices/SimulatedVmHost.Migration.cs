@@ -4,29 +4,35 @@ using AkkaHa.Devices.Hypervisors;
 namespace AkkaHa.Simulation.Devices;
 
 /// <summary>
-/// Live migration, as QEMU does it: the guest's process copies by itself, whatever becomes of the daemon; it stands still at the switch-over;
-/// when handing over fails it runs on by itself. Where libvirt does it, the source's process ends at the switch-over already.
+/// Live migration as in QEMU. The guest's process copies its memory independently of the daemon, pauses at the
+/// switch-over, and resumes by itself if the hand-over fails. With libvirt, the source exits at the switch-over.
 /// </summary>
 internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver, ILiveMigration
 {
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(50);
 
-    // A guest that has arrived waits so long for a storage that hangs, and then goes on without its owner records.
+    // How long an arrived guest waits for a hung storage before it resumes without its ownership records.
     private static readonly TimeSpan StoragePatience = TimeSpan.FromSeconds(20);
 
-    /// <summary>The guests that have left in this daemon's time and were not back since; a later one knows nothing of them.</summary>
+    /// <summary>
+    /// The guests that have migrated away under this daemon and not returned. A later daemon does not know them.
+    /// </summary>
     private readonly HashSet<ResourceId> _departed = [];
 
     public ILiveMigration? Migration => World.Settings.StartsByCommand ? null : this;
 
-    public Task<IncomingOutcome> PrepareIncomingAsync(VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default)
+    public Task<IncomingOutcome> PrepareIncomingAsync(
+        VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default)
     {
         if (Migration is null)
-            return Task.FromResult(new IncomingOutcome(new StartOutcome(StartVerdict.Failed, $"{definition.Id} cannot be received: commands do not migrate.")));
+            return Task.FromResult(new IncomingOutcome(new StartOutcome(
+                StartVerdict.Failed, $"{definition.Id} cannot be received: commands do not migrate.")));
         if (!IsGateOpen)
-            return Task.FromResult(new IncomingOutcome(new StartOutcome(StartVerdict.GateClosed, $"{definition.Id} is not received: the gate is closed.")));
+            return Task.FromResult(new IncomingOutcome(new StartOutcome(
+                StartVerdict.GateClosed, $"{definition.Id} is not received: the gate is closed.")));
         if (machine.Guests.TryGetValue(definition.Id, out var known))
-            return Task.FromResult(new IncomingOutcome(new StartOutcome(StartVerdict.Failed, $"{definition.Id}: a process of it is there already.", Seen(known))));
+            return Task.FromResult(new IncomingOutcome(new StartOutcome(
+                StartVerdict.Failed, $"{definition.Id}: a process of it is there already.", Seen(known))));
         return process.Run(async () =>
         {
             var opening = _opening;
@@ -40,22 +46,27 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
             if (!IsGateOpen || opening != _opening || cancellationToken.IsCancellationRequested)
             {
                 machine.EndGuest(guest, GuestExitReason.Killed, "it is not to be received any more");
-                return new IncomingOutcome(new StartOutcome(StartVerdict.GateClosed, $"{definition.Id} is not received: the gate closed meanwhile."));
+                return new IncomingOutcome(new StartOutcome(
+                    StartVerdict.GateClosed, $"{definition.Id} is not received: the gate closed meanwhile."));
             }
 
-            // Libvirt makes the process only when the source sends, so its driver names none.
-            return new IncomingOutcome(new StartOutcome(StartVerdict.Started, $"{definition.Id} waits.", World.Settings.SourcesEndEarly ? null : Seen(guest)), $"{machine.Name}:{guest.ProcessId}");
+            // libvirt creates the process only when the source sends, so its driver reports none.
+            var reported = World.Settings.SourcesEndEarly ? null : Seen(guest);
+            var started = new StartOutcome(StartVerdict.Started, $"{definition.Id} waits.", reported);
+            return new IncomingOutcome(started, $"{machine.Name}:{guest.ProcessId}");
         });
     }
 
-    public Task<StartOutcome> ContinueIncomingAsync(VmDefinition definition, Token token, CancellationToken cancellationToken = default)
+    public Task<StartOutcome> ContinueIncomingAsync(
+        VmDefinition definition, Token token, CancellationToken cancellationToken = default)
     {
         World.Oracles.StartBegins(machine, definition, token);
         if (!IsGateOpen || machine.Storage != StorageState.Hanging)
             return Task.FromResult(LetArrivedRun(definition.Id));
         var arrival = process.Run(async () =>
         {
-            for (var waited = TimeSpan.Zero; waited < StoragePatience && machine.Storage == StorageState.Hanging && IsGateOpen; waited += Poll)
+            bool MustWait() => machine.Storage == StorageState.Hanging && IsGateOpen;
+            for (var waited = TimeSpan.Zero; waited < StoragePatience && MustWait(); waited += Poll)
             {
                 await process.Delay(Poll);
                 cancellationToken.ThrowIfCancellationRequested();
@@ -71,12 +82,16 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
         Task.FromResult(LetArrivedRun(definition.Id));
 
     public Task<MigrationOutcome> CopyToSwitchOverAsync(
-        ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress, CancellationToken cancellationToken = default)
+        ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress,
+        CancellationToken cancellationToken = default)
     {
         if (!machine.Guests.TryGetValue(id, out var guest) || guest.State != RunState.Running)
-            return Task.FromResult(guest is { IsLeftPaused: true } ? new MigrationOutcome(MigrationStage.Failed, $"a migration by hand has left {id} paused") : StageOf(id));
+            return Task.FromResult(guest is { IsLeftPaused: true }
+                ? new MigrationOutcome(MigrationStage.Failed, $"a migration by hand has left {id} paused")
+                : StageOf(id));
         if (limits.Disks?.Select(disk => disk.Path).SequenceEqual(guest.Definition.Disks.Select(disk => disk.Path)) == false)
-            return Task.FromResult(new MigrationOutcome(MigrationStage.Failed, $"{id} was started with other disks, and runs on here."));
+            return Task.FromResult(
+                new MigrationOutcome(MigrationStage.Failed, $"{id} was started with other disks, and runs on here."));
         _departures.Sending(id);
         guest.Stage = MigrationStage.Copying;
         guest.SendsTo = address;
@@ -96,7 +111,7 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
                 }
 
                 await process.Delay(Poll);
-                if (cancellationToken.IsCancellationRequested && IsStill(guest) && guest.Stage is MigrationStage.Copying or MigrationStage.AtSwitchOver)
+                if (cancellationToken.IsCancellationRequested && IsStill(guest) && CanCancelMigration(guest))
                     RunOn(guest);
             }
 
@@ -110,31 +125,37 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
         });
     }
 
-    public Task<MigrationOutcome> CompleteAsync(ResourceId id, CancellationToken cancellationToken = default) => process.Run(async () =>
-    {
-        if (!machine.Guests.TryGetValue(id, out var guest) || guest.Stage != MigrationStage.AtSwitchOver)
-            return StageOf(id);
-        if (!guest.IsHandingOver)
+    public Task<MigrationOutcome> CompleteAsync(ResourceId id, CancellationToken cancellationToken = default) =>
+        process.Run(async () =>
         {
-            guest.IsHandingOver = true;
-            World.Loop.After(machine.Chance.Span(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(300)), () => HandOver(guest));
-        }
+            if (!machine.Guests.TryGetValue(id, out var guest) || guest.Stage != MigrationStage.AtSwitchOver)
+                return StageOf(id);
+            if (!guest.IsHandingOver)
+            {
+                guest.IsHandingOver = true;
+                var delay = machine.Chance.Span(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(300));
+                World.Loop.After(delay, () => HandOver(guest));
+            }
 
-        while (IsStill(guest) && guest.Stage == MigrationStage.AtSwitchOver)
-            await process.Delay(Poll);
-        return StageOf(id);
-    });
+            while (IsStill(guest) && guest.Stage == MigrationStage.AtSwitchOver)
+                await process.Delay(Poll);
+            return StageOf(id);
+        });
 
     public Task<MigrationOutcome> CancelMigrationAsync(ResourceId id, CancellationToken cancellationToken = default)
     {
-        if (machine.Guests.TryGetValue(id, out var guest) && guest.Stage is MigrationStage.Copying or MigrationStage.AtSwitchOver)
-            RunOn(guest!);
+        if (machine.Guests.TryGetValue(id, out var guest) && CanCancelMigration(guest))
+            RunOn(guest);
         return Task.FromResult(StageOf(id));
     }
 
-    public Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default) => Task.FromResult(StageOf(id));
+    public Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
+        Task.FromResult(StageOf(id));
 
-    /// <summary>A busy guest takes one pass a second. Returns the reason to give up, if there is one.</summary>
+    private static bool CanCancelMigration(Guest guest) =>
+        guest.Stage is MigrationStage.Copying or MigrationStage.AtSwitchOver;
+
+    /// <summary>A busy guest takes one pass a second. Returns the reason to abort, if there is one.</summary>
     private static string? Tune(Guest guest, MigrationTuner tuner, TimeSpan elapsed, Action<MigrationProgress> report)
     {
         if (guest.NeededDowntime is not { } needed)
@@ -198,11 +219,12 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
             return;
         }
 
-        // Only the daemon that has sent it learns that it has left.
+        // Only the daemon that began the migration learns that the guest has migrated away.
         var isWatched = machine.Daemon?.VmHost == this;
         if (isWatched)
             _departed.Add(guest.Id);
-        machine.EndGuest(guest, isWatched ? GuestExitReason.MigratedAway : GuestExitReason.Crashed, $"all of it is on {guest.SendsTo}");
+        var reason = isWatched ? GuestExitReason.MigratedAway : GuestExitReason.Crashed;
+        machine.EndGuest(guest, reason, $"all of it is on {guest.SendsTo}");
     }
 
     private void HandOver(Guest guest)
@@ -210,7 +232,7 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
         guest.IsHandingOver = false;
         if (!IsStill(guest) || guest.Stage != MigrationStage.AtSwitchOver)
             return;
-        // The last state may arrive although the source never hears of it.
+        // The final state may arrive although the source gets no acknowledgement.
         var receiver = Receiver(guest) ?? (machine.Chance.Is(0.3) ? Receiver(guest, isReached: false) : null);
         var isHeard = !machine.HandOversBreak && Receiver(guest) is not null;
         receiver?.State = RunState.Arrived;
@@ -225,7 +247,7 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
         World.Trace.Add(machine.Name.Value, $"{guest.Id} is handed over to {guest.SendsTo}");
     }
 
-    /// <summary>The copy that waits at the other end, as long as it can be reached.</summary>
+    /// <summary>The copy that waits on the target. By default, the target must be reachable.</summary>
     private Guest? Receiver(Guest guest, bool isReached = true)
     {
         var parts = guest.SendsTo!.Split(':');
@@ -247,7 +269,9 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
 
     private MigrationOutcome StageOf(ResourceId id)
     {
-        var stage = machine.Guests.TryGetValue(id, out var guest) ? guest.Stage : _departed.Contains(id) ? MigrationStage.Completed : MigrationStage.Unknown;
+        var stage = machine.Guests.TryGetValue(id, out var guest) ? guest.Stage
+            : _departed.Contains(id) ? MigrationStage.Completed
+            : MigrationStage.Unknown;
         return _departures.Note(id, new MigrationOutcome(stage, $"the migration of {id} is {stage}"));
     }
 }

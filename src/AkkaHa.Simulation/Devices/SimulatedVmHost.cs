@@ -6,8 +6,8 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Devices;
 
 /// <summary>
-/// The VM host of a simulated daemon process. The guests are the machine's; the gate is the process's, and what a process does stops with it:
-/// a guest that was spawned and not yet continued when the daemon died stays paused.
+/// The VM host of a simulated daemon. The guests belong to the machine, while the gate and all running operations die
+/// with the daemon. A guest that was spawned but not yet resumed then stays paused.
 /// </summary>
 internal sealed partial class SimulatedVmHost(Machine machine, Coroutines process) : IVmHost, IGuestSearch
 {
@@ -54,9 +54,11 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     {
         World.Oracles.StartBegins(machine, definition, token);
         if (!IsGateOpen)
-            return Task.FromResult(new StartOutcome(StartVerdict.GateClosed, $"{definition.Id} was not started: the gate of this node's VM host is closed."));
+            return Task.FromResult(new StartOutcome(
+                StartVerdict.GateClosed,
+                $"{definition.Id} was not started: the gate of this node's VM host is closed."));
         _departures.Forget(definition.Id);
-        if (machine.Guests.TryGetValue(definition.Id, out var known) && World.Settings.StartsByCommand && known.State == RunState.Prelaunch && !_calledHere.Contains(known))
+        if (machine.Guests.TryGetValue(definition.Id, out var known) && IsOrphanedStart(known))
         {
             machine.EndGuest(known, GuestExitReason.Killed, "an earlier daemon had called its start");
             known = null;
@@ -73,7 +75,9 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
                 : new StartOutcome(StartVerdict.Failed, $"{definition.Id}: its process from before is still there.", Seen(known)));
         }
 
-        var start = process.Run(() => World.Settings.StartsByCommand ? StartByCommand(definition, token, cancellationToken) : Start(definition, token, cancellationToken));
+        var start = process.Run(() => World.Settings.StartsByCommand
+            ? StartByCommand(definition, token, cancellationToken)
+            : Start(definition, token, cancellationToken));
         _starting.Add(start);
         return start;
     }
@@ -88,29 +92,39 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             }
             catch (OperationCanceledException)
             {
-                // Ended, which is all that is asked here.
+                // A cancelled start has settled too.
             }
         }
     });
 
-    public Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) => process.Run(async () =>
-    {
-        if (!machine.Guests.TryGetValue(id, out var guest))
-            return _departures.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here."));
-        var shutdown = machine.StopsHang ? TimeSpan.MaxValue : machine.Chance.Span(World.Settings.GuestStopMin, World.Settings.GuestStopMax);
-        // One that somebody moves away meanwhile ends sooner.
-        for (var left = shutdown < timeout ? shutdown : timeout; left > TimeSpan.Zero && IsStill(guest); left -= SweepPause)
-            await process.Delay(left < SweepPause ? left : SweepPause);
-        if (!Ends(guest))
-            return new StopOutcome(StopVerdict.Failed, $"{id} cannot be stopped: its process does not end.") { IsExiting = guest.IsKilled };
-        if (shutdown >= timeout && IsStill(guest) && IsSlow(id))
-            return await KillSlowly(guest);
-        if (!IsStill(guest))
-            return _departures.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here any more."));
-        var asked = shutdown < timeout;
-        machine.EndGuest(guest, asked ? GuestExitReason.Stopped : GuestExitReason.Killed, asked ? "it shut down" : "it was killed after the timeout");
-        return _departures.Note(id, new StopOutcome(asked ? StopVerdict.Stopped : StopVerdict.Killed, $"{id} is gone.") { WasLeaving = guest.HasLeft });
-    });
+    public Task<StopOutcome> StopAsync(
+        ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        process.Run(async () =>
+        {
+            if (!machine.Guests.TryGetValue(id, out var guest))
+                return _departures.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here."));
+            var shutdown = machine.StopsHang
+                ? TimeSpan.MaxValue
+                : machine.Chance.Span(World.Settings.GuestStopMin, World.Settings.GuestStopMax);
+            // The process exits sooner if the guest is migrated manually meanwhile.
+            for (var left = shutdown < timeout ? shutdown : timeout; left > TimeSpan.Zero && IsStill(guest); left -= SweepPause)
+                await process.Delay(left < SweepPause ? left : SweepPause);
+            if (!Ends(guest))
+                return new StopOutcome(StopVerdict.Failed, $"{id} cannot be stopped: its process does not end.")
+                {
+                    IsExiting = guest.IsKilled,
+                };
+            if (shutdown >= timeout && IsStill(guest) && IsSlow(id))
+                return await KillSlowly(guest);
+            if (!IsStill(guest))
+                return _departures.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here any more."));
+            var asked = shutdown < timeout;
+            var (reason, detail, verdict) = asked
+                ? (GuestExitReason.Stopped, "it shut down", StopVerdict.Stopped)
+                : (GuestExitReason.Killed, "it was killed after the timeout", StopVerdict.Killed);
+            machine.EndGuest(guest, reason, detail);
+            return _departures.Note(id, new StopOutcome(verdict, $"{id} is gone.") { WasLeaving = guest.HasLeft });
+        });
 
     public Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default) => process.Run(async () =>
     {
@@ -118,7 +132,10 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             return _departures.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here."));
         await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(5), TimeSpan.FromMilliseconds(60)));
         if (!Ends(guest))
-            return new StopOutcome(StopVerdict.Failed, $"{id} cannot be killed: its process does not end.") { IsExiting = guest.IsKilled };
+            return new StopOutcome(StopVerdict.Failed, $"{id} cannot be killed: its process does not end.")
+            {
+                IsExiting = guest.IsKilled,
+            };
         if (IsStill(guest) && IsSlow(id))
             return await KillSlowly(guest);
         if (IsStill(guest))
@@ -135,27 +152,30 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         return guests;
     });
 
-    // As every node's says: see VmHost.
+    // The real VmHost always returns true too.
     public bool HidesStrangers => true;
 
-    public Task<RunningGuest?> SearchAsync(VmDefinition definition, bool isPlaced, CancellationToken cancellationToken = default) => process.Run(async () =>
-    {
-        if (!isPlaced)
-            _departures.Forget(definition.Id);
-        await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(300)));
-        if (machine.IsHypervisorSilent)
-            throw new IOException($"whether {definition.Id} runs on {machine.Name} cannot be told: its hypervisor does not answer");
-        if (!machine.Guests.ContainsKey(definition.Id) && machine.Rescues(definition))
-            return new RunningGuest("a rescue system", Guid.Empty, 0, RunState.Running);
-        if (!machine.Guests.TryGetValue(definition.Id, out var guest))
-            return machine.Guests.Values.FirstOrDefault(other => other.Disks.Intersect(definition.Disks.Select(disk => SharedDisks.Behind(disk.Path))).Any()) is { } writer ? Seen(writer) : null;
-        if (World.Settings.StartsByCommand)
-            await SettleStart(guest);
-        guest.IsForgotten = false;
-        return IsStill(guest) ? Seen(guest) : null;
-    });
+    public Task<RunningGuest?> SearchAsync(
+        VmDefinition definition, bool isPlaced, CancellationToken cancellationToken = default) =>
+        process.Run(async () =>
+        {
+            if (!isPlaced)
+                _departures.Forget(definition.Id);
+            await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(300)));
+            if (machine.IsHypervisorSilent)
+                throw new IOException(
+                    $"whether {definition.Id} runs on {machine.Name} cannot be told: its hypervisor does not answer");
+            if (!machine.Guests.ContainsKey(definition.Id) && machine.Rescues(definition))
+                return new RunningGuest("a rescue system", Guid.Empty, 0, RunState.Running);
+            if (!machine.Guests.TryGetValue(definition.Id, out var guest))
+                return OtherWriterOf(definition) is { } writer ? Seen(writer) : null;
+            if (World.Settings.StartsByCommand)
+                await SettleStart(guest);
+            guest.IsForgotten = false;
+            return IsStill(guest) ? Seen(guest) : null;
+        });
 
-    // Only commands have to be asked for them; a list shows the others.
+    // Only guests started by commands need a search. The list shows all others.
     public Task<IReadOnlyList<RunningGuest>> FindStrangersAsync(CancellationToken cancellationToken = default) =>
         World.Settings.StartsByCommand ? AskCommands() : Task.FromResult<IReadOnlyList<RunningGuest>>([]);
 
@@ -175,7 +195,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         return new Watching(() => _watchers.Remove(onExit));
     }
 
-    /// <summary>A guest of the machine ended; whoever watches hears of it as a step of this process.</summary>
+    /// <summary>Reports a guest's exit to the watchers, as a step of this process.</summary>
     public void Tell(GuestExit exit) => process.Post(
         _ =>
         {
@@ -188,7 +208,9 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     private async Task<StartOutcome> NoAnswer(ResourceId id, Guest? known)
     {
         await process.Delay(AnswerTimeout);
-        return new StartOutcome(StartVerdict.Unreachable, $"{id} is not started: the hypervisor does not answer.", known is not null && IsStill(known) ? Seen(known) : null);
+        var reported = known is not null && IsStill(known) ? Seen(known) : null;
+        return new StartOutcome(
+            StartVerdict.Unreachable, $"{id} is not started: the hypervisor does not answer.", reported);
     }
 
     private async Task<StartOutcome> Start(VmDefinition definition, Token token, CancellationToken cancellationToken)
@@ -208,7 +230,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             throw new OperationCanceledException(cancellationToken);
         }
 
-        if (machine.StartsFail || machine.Storage != StorageState.Sound || World.BehaviourOf(definition.Id).FailsStart(machine.Name))
+        if (FailsStart(definition.Id))
         {
             machine.EndGuest(guest, GuestExitReason.Killed, "its start failed");
             return new StartOutcome(StartVerdict.Failed, $"{definition.Id} did not start: the hypervisor reports an error.");
@@ -224,12 +246,23 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         return new StartOutcome(StartVerdict.Started, $"{definition.Id} runs.", Seen(guest));
     }
 
-    // Every second guest, so that slow and quick ones meet.
+    // Counts as an attempt in the guest's behaviour, unless the machine or its storage already fails the start.
+    private bool FailsStart(ResourceId id) =>
+        machine.StartsFail || machine.Storage != StorageState.Sound || World.BehaviourOf(id).FailsStart(machine.Name);
+
+    // A start command that an earlier daemon ran.
+    private bool IsOrphanedStart(Guest guest) =>
+        World.Settings.StartsByCommand && guest.State == RunState.Prelaunch && !_calledHere.Contains(guest);
+
+    private Guest? OtherWriterOf(VmDefinition definition) => machine.Guests.Values.FirstOrDefault(
+        other => other.Disks.Intersect(definition.Disks.Select(disk => SharedDisks.Behind(disk.Path))).Any());
+
+    // Every second guest, so that slow and fast guests interact.
     private bool IsSlow(ResourceId id) => World.Settings.HasSlowGuests && id.Number % 2 == 1;
 
     private TimeSpan SlowPhase(ResourceId id, TimeSpan max) => IsSlow(id) ? machine.Chance.Span(max / 8, max) : TimeSpan.Zero;
 
-    /// <summary>The kernel releases a large guest's memory, whatever becomes of the daemon.</summary>
+    /// <summary>The kernel releases a large guest's memory, independently of the daemon.</summary>
     private void BeginExit(Guest guest)
     {
         if (guest.IsExiting)
@@ -263,7 +296,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             {
                 killed.Add(guest.Definition.GuestName);
                 World.Oracles.Availability.GateKills(machine, guest);
-                // The real host kills all at once, so that none waits for a large one.
+                // The real host kills all guests in parallel, so that none waits for a large one.
                 if (IsSlow(guest.Id) && IsStill(guest) && Ends(guest))
                     BeginExit(guest);
                 else
@@ -282,7 +315,10 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         }
     }
 
-    /// <summary>Whether a signal ends it now. One that hangs in the kernel keeps the signal, and ends as soon as it hangs no more.</summary>
+    /// <summary>
+    /// Signals the guest and returns whether it exits now. A process that hangs in the kernel keeps the signal pending,
+    /// and exits when the hang ends.
+    /// </summary>
     private bool Ends(Guest guest)
     {
         guest.IsKilled |= machine.KillsHang;
@@ -291,10 +327,15 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
 
     private bool IsStill(Guest guest) => machine.Guests.GetValueOrDefault(guest.Id) == guest;
 
-    private RunningGuest Seen(Guest guest) => new(guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId, machine.IsHypervisorSilent ? RunState.Unknown : guest.State)
+    private RunningGuest Seen(Guest guest) => new(
+        guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId,
+        machine.IsHypervisorSilent ? RunState.Unknown : guest.State)
     {
         Token = guest.Token,
-        Standstill = guest.IsLeftPaused ? Standstill.Leaving : guest.HasLeft ? Standstill.MovedAway : guest.IsSuspended ? Standstill.Paused : Standstill.None,
+        Standstill = guest.IsLeftPaused ? Standstill.Leaving
+            : guest.HasLeft ? Standstill.MovedAway
+            : guest.IsSuspended ? Standstill.Paused
+            : Standstill.None,
         IsExiting = guest.IsExiting,
         Uptime = World.Elapsed - guest.SpawnedAt,
     };

@@ -5,8 +5,8 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Devices;
 
 /// <summary>
-/// The watchdog of a machine and the feeder that holds it for the whole boot: neither stops with the daemon. It is fed at regular moments as
-/// <see cref="FeedDecision"/> says; only those at which that can change are steps of the run.
+/// A machine's watchdog and its feeder, which both outlive the daemon. The feeder follows <see cref="FeedDecision"/> at
+/// regular ticks. Only the ticks at which the decision can change are simulated.
 /// </summary>
 internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
 {
@@ -41,25 +41,25 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
         LookAfter(_interval);
     }
 
-    /// <summary>The lease ends then, on CLOCK_BOOTTIME.</summary>
+    /// <summary>Sets the expiry of the lease, on CLOCK_BOOTTIME.</summary>
     public void SendDeadline(TimeSpan until)
     {
         var isCut = until < _deadline;
         _deadline = until;
         _daemonHeardAt = machine.BootTime;
-        // The next look is where the longer lease would have ended.
+        // The next check was scheduled for the expiry of the longer lease.
         if (isCut && IsArmed)
             LookAfter(TimeSpan.Zero);
     }
 
-    /// <summary>It is let go of if no guest lives here.</summary>
+    /// <summary>Disarms it, unless the machine has guests.</summary>
     public void Disarm()
     {
         if (machine.Guests.Count == 0)
             End();
     }
 
-    /// <summary>The boot is over.</summary>
+    /// <summary>Stops the watchdog, as at the end of a boot.</summary>
     public void End()
     {
         IsArmed = false;
@@ -67,7 +67,7 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
         _looks++;
     }
 
-    /// <summary>The host stands still or goes on, and its feeder with it; the timer of the hardware runs on.</summary>
+    /// <summary>The host was suspended or resumed, and its feeder with it. The hardware timer keeps running.</summary>
     public void HostChanged()
     {
         if (!IsArmed)
@@ -92,7 +92,8 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
         var now = machine.BootTime;
         if (machine.IsPaused)
             return;
-        var decision = FeedDecision.Of(now.Ticks * 100, Math.Max(_deadline.Ticks, _extension.Ticks) * 100, () => machine.Guests.Count == 0);
+        var decision = FeedDecision.Of(
+            now.Ticks * 100, Math.Max(_deadline.Ticks, _extension.Ticks) * 100, () => machine.Guests.Count == 0);
         if (!decision.IsFed)
         {
             Starve();
@@ -106,7 +107,7 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
             _life++;
         }
 
-        // While the lease runs there is nothing to decide.
+        // The decision cannot change while the lease is valid.
         LookAfter(now < _deadline ? machine.InWorldTime(_deadline - now) : _interval);
     }
 
@@ -115,7 +116,7 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
         if (_starves)
             return;
         _starves = true;
-        // Many drivers reset only when their timer has run out twice, which is why the self-fence bound counts it twice.
+        // Many drivers reset only on the second expiry, which is why the self-fence bound counts the timeout twice.
         var fires = Moment(0, -1) + (_timeout * (1 + machine.Chance.NextDouble()));
         var life = ++_life;
         loop.After(fires - machine.World.Elapsed, () =>
@@ -137,7 +138,7 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
         });
     }
 
-    /// <summary>The first of the regular moments that is not before then, or one some places beside it.</summary>
+    /// <summary>The time of the first feeder tick at or after a delay, shifted by a number of ticks.</summary>
     private TimeSpan Moment(long delayTicks, int places)
     {
         var since = (machine.World.Elapsed - _armedAt).Ticks + delayTicks;

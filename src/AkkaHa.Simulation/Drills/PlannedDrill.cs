@@ -7,44 +7,45 @@ using AkkaHa.Simulation.Runs;
 
 namespace AkkaHa.Simulation.Drills;
 
-/// <summary>What became of one resource that ran on the node.</summary>
+/// <summary>The outcome for one resource that ran on the node.</summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Node">Where it runs now; null if nowhere.</param>
 /// <param name="Seconds">How long after the fault it ran again; null if it does not.</param>
-/// <param name="Reason">Why it does not run, as the CRM says it; empty where it does.</param>
+/// <param name="Reason">The CRM's reason why it does not run; empty if it runs.</param>
 public sealed record DrilledResource(ResourceId Id, NodeName? Node, double? Seconds, string Reason);
 
-/// <summary>What a drill on a copy came to.</summary>
-/// <param name="Node">The node that was broken.</param>
-/// <param name="Resources">What ran there.</param>
-/// <param name="Violation">The safety rule that was broken; null if none was.</param>
+/// <summary>The result of a simulated drill.</summary>
+/// <param name="Node">The node that failed.</param>
+/// <param name="Resources">The resources that ran there.</param>
+/// <param name="Violation">The safety rule that was violated; null if none was.</param>
 public sealed record DrillAnswer(NodeName Node, ImmutableArray<DrilledResource> Resources, string? Violation)
 {
     /// <summary>Whether everything runs again.</summary>
     public bool IsRecovered => Violation is null && Resources.All(r => r.Seconds is not null);
 }
 
-/// <summary>Answers what a fault would do to a live cluster, by doing it to a simulated copy of its state.</summary>
+/// <summary>Predicts the effect of a fault on a live cluster by injecting it into a simulated copy.</summary>
 public static class PlannedDrill
 {
     private static readonly TimeSpan SettledWithin = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan RecoveredWithin = TimeSpan.FromMinutes(5);
 
-    /// <summary>The faults that can be drilled, by the words for them.</summary>
-    public static ImmutableSortedDictionary<string, FaultKind> Faults { get; } = ImmutableSortedDictionary.CreateRange(StringComparer.Ordinal, new Dictionary<string, FaultKind>
-    {
-        ["power-off"] = FaultKind.PowerCut,
-        ["partition"] = FaultKind.Partition,
-        ["freeze"] = FaultKind.Freeze,
-    });
+    /// <summary>The supported faults, by their names on the command line.</summary>
+    public static ImmutableSortedDictionary<string, FaultKind> Faults { get; } =
+        ImmutableSortedDictionary.CreateRange(StringComparer.Ordinal, new Dictionary<string, FaultKind>
+        {
+            ["power-off"] = FaultKind.PowerCut,
+            ["partition"] = FaultKind.Partition,
+            ["freeze"] = FaultKind.Freeze,
+        });
 
-    /// <summary>Breaks a node of the copy and waits until all that ran there runs again.</summary>
-    /// <param name="configuration">The file of settings of one of the live nodes.</param>
-    /// <param name="content">Its state log.</param>
-    /// <param name="fault">What happens.</param>
-    /// <param name="node">To which node.</param>
-    /// <param name="seed">Decides about what is left to chance.</param>
-    /// <exception cref="FormatException">The cluster has no such node, or nothing is known to run there.</exception>
+    /// <summary>
+    /// Injects the fault and waits until the node's resources run again. <paramref name="configuration"/> is the path
+    /// of a live node's settings file, and <paramref name="content"/> is its state log.
+    /// </summary>
+    /// <exception cref="FormatException">
+    /// The node is unknown, the log has no cluster, or the copy did not settle.
+    /// </exception>
     public static DrillAnswer Run(string configuration, StateContent content, FaultKind fault, NodeName node, long seed)
     {
         var settings = SettingsReader.ReadFile(configuration);
@@ -56,15 +57,17 @@ public static class PlannedDrill
         var world = StateCopy.Make(settings, SettingsReader.Parse(configuration), content, seed);
         var client = new OperatorClient(world);
         var other = world.Machines.Keys.First(n => n != node && world.Machine(n).IsOn);
-        if (!world.RunUntil(() => client.Status(other) is { IsStale: false } status && status.Resources.All(r => r.Actual is not ("starting" or "recovery" or "fence")), SettledWithin)
-            && world.Oracles.Violation is null)
+        bool IsSettled() => client.Status(other) is { IsStale: false } status
+            && status.Resources.All(r => r.Actual is not ("starting" or "recovery" or "fence"));
+        if (!world.RunUntil(IsSettled, SettledWithin) && world.Oracles.Violation is null)
             throw new FormatException(
                 $"The simulated copy of the cluster did not settle: {client.Status(other)?.WaitsFor}");
 
         // The new daemons first have to see each other's storage heartbeats.
         world.RunFor(TimeSpan.FromSeconds(10));
-        // What was taken out of HA's care runs on, and nobody starts it elsewhere.
-        var hit = world.Machine(node).Guests.Keys.Where(id => content.State.Resources.GetValueOrDefault(id) is { Removed: false }).ToImmutableArray();
+        // A guest that was removed from HA is not recovered.
+        var hit = world.Machine(node).Guests.Keys
+            .Where(id => content.State.Resources.GetValueOrDefault(id) is { Removed: false }).ToImmutableArray();
         var again = new Dictionary<ResourceId, double>();
         var began = world.Elapsed;
         new FaultInjector(world).Schedule(new Fault(fault, 0, RecoveredWithin.TotalSeconds * 2, [node.Value]));

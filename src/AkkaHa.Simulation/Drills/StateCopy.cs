@@ -12,18 +12,17 @@ using Hocon = AkkaHa.Node.Hocon;
 namespace AkkaHa.Simulation.Drills;
 
 /// <summary>
-/// Makes a simulated cluster out of the state log of a live one: the same nodes, boots, votes, rules and resources, each guest where the log has
-/// it. The daemons are started anew, as after an upgrade of all nodes.
+/// Builds a simulated cluster from the state log of a live one, with the same nodes, boots, votes, rules and guest
+/// placement. All daemons start afresh, as after an upgrade.
 /// </summary>
 internal static class StateCopy
 {
     private static readonly TimeSpan Lease = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Later = TimeSpan.FromHours(1);
 
-    /// <param name="settings">The settings of one of the live nodes.</param>
-    /// <param name="live">The same as HOCON.</param>
-    /// <param name="content">Its state log.</param>
-    /// <param name="seed">Decides about what is left to chance.</param>
+    /// <summary>
+    /// <paramref name="settings"/> and <paramref name="live"/> are one node's settings, parsed and as HOCON.
+    /// </summary>
     public static SimulatedWorld Make(NodeSettings settings, Hocon.Config live, StateContent content, long seed)
     {
         var state = content.State;
@@ -38,8 +37,8 @@ internal static class StateCopy
             Fenceable = [.. settings.FenceLevels.Where(n => !n.Value.IsEmpty).Select(n => n.Key)],
             GuestStopMax = TimeSpan.FromSeconds(10),
         });
-        var snapshot = new LogSnapshot(
-            state.AppliedIndex, content.Replica.Log.EpochAt(state.AppliedIndex) ?? content.Replica.AcceptedEpoch, state.Configuration!, state);
+        var epoch = content.Replica.Log.EpochAt(state.AppliedIndex) ?? content.Replica.AcceptedEpoch;
+        var snapshot = new LogSnapshot(state.AppliedIndex, epoch, state.Configuration!, state);
         world.Oracles.Begin(snapshot, state);
         foreach (var voter in state.Configuration!.Voters.Values.Where(v => world.Machines.ContainsKey(v.Node)))
         {
@@ -64,14 +63,15 @@ internal static class StateCopy
         return world;
     }
 
-    // A session is believed only if it is younger than the last.
+    // A new session is accepted only if it started after the previous one.
     private static TimeSpan UpSince(NodeRecord node) => TimeSpan.FromTicks((node.Session?.StartedAtNanos ?? 0) / 100) + Later;
 
     private static IEnumerable<(VmDefinition Definition, Token Token)> GuestsOn(ClusterState state, Boot boot) =>
         from resource in state.Resources.Values
         where resource.Actual == ActualState.Started && resource.Owner?.Boot == boot
         let definition = resource.Definition
-        select (new VmDefinition(definition.Id, definition.Uuid, [.. definition.Disks.Select(d => new VmDisk(d.Path) { Storage = d.Storage })])
+        let disks = definition.Disks.Select(d => new VmDisk(d.Path) { Storage = d.Storage })
+        select (new VmDefinition(definition.Id, definition.Uuid, [.. disks])
         {
             MemoryMib = definition.MemoryMib,
             Cpus = definition.Cpus,

@@ -4,12 +4,13 @@ using AkkaHa.Simulation.Hooks;
 namespace AkkaHa.Simulation.Engine;
 
 /// <summary>
-/// One thread, virtual time and seeded chance for any number of actor systems. What is ready to run is run in an order that the seed decides; time passes
-/// only when nothing is ready. The same seed gives the same run. One process runs one loop at a time: Akka.NET reaches it through <see cref="MachineCalls"/>.
+/// Runs any number of actor systems on one thread in virtual time. The seed decides the order of ready work, so the
+/// same seed gives the same run. Time advances only when nothing is ready. An OS process runs one loop at a time,
+/// because Akka.NET reaches it through the static <see cref="MachineCalls"/>.
 /// </summary>
 internal sealed class EventLoop : ISimulatedMachine
 {
-    // More steps than this without time passing mean that actors keep each other busy for ever.
+    // More steps than this at one instant mean a livelock.
     private const int MaxStepsAtOneInstant = 5_000_000;
 
     private readonly List<WorkItem> _ready = [];
@@ -21,13 +22,15 @@ internal sealed class EventLoop : ISimulatedMachine
     private long _timerNumber;
     private int _stepsAtThisInstant;
 
-    /// <param name="seed">Decides about everything that is left to chance.</param>
     public EventLoop(long seed)
     {
         if (!TakenThreadPool.IsTaken)
-            throw new InvalidOperationException("This process does not simulate: call TakenThreadPool.Take first, in a process of its own.");
-        if (!typeof(Akka.Actor.ActorSystem).Assembly.GetReferencedAssemblies().Any(a => a.Name == typeof(MachineCalls).Assembly.GetName().Name))
-            throw new InvalidOperationException($"{typeof(Akka.Actor.ActorSystem).Assembly.Location} is not the copy that was rewritten for the simulation.");
+            throw new InvalidOperationException(
+                "This process does not simulate: call TakenThreadPool.Take first, in a process of its own.");
+        var akka = typeof(Akka.Actor.ActorSystem).Assembly;
+        if (!akka.GetReferencedAssemblies().Any(a => a.Name == typeof(MachineCalls).Assembly.GetName().Name))
+            throw new InvalidOperationException(
+                $"{akka.Location} is not the copy that was rewritten for the simulation.");
         Seed = seed;
         _order = new Chance(seed, "order");
         _outside = new SimulatedProcess(this, "");
@@ -35,7 +38,7 @@ internal sealed class EventLoop : ISimulatedMachine
         MachineCalls.Machine = this;
     }
 
-    /// <summary>Called before each step with a line that describes it; the lines of two runs with one seed are the same.</summary>
+    /// <summary>Receives a description of each step before it runs. One seed always gives the same lines.</summary>
     public Action<string>? Trace { get; set; }
 
     public long Seed { get; }
@@ -43,41 +46,37 @@ internal sealed class EventLoop : ISimulatedMachine
     /// <summary>The wall-clock time at the beginning.</summary>
     public DateTimeOffset Start { get; } = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    /// <summary>How much virtual time has passed.</summary>
     public TimeSpan Elapsed { get; private set; }
 
-    /// <summary>How many steps were made.</summary>
     public long Steps { get; private set; }
 
-    /// <summary>What belongs to no machine: the network, faults, operators.</summary>
+    /// <summary>The process for work that belongs to no machine: the network, faults and operators.</summary>
     public SimulatedProcess Outside => _outside;
 
-    /// <summary>In whose name the thread works now.</summary>
+    /// <summary>The process whose step is running.</summary>
     public SimulatedProcess Running => _running ?? _outside;
 
     TimeProvider ISimulatedMachine.Clock => Running.Time;
 
     Random ISimulatedMachine.Chance => Running.Random;
 
-    /// <summary>A process of its own: it shares loop, time and seed, and can be frozen and killed by itself.</summary>
-    /// <param name="name">The name of its machine.</param>
+    /// <summary>Creates a process on the named machine. It can be suspended and killed independently.</summary>
     public SimulatedProcess StartProcess(string name) => new(this, name);
 
-    /// <summary>A source of chance. Each caller gets its own sequence, so that one more number here changes nothing there.</summary>
+    /// <summary>Creates a generator with its own sequence, so that its draws affect no other.</summary>
     public Chance CreateChance(string purpose)
     {
         var number = _randoms[purpose] = _randoms.GetValueOrDefault(purpose) + 1;
         return new Chance(Seed, string.Create(CultureInfo.InvariantCulture, $"{purpose}/{number}"));
     }
 
-    /// <summary>Lets a span of virtual time pass and does everything that falls into it.</summary>
     public void RunFor(TimeSpan span) => RunUntil(static () => false, span);
 
-    /// <summary>Makes steps, and lets time pass where nothing is ready, until a condition holds.</summary>
-    /// <param name="condition">Looked at after every step.</param>
-    /// <param name="atMost">How much virtual time may pass.</param>
-    /// <returns>Whether it holds.</returns>
-    /// <exception cref="BusyForEverException">No end of steps without time passing is in sight.</exception>
+    /// <summary>
+    /// Runs until the condition holds or the virtual time is up, and returns whether it holds. The condition is checked
+    /// after every step.
+    /// </summary>
+    /// <exception cref="BusyForEverException">Too many steps ran at one instant.</exception>
     public bool RunUntil(Func<bool> condition, TimeSpan atMost)
     {
         var end = atMost == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : Elapsed + atMost;
@@ -93,7 +92,10 @@ internal sealed class EventLoop : ISimulatedMachine
         return true;
     }
 
-    /// <summary>A step would block: what it waits for is nearly always its own machine's work, so that goes first, and the others only where it is not enough.</summary>
+    /// <summary>
+    /// Runs other steps instead of blocking. The task nearly always depends on its own process, so that runs first, and
+    /// the others only if needed.
+    /// </summary>
     bool ISimulatedMachine.Await(Task task, TimeSpan atMost)
     {
         var waiting = _running;
@@ -130,8 +132,7 @@ internal sealed class EventLoop : ISimulatedMachine
 
     internal void Forget(SimulatedProcess process) => _ready.RemoveAll(item => item.Process == process);
 
-    /// <summary>Lets a timer elapse later.</summary>
-    /// <returns>The number of that elapsing.</returns>
+    /// <summary>Schedules a timer, and returns a number that identifies this firing.</summary>
     internal long Arm(VirtualTimer timer, TimeSpan delay)
     {
         _timers.Enqueue(timer, (Elapsed.Ticks + Math.Max(0, delay.Ticks), ++_timerNumber));
@@ -160,7 +161,7 @@ internal sealed class EventLoop : ISimulatedMachine
     private void Run(int chosen)
     {
         var item = _ready[chosen];
-        // The order of what is left does not matter, as the next choice is by chance again; but it must be the same each time.
+        // Reordering the rest is harmless: the next choice is random again, and the swap is deterministic.
         _ready[chosen] = _ready[^1];
         _ready.RemoveAt(_ready.Count - 1);
         Steps++;
@@ -183,14 +184,14 @@ internal sealed class EventLoop : ISimulatedMachine
         }
     }
 
-    /// <summary>What went to the thread pool during a step belongs to whose step it was.</summary>
+    /// <summary>Assigns the work that a step queued to the thread pool to that step's process.</summary>
     private void Collect()
     {
         while (TakenThreadPool.TryTake(out var work))
             Add(new WorkItem(Running, new PooledWork(work)));
     }
 
-    /// <summary>Passes time to the next timer that is still wanted.</summary>
+    /// <summary>Advances time to the next timer that is not cancelled.</summary>
     private bool AdvanceToNextTimer(TimeSpan end)
     {
         while (_timers.TryPeek(out var timer, out var at))
@@ -209,7 +210,7 @@ internal sealed class EventLoop : ISimulatedMachine
                 _stepsAtThisInstant = 0;
             }
 
-            // All timers of one instant are ready together.
+            // Timers that are due at the same instant become ready together.
             while (_timers.TryPeek(out timer, out at) && at.Due <= Elapsed.Ticks)
             {
                 _timers.Dequeue();

@@ -3,8 +3,9 @@ using Akka.Dispatch;
 
 namespace AkkaHa.Simulation.Engine;
 
-/// <summary>Gives the dispatchers of an actor system the loop of its process (<c>executor</c> in their configuration).</summary>
-internal sealed class LoopExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites) : ExecutorServiceConfigurator(config, prerequisites)
+/// <summary>Runs an actor system's dispatchers on the loop (their <c>executor</c> setting).</summary>
+internal sealed class LoopExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
+    : ExecutorServiceConfigurator(config, prerequisites)
 {
     public override ExecutorService Produce(string id) => new LoopExecutor(id, ProcessSetup.Of(Prerequisites.Settings));
 }

@@ -5,7 +5,7 @@ using Akka.Event;
 
 namespace AkkaHa.Simulation.Engine;
 
-/// <summary>The timers of an actor system on the time of its process (<c>akka.scheduler.implementation</c>).</summary>
+/// <summary>Runs an actor system's timers on its process's clock (<c>akka.scheduler.implementation</c>).</summary>
 internal sealed class LoopScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider
 {
     private readonly SimulatedProcess _process;
@@ -13,7 +13,7 @@ internal sealed class LoopScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvi
     public LoopScheduler(Config config, ILoggingAdapter log)
         : base(config, log)
     {
-        // Akka.NET makes it while the actor system is made, in a step of its process.
+        // Akka.NET creates the scheduler with the actor system, during a step of that system's process.
         _process = ((EventLoop)Hooks.MachineCalls.Machine!).Running;
     }
 
@@ -23,21 +23,26 @@ internal sealed class LoopScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvi
 
     protected override DateTimeOffset TimeNow => _process.Time.GetUtcNow();
 
-    protected override void InternalScheduleTellOnce(TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
+    protected override void InternalScheduleTellOnce(
+        TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
         Schedule(delay, TimeSpan.Zero, () => receiver.Tell(message, sender), cancelable);
 
     protected override void InternalScheduleTellRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
         Schedule(initialDelay, interval, () => receiver.Tell(message, sender), cancelable);
 
-    protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) => Schedule(delay, TimeSpan.Zero, action, cancelable);
+    protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) =>
+        Schedule(delay, TimeSpan.Zero, action, cancelable);
 
-    protected override void InternalScheduleOnce(TimeSpan delay, IRunnable action, ICancelable cancelable) => Schedule(delay, TimeSpan.Zero, action.Run, cancelable);
+    protected override void InternalScheduleOnce(TimeSpan delay, IRunnable action, ICancelable cancelable) =>
+        Schedule(delay, TimeSpan.Zero, action.Run, cancelable);
 
-    protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable cancelable) =>
+    protected override void InternalScheduleRepeatedly(
+        TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable cancelable) =>
         Schedule(initialDelay, interval, action, cancelable);
 
-    protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
+    protected override void InternalScheduleRepeatedly(
+        TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
         Schedule(initialDelay, interval, action.Run, cancelable);
 
     private void Schedule(TimeSpan delay, TimeSpan interval, Action action, ICancelable? cancelable) => new VirtualTimer(

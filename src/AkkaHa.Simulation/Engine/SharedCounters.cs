@@ -4,7 +4,10 @@ using Akka.Util.Internal;
 
 namespace AkkaHa.Simulation.Engine;
 
-/// <summary>Numbers that all actor systems of a process draw from the same static fields of Akka.NET: each run begins with them as the process did.</summary>
+/// <summary>
+/// Resets Akka.NET's static counters, which all actor systems share, so that every run starts with their initial
+/// values.
+/// </summary>
 internal static class SharedCounters
 {
     private static readonly List<(FieldInfo Field, int First)> _counters = [.. Find()];
@@ -24,13 +27,18 @@ internal static class SharedCounters
     {
         Assembly[] assemblies =
         [
-            typeof(Akka.Actor.ActorSystem).Assembly, typeof(Akka.Remote.RemoteSettings).Assembly, typeof(Akka.Cluster.Cluster).Assembly,
-            typeof(Akka.Cluster.Tools.Singleton.ClusterSingletonManager).Assembly, typeof(Akka.Persistence.Persistence).Assembly,
+            typeof(Akka.Actor.ActorSystem).Assembly,
+            typeof(Akka.Remote.RemoteSettings).Assembly,
+            typeof(Akka.Cluster.Cluster).Assembly,
+            typeof(Akka.Cluster.Tools.Singleton.ClusterSingletonManager).Assembly,
+            typeof(Akka.Persistence.Persistence).Assembly,
         ];
+        var statics = BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
         foreach (var field in assemblies.SelectMany(a => a.GetTypes()).Where(t => !t.ContainsGenericParameters)
-            .SelectMany(t => t.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly)))
+            .SelectMany(t => t.GetFields(statics)))
         {
-            var isNumber = field.FieldType == typeof(int) && !field.IsInitOnly && !field.IsLiteral && !field.IsDefined(typeof(ThreadStaticAttribute));
+            var isNumber = field.FieldType == typeof(int) && !field.IsInitOnly && !field.IsLiteral
+                && !field.IsDefined(typeof(ThreadStaticAttribute));
             if (!isNumber && field.FieldType != typeof(AtomicCounter))
                 continue;
             RuntimeHelpers.RunClassConstructor(field.DeclaringType!.TypeHandle);

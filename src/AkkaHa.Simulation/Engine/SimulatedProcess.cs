@@ -3,8 +3,8 @@ using Akka.Dispatch;
 namespace AkkaHa.Simulation.Engine;
 
 /// <summary>
-/// A process on a machine of a simulation: its part of the loop, its clock, its life. All its actor systems stop together when it is frozen (as by SIGSTOP, or
-/// on a host that sleeps) and are gone together when it is killed (as by a power cut).
+/// A process on a simulated machine, with its own work and clock. All its actor systems stop together when it is
+/// suspended (SIGSTOP, a sleeping host) or killed (a power cut).
 /// </summary>
 internal sealed class SimulatedProcess
 {
@@ -30,22 +30,21 @@ internal sealed class SimulatedProcess
 
     public bool IsDead { get; private set; }
 
-    /// <summary>Its clocks. Timers elapse as steps of the process.</summary>
+    /// <summary>Its clocks. Timers fire as steps of the process.</summary>
     public TimeProvider Time => _time;
 
     /// <summary>Runs continuations of tasks as steps of the process.</summary>
     public TaskScheduler TaskScheduler => _tasks;
 
-    /// <summary>What Akka.NET draws in this process.</summary>
+    /// <summary>The random number generator that Akka.NET uses in this process.</summary>
     public Random Random { get; }
 
-    /// <summary>How far its wall clock is off.</summary>
     public TimeSpan WallClockOffset { get; private set; }
 
-    /// <summary>What waits until it is thawed.</summary>
+    /// <summary>The work that waits while it is suspended.</summary>
     internal List<WorkItem> Held { get; } = [];
 
-    /// <summary>Stops it; what it should have done meanwhile is done after <see cref="Thaw"/>.</summary>
+    /// <summary>Suspends it. Work that becomes due meanwhile runs after <see cref="Thaw"/>.</summary>
     public void Freeze()
     {
         if (IsFrozen)
@@ -64,7 +63,7 @@ internal sealed class SimulatedProcess
         Held.Clear();
     }
 
-    /// <summary>Ends it at once and for good: nothing of it runs any more, not even what ends things.</summary>
+    /// <summary>Kills it at once. None of its code runs again, not even cleanup.</summary>
     public void Kill()
     {
         IsDead = true;
@@ -72,18 +71,17 @@ internal sealed class SimulatedProcess
         Loop.Forget(this);
     }
 
-    /// <summary>Sets its wall clock; deadlines do not care.</summary>
-    /// <param name="by">By how much, from where it is now.</param>
+    /// <summary>Shifts its wall clock. Deadlines are not affected.</summary>
     public void ShiftWallClock(TimeSpan by) => WallClockOffset += by;
 
-    /// <summary>Whether it has done all that it had to do at an earlier moment, with what followed from that at once.</summary>
+    /// <summary>Whether it has finished all work that was ready at an earlier time, including follow-up work.</summary>
     public bool HasDone(TimeSpan moment) => moment < Loop.Elapsed && _thawedAt < Loop.Elapsed;
 
     public void Execute(Action work) => Loop.Add(new WorkItem(this, work));
 
     public void Execute(IRunnable work) => Loop.Add(new WorkItem(this, work));
 
-    /// <summary>Does something as a part of the step that is under way; later, if the process stands still.</summary>
+    /// <summary>Runs work within the current step, or later if the process is suspended.</summary>
     public void ExecuteNow(Action work)
     {
         if (IsFrozen || IsDead)
@@ -116,7 +114,7 @@ internal sealed class SimulatedProcess
 
         public override DateTimeOffset GetUtcNow() => process.Loop.Start + process.Loop.Elapsed + process.WallClockOffset;
 
-        // Not from zero: zero stands for "never" in places.
+        // Starts above zero, because some code uses zero for "never".
         public override long GetTimestamp() => process.Loop.Elapsed.Ticks + TimeSpan.TicksPerDay;
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
@@ -127,8 +125,8 @@ internal sealed class SimulatedProcess
         }
     }
 
-    /// <summary>Chance in the form that Akka.NET asks for.</summary>
-#pragma warning disable RS0030 // Only the type is used, nothing of its own chance.
+    /// <summary>Adapts the seeded generator to the type that Akka.NET expects.</summary>
+#pragma warning disable RS0030 // Only the type is used, not its generator.
     private sealed class ChanceRandom(Chance chance) : Random
 #pragma warning restore RS0030
     {
@@ -136,7 +134,8 @@ internal sealed class SimulatedProcess
 
         public override int Next(int maxValue) => maxValue == 0 ? 0 : chance.Below(maxValue);
 
-        public override int Next(int minValue, int maxValue) => minValue + (int)(chance.NextBits() % (ulong)Math.Max(1, (long)maxValue - minValue));
+        public override int Next(int minValue, int maxValue) =>
+            minValue + (int)(chance.NextBits() % (ulong)Math.Max(1, (long)maxValue - minValue));
 
         public override double NextDouble() => chance.NextDouble();
 

@@ -2,15 +2,13 @@ using Akka.Actor;
 
 namespace AkkaHa.Simulation.Engine;
 
-/// <summary>A timer of virtual time.</summary>
-/// <param name="process">Whose step its elapsing is.</param>
-/// <param name="callback">What it does then.</param>
-/// <param name="cancelable">Ends it as well; null if nothing else does.</param>
+/// <summary>A timer in virtual time, whose callback runs as a step of <paramref name="process"/>.</summary>
 internal sealed class VirtualTimer(SimulatedProcess process, Action callback, ICancelable? cancelable = null) : ITimer
 {
     private const long None = -1;
 
-    // A timer that was changed or disposed of wants the earlier elapsing no more; that one stays in the loop until it is due.
+    // The number of the pending firing. After a change or disposal, the old one stays in the loop's queue and is
+    // skipped.
     private long _next = None;
     private TimeSpan _period;
 
@@ -31,11 +29,9 @@ internal sealed class VirtualTimer(SimulatedProcess process, Action callback, IC
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Whether it still waits for the elapsing with that number.</summary>
+    /// <summary>Whether the firing with this number is still pending.</summary>
     public bool Wants(long number) => _next == number && !process.IsDead && cancelable is not { IsCancellationRequested: true };
 
-    /// <summary>Elapses.</summary>
-    /// <param name="number">Which time; nothing happens if it is wanted no more.</param>
     public void Elapse(long number)
     {
         if (!Wants(number))

@@ -3,13 +3,12 @@ using AkkaHa.Simulation.Hooks;
 
 namespace AkkaHa.Simulation.Engine;
 
-/// <summary>Something that .NET or Akka.NET queued to the thread pool.</summary>
+/// <summary>Work that .NET or Akka.NET queued to the thread pool.</summary>
 internal sealed record PooledWork(object Work);
 
-/// <summary>Something that a process of a simulation is ready to run.</summary>
-/// <param name="process">Whose it is.</param>
-/// <param name="work">What it is.</param>
-/// <param name="elapsing">Of a timer: which elapsing.</param>
+/// <summary>
+/// Work that a simulated process is ready to run. For a timer, <paramref name="elapsing"/> identifies the firing.
+/// </summary>
 internal readonly struct WorkItem(SimulatedProcess process, object work, long elapsing = 0)
 {
     public SimulatedProcess Process { get; } = process;
@@ -38,6 +37,6 @@ internal readonly struct WorkItem(SimulatedProcess process, object work, long el
         }
     }
 
-    // No numbers that differ from process to process: hash codes, task ids, thread ids.
+    // Must not contain hash codes, task ids or thread ids, which differ between processes.
     public string Describe() => (work is PooledWork pooled ? pooled.Work : work).GetType().Name;
 }

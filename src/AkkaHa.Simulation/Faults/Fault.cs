@@ -2,52 +2,52 @@ using System.Collections.Immutable;
 
 namespace AkkaHa.Simulation.Faults;
 
-/// <summary>What can be done to a cluster.</summary>
+/// <summary>The kinds of fault that can be injected.</summary>
 public enum FaultKind
 {
-    /// <summary>The mains of a machine are cut; they come back at the end.</summary>
+    /// <summary>A machine loses mains power until the fault ends.</summary>
     PowerCut,
 
-    /// <summary>A machine's kernel starts over without warning.</summary>
+    /// <summary>A machine is reset without warning.</summary>
     Reset,
 
-    /// <summary>A daemon's process is killed; its guests live on. It starts again at the end.</summary>
+    /// <summary>A daemon is killed, and restarts when the fault ends. Its guests keep running.</summary>
     DaemonCrash,
 
-    /// <summary>A daemon is stopped in good order and started again at the end.</summary>
+    /// <summary>A daemon is stopped cleanly, and restarts when the fault ends.</summary>
     DaemonRestart,
 
-    /// <summary>A daemon's process stands still (SIGSTOP, a long pause); its guests run on.</summary>
+    /// <summary>A daemon is suspended (SIGSTOP, a long pause). Its guests keep running.</summary>
     Freeze,
 
-    /// <summary>A whole host stands still, guests and network with it; the timer of its watchdog runs on.</summary>
+    /// <summary>A whole host is suspended, with its guests and network. Its watchdog timer keeps running.</summary>
     HostPause,
 
-    /// <summary>A host is rebooted in good order.</summary>
+    /// <summary>A host is rebooted cleanly.</summary>
     HostReboot,
 
     /// <summary>The nodes named are cut off from all others.</summary>
     Partition,
 
-    /// <summary>What the first node sends does not reach the second one, or nobody if there is no second one.</summary>
+    /// <summary>The first node's traffic does not reach the second, or any node if only one is named.</summary>
     OneWay,
 
     /// <summary>The link between two nodes is cut.</summary>
     LinkCut,
 
-    /// <summary>The link between two nodes is cut and mended over and over.</summary>
+    /// <summary>The link between two nodes is repeatedly cut and restored.</summary>
     Flap,
 
-    /// <summary>A part of what a node sends and gets is lost and sent again.</summary>
+    /// <summary>Part of a node's traffic is lost and retransmitted.</summary>
     Loss,
 
-    /// <summary>All that a node sends and gets is late.</summary>
+    /// <summary>All of a node's traffic is delayed.</summary>
     Delay,
 
-    /// <summary>A part of what a node sends and gets comes a second time until the end, behind newer frames.</summary>
+    /// <summary>Some of a node's frames arrive again after newer ones, up to the fault's duration later.</summary>
     Echo,
 
-    /// <summary>Connections break; what was under way arrives until the end, behind newer frames.</summary>
+    /// <summary>Connections break. Frames in flight arrive after newer ones, before the fault ends.</summary>
     BrokenConnections,
 
     /// <summary>Each write of a node's journal takes seconds.</summary>
@@ -68,13 +68,13 @@ public enum FaultKind
     /// <summary>A node's power device does not answer.</summary>
     BmcDead,
 
-    /// <summary>A node's power device does as told later, and does not say so.</summary>
+    /// <summary>A node's power device switches late, and does not confirm it.</summary>
     BmcLate,
 
-    /// <summary>A node's power device says that it has switched, and has not.</summary>
+    /// <summary>A node's power device reports success without switching.</summary>
     BmcLying,
 
-    /// <summary>A node's power device starts over, and reads off for a moment.</summary>
+    /// <summary>A node's power device restarts, and briefly reads off.</summary>
     BmcReset,
 
     /// <summary>The power devices of two nodes are crossed: each switches and reads the other machine.</summary>
@@ -86,51 +86,57 @@ public enum FaultKind
     /// <summary>A machine cannot read its mailbox on the SBD disks.</summary>
     SbdHangs,
 
-    /// <summary>Everything on the shared storage fails for a machine.</summary>
+    /// <summary>All of a machine's I/O to the shared storage fails.</summary>
     StorageFails,
 
     /// <summary>The shared storage does not answer a machine.</summary>
     StorageHangs,
 
-    /// <summary>All daemons are stopped in good order and started again, one node after the other, as for an upgrade.</summary>
+    /// <summary>All daemons are restarted cleanly, one after the other, as in an upgrade.</summary>
     Upgrade,
 
-    /// <summary>The guests of a machine end by themselves.</summary>
+    /// <summary>The guests of a machine crash.</summary>
     GuestCrash,
 
     /// <summary>Guests cannot be started on a machine.</summary>
     StartsFail,
 
-    /// <summary>The guests of a machine do not shut down when they are asked.</summary>
+    /// <summary>The guests of a machine ignore shutdown requests.</summary>
     StopsHang,
 
     /// <summary>The guests of a machine cannot be killed: their processes hang in the kernel.</summary>
     KillsHang,
 
-    /// <summary>When guests leave a machine, the connection breaks behind the last byte: all of the guest is there, and the source never hears of it.</summary>
+    /// <summary>
+    /// A machine's outgoing migrations lose their connection after the last byte. The whole guest arrives, but the
+    /// source gets no acknowledgement.
+    /// </summary>
     HandOversBreak,
 
     /// <summary>A node's wall clock jumps.</summary>
     ClockJump,
 
-    /// <summary>A daemon's process is killed, and all that it kept of its guests is lost; they live on. It starts again at the end.</summary>
+    /// <summary>Like <see cref="DaemonCrash"/>, but the daemon also loses all records of its guests.</summary>
     RecordsLost,
 
-    /// <summary>What runs the guests of a machine does not answer: nothing can be told of them, and none is started.</summary>
+    /// <summary>A machine's hypervisor does not answer, so its guests can be neither queried nor started.</summary>
     HypervisorSilent,
 
-    /// <summary>A node reaches no power device; all others do.</summary>
+    /// <summary>One node cannot reach any power device.</summary>
     FencePathCut,
 
-    /// <summary>The address of a node's BMC is that of a machine outside the cluster.</summary>
+    /// <summary>A node is configured with the BMC address of a machine outside the cluster.</summary>
     BmcOfStranger,
 }
 
-/// <summary>Something that is done to the cluster.</summary>
-/// <param name="Kind">What.</param>
+/// <summary>A fault to inject.</summary>
+/// <param name="Kind">The kind of fault.</param>
 /// <param name="AtSeconds">When it begins, in simulated seconds from the start.</param>
-/// <param name="LastsSeconds">How long it lasts, where it does.</param>
-/// <param name="Nodes">To which nodes; the first one counts where there is one. <c>crm</c> is the CRM's node at that moment, <c>crm+1</c> the one after it.</param>
+/// <param name="LastsSeconds">Its duration, for kinds that have one.</param>
+/// <param name="Nodes">
+/// The affected nodes; most kinds use only the first. <c>crm</c> is the CRM's node at that moment, and <c>crm+1</c> the
+/// next node.
+/// </param>
 public sealed record Fault(FaultKind Kind, double AtSeconds, double LastsSeconds, ImmutableArray<string> Nodes)
 {
     /// <inheritdoc />

@@ -7,7 +7,7 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Faults;
 
-/// <summary>Does faults to a world, ends them, and heals everything at the end of the safety phase.</summary>
+/// <summary>Injects and ends faults, and heals everything at the end of the safety phase.</summary>
 internal sealed class FaultInjector(SimulatedWorld world)
 {
     private static readonly LinkQuality Late = LinkQuality.Lan with
@@ -18,10 +18,9 @@ internal sealed class FaultInjector(SimulatedWorld world)
 
     private bool _healed;
 
-    /// <summary>The part of all frames that <see cref="FaultKind.Loss"/> loses, from 0 to 1.</summary>
+    /// <summary>The share of frames that <see cref="FaultKind.Loss"/> drops, from 0 to 1.</summary>
     public double LossOfLinks { get; init; } = 0.3;
 
-    /// <summary>How often each kind was injected.</summary>
     public SortedDictionary<FaultKind, int> Injected { get; } = [];
 
     public void Schedule(Fault fault) => world.Loop.After(TimeSpan.FromSeconds(fault.AtSeconds), () =>
@@ -42,7 +41,7 @@ internal sealed class FaultInjector(SimulatedWorld world)
         });
     });
 
-    /// <summary>Ends every fault; what is off is switched on.</summary>
+    /// <summary>Ends every fault and powers on all machines.</summary>
     public void Heal()
     {
         _healed = true;
@@ -55,7 +54,8 @@ internal sealed class FaultInjector(SimulatedWorld world)
             (machine.BmcWiredTo, machine.Stranger) = (null, null);
             machine.Storage = StorageState.Sound;
             machine.Mailbox.IsReadable = true;
-            machine.StartsFail = machine.StopsHang = machine.KillsHang = machine.HandOversBreak = machine.IsHypervisorSilent = machine.IsFencePathCut = machine.DaemonHeld = false;
+            machine.IsHypervisorSilent = machine.IsFencePathCut = machine.DaemonHeld = false;
+            machine.StartsFail = machine.StopsHang = machine.KillsHang = machine.HandOversBreak = false;
             machine.Resume();
             machine.Thaw();
             machine.RestoreMains();
@@ -82,7 +82,7 @@ internal sealed class FaultInjector(SimulatedWorld world)
             case FaultKind.RecordsLost:
                 machine.CrashDaemon(TimeSpan.FromSeconds(fault.LastsSeconds));
                 machine.FreezeStore.Clear();
-                // A copy that came by hand never had a record; the hypervisor shows it for what it is.
+                // A manually started or migrated copy never had a record, and the hypervisor still lists it.
                 foreach (var guest in machine.Guests.Values.Where(g => g.Token > Token.None))
                     guest.IsForgotten = true;
                 return null;
@@ -94,7 +94,11 @@ internal sealed class FaultInjector(SimulatedWorld world)
                 return machine.Thaw;
             case FaultKind.HostPause:
                 machine.Pause();
-                var reachable = CutAll(from other in world.Machines.Keys where other != nodes[0] from way in Both(nodes[0], other) select way);
+                var reachable = CutAll(
+                    from other in world.Machines.Keys
+                    where other != nodes[0]
+                    from way in Both(nodes[0], other)
+                    select way);
                 return () =>
                 {
                     reachable();
@@ -105,9 +109,15 @@ internal sealed class FaultInjector(SimulatedWorld world)
                     machine.Shutdown(isReboot: true);
                 return null;
             case FaultKind.Partition:
-                return CutAll(from one in nodes from other in world.Machines.Keys.Except(nodes) from way in Both(one, other) select way);
+                return CutAll(
+                    from one in nodes
+                    from other in world.Machines.Keys.Except(nodes)
+                    from way in Both(one, other)
+                    select way);
             case FaultKind.OneWay:
-                return CutAll(nodes.Count > 1 ? [(nodes[0], nodes[1])] : world.Machines.Keys.Where(n => n != nodes[0]).Select(n => (nodes[0], n)));
+                return CutAll(nodes.Count > 1
+                    ? [(nodes[0], nodes[1])]
+                    : world.Machines.Keys.Where(n => n != nodes[0]).Select(n => (nodes[0], n)));
             case FaultKind.LinkCut:
                 return CutAll(Both(nodes[0], nodes[1]));
             case FaultKind.Flap:
@@ -121,7 +131,9 @@ internal sealed class FaultInjector(SimulatedWorld world)
                 return Degrade(nodes[0], LinkQuality.Lan with { Echo = 0.2, EchoWithin = TimeSpan.FromSeconds(fault.LastsSeconds) });
             case FaultKind.BrokenConnections:
                 foreach (var other in world.Machines.Keys.Where(n => n != nodes[0]))
-                    world.Network.BreakWithLateFrames(nodes[0].Value, other.Value, world.Chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromSeconds(fault.LastsSeconds)));
+                    world.Network.BreakWithLateFrames(
+                        nodes[0].Value, other.Value,
+                        world.Chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromSeconds(fault.LastsSeconds)));
                 return null;
             case FaultKind.DiskSlow:
                 return Disk(machine, DiskHealth.Slow);

@@ -1,24 +1,25 @@
 namespace AkkaHa.Simulation.Network;
 
-/// <summary>The way from one host to another.</summary>
+/// <summary>One direction of the link between two hosts.</summary>
 internal sealed class Link(Host from, Host to, Chance chance)
 {
-    /// <summary>Nothing arrives, and nobody is told.</summary>
+    /// <summary>Whether it silently drops all frames.</summary>
     public bool IsCut { get; set; }
 
     public LinkQuality Quality { get; set; } = LinkQuality.Lan;
 
-    /// <summary>Whether anything can pass: it is not cut, and both hosts have power.</summary>
     public bool IsOpen => !IsCut && from.HasPower && to.HasPower;
 
-    /// <summary>The time that a frame takes now; null if it does not arrive.</summary>
-    public TimeSpan? Carry() => !IsOpen || (Quality.Loss > 0 && chance.Is(Quality.Loss)) ? null : chance.Span(Quality.MinimumDelay, Quality.MaximumDelay);
+    /// <summary>Draws the delay of a frame; null if the frame is lost.</summary>
+    public TimeSpan? Carry() => !IsOpen || (Quality.Loss > 0 && chance.Is(Quality.Loss))
+        ? null
+        : chance.Span(Quality.MinimumDelay, Quality.MaximumDelay);
 
-    /// <summary>After how long a frame that has arrived comes again; null for not at all.</summary>
+    /// <summary>Draws the delay after which a frame arrives a second time; null if it does not.</summary>
     public TimeSpan? Repeat() => Quality.Echo > 0 && chance.Is(Quality.Echo) ? chance.Span(TimeSpan.Zero, Quality.EchoWithin) : null;
 }
 
-/// <summary>A host of the network: its kernel answers, or not, whatever its processes do.</summary>
+/// <summary>A host on the network. Its kernel answers while it has power, regardless of its processes.</summary>
 internal sealed class Host
 {
     public bool HasPower { get; set; } = true;

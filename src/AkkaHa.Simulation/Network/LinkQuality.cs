@@ -1,8 +1,9 @@
 namespace AkkaHa.Simulation.Network;
 
-/// <summary>How good a link is in one direction. Loss shows as it does under TCP: what is behind a lost segment waits for its retransmission.</summary>
-/// <param name="MinimumDelay">The shortest time a frame takes.</param>
-/// <param name="MaximumDelay">The longest time a frame takes when nothing is lost.</param>
+/// <summary>
+/// The quality of a link in one direction. As with TCP, data behind a lost frame waits for its retransmission, in
+/// addition to these delays.
+/// </summary>
 internal sealed record LinkQuality(TimeSpan MinimumDelay, TimeSpan MaximumDelay)
 {
     /// <summary>A quiet local network.</summary>
@@ -11,9 +12,12 @@ internal sealed record LinkQuality(TimeSpan MinimumDelay, TimeSpan MaximumDelay)
     /// <summary>The probability, from 0 to 1, that a frame is lost; its retransmissions may be lost again.</summary>
     public double Loss { get; init; }
 
-    /// <summary>The probability, from 0 to 1, that a frame which has arrived comes once more later. TCP does not do that; what lies above it may, and programs that send again do.</summary>
+    /// <summary>
+    /// The probability, from 0 to 1, that a frame arrives a second time. TCP does not duplicate, but higher layers and
+    /// retrying programs do.
+    /// </summary>
     public double Echo { get; init; }
 
-    /// <summary>How much later at most.</summary>
+    /// <summary>The maximum delay of such a duplicate.</summary>
     public TimeSpan EchoWithin { get; init; }
 }

@@ -5,15 +5,12 @@ using Akka.Serialization;
 
 namespace AkkaHa.Simulation.Network;
 
-/// <summary>A message that is handed over as it is.</summary>
-/// <param name="Message">The message.</param>
-/// <param name="Recipient">To whom, as the sender's actor system calls it.</param>
-/// <param name="Sender">From whom, as that system calls it.</param>
+/// <summary>An unserialized message. Both actor references belong to the sender's actor system.</summary>
 internal sealed record Parcel(object Message, ShortWayRef Recipient, IActorRef? Sender);
 
 /// <summary>
-/// The way from an actor system to another one that leaves out the actors of Akka.Remote: five of them handle each message, which was half of a run's time.
-/// It is open while a message that Akka.Remote carries would go over a known connection, and it keeps the order of messages.
+/// A path between two actor systems that bypasses Akka.Remote, whose five actors per message took half of a run's time.
+/// It is open while Akka.Remote's current connection is known, and preserves message order.
 /// </summary>
 internal sealed class ShortWay(SimulatedTransport from, Address to)
 {
@@ -26,10 +23,10 @@ internal sealed class ShortWay(SimulatedTransport from, Address to)
 
     private bool IsOpen => _connection is { IsClosed: false };
 
-    /// <summary>Takes a message, unless it has to go through Akka.Remote.</summary>
+    /// <summary>Sends a message directly. Returns false if it has to go through Akka.Remote.</summary>
     public bool Takes(ShortWayRef recipient, object message, IActorRef? sender)
     {
-        // What Akka.Remote was given before is on the connection once time has passed.
+        // To keep the order: Akka.Remote has written its earlier messages only once time has advanced.
         if (IsOpen && from.Process.HasDone(_lastOfRemote) && from.Network.Whole.Takes(from.System, message))
         {
             _connection!.HandOver(new Parcel(message, recipient, sender));
@@ -40,10 +37,10 @@ internal sealed class ShortWay(SimulatedTransport from, Address to)
         return false;
     }
 
-    /// <summary>Akka.Remote is given a message.</summary>
+    /// <summary>Records that a message was passed to Akka.Remote.</summary>
     public void RemoteTakes() => _lastOfRemote = from.Process.Loop.Elapsed;
 
-    /// <summary>Sends a signpost after the messages that Akka.Remote was given, if the way is not known.</summary>
+    /// <summary>If the connection is unknown, sends a signpost behind the messages passed to Akka.Remote.</summary>
     public void Explore()
     {
         var now = from.Process.Loop.Elapsed;
@@ -55,8 +52,8 @@ internal sealed class ShortWay(SimulatedTransport from, Address to)
     }
 
     /// <summary>
-    /// Akka.Remote writes its messages to a connection. Where it has changed to another one, the way ends: it may have changed to one that nobody reads, and the other side must miss
-    /// the heartbeats then.
+    /// Closes the shortcut when Akka.Remote switches to another connection. Nobody may be reading that one, and then
+    /// the peer must miss the heartbeats.
     /// </summary>
     public void RemoteUses(SimulatedConnection.End connection)
     {
@@ -64,19 +61,18 @@ internal sealed class ShortWay(SimulatedTransport from, Address to)
             _connection = null;
     }
 
-    /// <summary>Akka.Remote has carried a signpost over a connection, and whoever reads there has read it.</summary>
+    /// <summary>Called when the peer has read a signpost from this connection.</summary>
     private void Opens(SimulatedConnection.End connection) => _connection = connection;
 
-    /// <summary>A message that goes through Akka.Remote as any other and finds out over which connection.</summary>
+    /// <summary>A probe message that goes through Akka.Remote to find out which connection it uses.</summary>
     internal sealed class Signpost(ShortWay way) : IDeadLetterSuppression
     {
-        /// <summary>Over which connection it went.</summary>
         public SimulatedConnection.End? Connection { get; set; }
 
-        /// <summary>Akka.Remote is about to write it to a connection.</summary>
+        /// <summary>Called just before Akka.Remote writes it to a connection.</summary>
         public void Leaves() => way.From.Leaving = this;
 
-        /// <summary>It was read at the other end.</summary>
+        /// <summary>Called when the peer reads it.</summary>
         public void Arrives()
         {
             if (Connection is not null)
@@ -86,12 +82,13 @@ internal sealed class ShortWay(SimulatedTransport from, Address to)
 
     private SimulatedTransport From => from;
 
-    /// <summary>Nobody has that name: the signpost has done its work when it is read.</summary>
+    /// <summary>Refers to no existing actor, because a signpost only has to be deserialized.</summary>
     private sealed class RemoteSignpostRef(SimulatedTransport from, Address to) : Akka.Remote.RemoteActorRef(
-        from.ActorRefs.Transport, from.ActorRefs.DefaultAddress, new RootActorPath(to) / "signpost", Akka.Actor.ActorRefs.Nobody, Props.None, Deploy.None);
+        from.ActorRefs.Transport, from.ActorRefs.DefaultAddress, new RootActorPath(to) / "signpost",
+        Akka.Actor.ActorRefs.Nobody, Props.None, Deploy.None);
 }
 
-/// <summary>Writes a signpost as a number, as the object itself is needed at the other end.</summary>
+/// <summary>Serializes a signpost as a number, because the receiver needs the original object.</summary>
 internal sealed class SignpostSerializer(ExtendedActorSystem system) : Serializer(system)
 {
     private readonly Dictionary<long, ShortWay.Signpost> _underWay = system.Settings.Setup.Get<NetworkSetup>().Value.Network.Signposts;

@@ -6,14 +6,16 @@ using Akka.Remote;
 
 namespace AkkaHa.Simulation.Network;
 
-/// <summary>Makes references to actors on other nodes that know the short way there (<c>akka.actor.provider</c>).</summary>
-internal sealed class SimulatedActorRefProvider(string systemName, Settings settings, EventStream eventStream) : ClusterActorRefProvider(systemName, settings, eventStream)
+/// <summary>Creates remote actor references that can bypass Akka.Remote (<c>akka.actor.provider</c>).</summary>
+internal sealed class SimulatedActorRefProvider(string systemName, Settings settings, EventStream eventStream)
+    : ClusterActorRefProvider(systemName, settings, eventStream)
 {
-    /// <summary>The network, from the moment on at which the actor system has a place on it.</summary>
+    /// <summary>Null until the actor system has created its transport.</summary>
     public SimulatedTransport? Network { get; set; }
 
     /// <inheritdoc/>
-    protected override IInternalActorRef CreateRemoteRef(ActorPath actorPath, Address localAddress) => new ShortWayRef(this, localAddress, actorPath);
+    protected override IInternalActorRef CreateRemoteRef(ActorPath actorPath, Address localAddress) =>
+        new ShortWayRef(this, localAddress, actorPath);
 }
 
 /// <summary>An actor on another node.</summary>

@@ -11,10 +11,9 @@ internal sealed class SimulatedConnection
 {
     private readonly SimulatedNetwork _network;
 
-    /// <param name="network">Where it is.</param>
-    /// <param name="dialler">Who asked for it.</param>
-    /// <param name="port">The port that the dialler got for it: Akka.NET tells connections apart by their addresses.</param>
-    /// <param name="dialled">Who listened.</param>
+    /// <summary>
+    /// The dialling side gets its own <paramref name="port"/>, because Akka.NET distinguishes connections by address.
+    /// </summary>
     public SimulatedConnection(SimulatedNetwork network, SimulatedTransport dialler, int port, SimulatedTransport dialled)
     {
         _network = network;
@@ -26,21 +25,27 @@ internal sealed class SimulatedConnection
 
     public End Dialled { get; }
 
-    /// <summary>The kernel of a host has closed it: the other side is told, over the way that is left.</summary>
+    /// <summary>The host's kernel closes the connection, and notifies the peer if the link allows it.</summary>
     public void Close(string host)
     {
         foreach (var end in EndsAt(host))
             end.Close();
     }
 
-    /// <summary>A host has lost its power: it says nothing more, and nobody is told. When it is back, it refuses what it gets of this connection.</summary>
+    /// <summary>
+    /// The host loses power, and the peer is not notified. After its reboot, the host rejects frames of this
+    /// connection.
+    /// </summary>
     public void Forget(string host)
     {
         foreach (var end in EndsAt(host))
             end.Forget();
     }
 
-    /// <summary>Who dialled learns of a break at once; what it had sent arrives later at the other, and only then the news.</summary>
+    /// <summary>
+    /// The dialling side sees the break at once. Its frames in flight reach the peer later, followed by the end of the
+    /// stream.
+    /// </summary>
     public void BreakWithLateFrames(TimeSpan lateness)
     {
         var late = Dialler.Out.End();
@@ -59,7 +64,7 @@ internal sealed class SimulatedConnection
     /// <summary>One side of a connection.</summary>
     internal sealed class End : AssociationHandle
     {
-        // By this byte begins what Akka.Remote writes for actors; what it says for itself begins by another one.
+        // The first byte of Akka.Remote's frames with actor messages. Its control frames begin with another byte.
         private const byte MessageTag = 10;
 
         private readonly SimulatedConnection _connection;
@@ -76,7 +81,9 @@ internal sealed class SimulatedConnection
             _connection = connection;
             Transport = here;
             _take = Take;
-            Out = new SimulatedStream(connection._network.Link(here.Host, there.Host), connection._network.Process, frame => Other.Receive(frame))
+            var network = connection._network;
+            Out = new SimulatedStream(
+                network.Link(here.Host, there.Host), network.Process, frame => Other.Receive(frame))
             {
                 IsRefused = () => Other.IsForgotten,
                 OnRefused = () => Transport.Process.Execute(Fail),
@@ -93,24 +100,23 @@ internal sealed class SimulatedConnection
 
         public SimulatedTransport Transport { get; }
 
-        /// <summary>The other side's.</summary>
+        /// <summary>The peer's transport.</summary>
         public SimulatedTransport There => Other.Transport;
 
-        /// <summary>Whether the other side has introduced itself.</summary>
+        /// <summary>Whether the peer's handshake has arrived.</summary>
         public bool IsIntroduced { get; private set; }
 
-        /// <summary>When something came last.</summary>
+        /// <summary>When the last frame arrived.</summary>
         public TimeSpan? HeardAt { get; private set; }
 
-        /// <summary>Whether this side has broken it.</summary>
+        /// <summary>Whether this side has aborted the connection.</summary>
         public bool IsBroken { get; private set; }
 
-        /// <summary>What it sends.</summary>
         public SimulatedStream Out { get; }
 
         public bool IsClosed { get; private set; }
 
-        /// <summary>Whether its host knows of it no more.</summary>
+        /// <summary>Whether its host has lost power, and no longer knows the connection.</summary>
         public bool IsForgotten { get; private set; }
 
         private End Other => this == _connection.Dialler ? _connection.Dialled : _connection.Dialler;
@@ -131,7 +137,7 @@ internal sealed class SimulatedConnection
             return true;
         }
 
-        /// <summary>Sends a message as it is.</summary>
+        /// <summary>Sends a message without serializing it.</summary>
         public void HandOver(Parcel parcel) => Out.Send(parcel);
 
         [Obsolete("Akka.NET's own: the method with a reason calls it.")]
@@ -146,14 +152,17 @@ internal sealed class SimulatedConnection
             _connection._network.Ended(_connection);
         }
 
-        /// <summary>Something has arrived in the kernel: bytes for Akka.Remote, a <see cref="Parcel"/>, or the end of the stream, which is null.</summary>
+        /// <summary>
+        /// A frame reaches the kernel: bytes for Akka.Remote, a <see cref="Parcel"/>, or null for the end of the
+        /// stream.
+        /// </summary>
         public void Receive(object? frame)
         {
             _arrived.Enqueue(frame);
             Transport.Process.ExecuteNow(_take);
         }
 
-        /// <summary>The connection is gone for this side.</summary>
+        /// <summary>This side learns that the connection is lost.</summary>
         public void Fail()
         {
             if (IsClosed)
@@ -164,7 +173,7 @@ internal sealed class SimulatedConnection
             _connection._network.Ended(_connection);
         }
 
-        /// <summary>Ends the connection from here whatever is under way.</summary>
+        /// <summary>Aborts the connection from this side, regardless of frames in flight.</summary>
         public void Break()
         {
             if (IsClosed)
@@ -184,7 +193,7 @@ internal sealed class SimulatedConnection
         {
             while (_arrived.TryPeek(out var frame))
             {
-                // Akka.Remote has handed on what it got before once time has passed.
+                // To keep the order: Akka.Remote has delivered its earlier messages only once time has advanced.
                 if (frame is Parcel && !IsClosed && !Transport.Process.HasDone(_lastOfRemote))
                 {
                     _takeLater ??= new VirtualTimer(Transport.Process, _take);

@@ -6,12 +6,12 @@ using AkkaHa.Simulation.Engine;
 namespace AkkaHa.Simulation.Network;
 
 /// <summary>
-/// The network between the machines of a simulation. Connections behave like TCP: in order and without loss until they break. What a fault does is done to the
-/// links between hosts, one direction at a time.
+/// The network between the simulated machines. Connections behave like TCP: ordered and lossless until they break.
+/// Faults apply to the links between hosts, separately for each direction.
 /// </summary>
 internal sealed class SimulatedNetwork(EventLoop loop)
 {
-    /// <summary>When Linux asks again for a connection that nobody answers.</summary>
+    /// <summary>The delay before Linux first repeats an unanswered SYN.</summary>
     private static readonly TimeSpan FirstDialPause = TimeSpan.FromSeconds(1);
 
     private const int FirstFreePort = 32768;
@@ -22,16 +22,13 @@ internal sealed class SimulatedNetwork(EventLoop loop)
     private readonly List<SimulatedConnection> _connections = [];
     private int _made;
 
-    /// <summary>Which messages are handed over as they are.</summary>
     public WholeMessages Whole { get; } = new();
 
-    /// <summary>By their numbers.</summary>
     public Dictionary<long, ShortWay.Signpost> Signposts { get; } = [];
 
-    /// <summary>Whose steps are those that no process makes.</summary>
+    /// <summary>The process in which the network's own steps run.</summary>
     public SimulatedProcess Process => loop.Outside;
 
-    /// <summary>The way from one host to another; always the same one.</summary>
     public Link Link(string from, string to)
     {
         if (!_links.TryGetValue((from, to), out var link))
@@ -46,14 +43,13 @@ internal sealed class SimulatedNetwork(EventLoop loop)
             Link(one, other).IsCut = Link(other, one).IsCut = true;
     }
 
-    /// <summary>Mends all links.</summary>
     public void HealAll()
     {
         foreach (var link in _links.Values)
             link.IsCut = false;
     }
 
-    /// <summary>The process of a host is gone and its kernel says so: its connections are closed, its ports refuse.</summary>
+    /// <summary>The host's process has died, so its kernel closes its connections and refuses new ones.</summary>
     public void Kill(string host)
     {
         HostOf(host).Listeners.Clear();
@@ -61,7 +57,7 @@ internal sealed class SimulatedNetwork(EventLoop loop)
             connection.Close(host);
     }
 
-    /// <summary>A host is without power: it says nothing more, and nobody is told.</summary>
+    /// <summary>The host goes silent without notifying its peers.</summary>
     public void PowerOff(string host)
     {
         HostOf(host).HasPower = false;
@@ -70,12 +66,11 @@ internal sealed class SimulatedNetwork(EventLoop loop)
             connection.Forget(host);
     }
 
-    /// <summary>A host has power again; its processes are new ones.</summary>
     public void PowerOn(string host) => HostOf(host).HasPower = true;
 
     /// <summary>
-    /// Breaks the connections between two hosts in a nasty way: who dialled learns of it at once and may dial again, while what was under way arrives
-    /// later, possibly after the first frames of the new connection.
+    /// Breaks the connections between two hosts. The dialling side sees it at once and may reconnect. The frames in
+    /// flight arrive later, possibly after the first frames of the new connection.
     /// </summary>
     public void BreakWithLateFrames(string one, string other, TimeSpan lateness)
     {
@@ -99,7 +94,8 @@ internal sealed class SimulatedNetwork(EventLoop loop)
     internal Task<AssociationHandle> Dial(SimulatedTransport from, Address to)
     {
         var answer = new TaskCompletionSource<AssociationHandle>();
-        void Fail(string why) => from.Process.Execute(() => answer.TrySetException(new InvalidAssociationException($"{from.Host} cannot connect to {to}: {why}")));
+        void Fail(string why) => from.Process.Execute(() =>
+            answer.TrySetException(new InvalidAssociationException($"{from.Host} cannot connect to {to}: {why}")));
         void Ask(TimeSpan pause)
         {
             if (answer.Task.IsCompleted)
@@ -115,7 +111,7 @@ internal sealed class SimulatedNetwork(EventLoop loop)
         return answer.Task;
     }
 
-    /// <summary>What an actor system has of its open connections.</summary>
+    /// <summary>An actor system's ends of its open connections.</summary>
     internal IEnumerable<SimulatedConnection.End> EndsOf(SimulatedTransport transport) =>
         _connections.SelectMany(c => new[] { c.Dialler, c.Dialled }).Where(e => e.Transport == transport && !e.IsClosed);
 
@@ -123,7 +119,7 @@ internal sealed class SimulatedNetwork(EventLoop loop)
     {
         if (connection is not { Dialler.IsClosed: true, Dialled.IsClosed: true } || !_connections.Remove(connection))
             return;
-        // A node ends its connections with one actor system together.
+        // Like the real transport, a node closes all its connections to one actor system together.
         foreach (var end in new[] { connection.Dialler, connection.Dialled }.Where(e => e is { IsIntroduced: true, IsBroken: false }))
         {
             foreach (var other in EndsOf(end.Transport).Where(e => e.There == end.There && e.IsIntroduced).ToList())

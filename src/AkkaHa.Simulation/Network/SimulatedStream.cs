@@ -3,19 +3,19 @@ using AkkaHa.Simulation.Engine;
 namespace AkkaHa.Simulation.Network;
 
 /// <summary>
-/// One direction of a connection, as TCP keeps it: frames arrive in order, and what is lost, or sent over a cut link, is sent again after pauses that double. So
-/// a stream may stand still for a while after its link has been mended.
+/// One direction of a TCP connection. Frames arrive in order, and lost ones are retransmitted with exponential backoff,
+/// so a stream may stall for a while after its link is restored.
 /// </summary>
-/// <param name="link">Its way.</param>
-/// <param name="network">Gives the time in which pauses pass, whatever the processes do.</param>
-/// <param name="onFrame">Gets each frame; null stands for the end of the stream.</param>
+/// <param name="link">The link that carries it.</param>
+/// <param name="network">Runs its timers, independently of the hosts' processes.</param>
+/// <param name="onFrame">Receives each frame, and null at the end of the stream.</param>
 internal sealed class SimulatedStream(Link link, SimulatedProcess network, Action<object?> onFrame)
 {
-    // Linux: the first pause in a fast network, and the longest.
+    // Linux's retransmission timeouts: the initial one on a fast network, and the maximum.
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(120);
 
-    // What introduces two actor systems to each other is said once.
+    // The handshake frames are never duplicated.
     private const int IntroducingFrames = 2;
 
     private readonly Queue<(object? Frame, TimeSpan SentAt)> _underWay = [];
@@ -25,12 +25,12 @@ internal sealed class SimulatedStream(Link link, SimulatedProcess network, Actio
     private int _arrived;
     private bool _isEnded;
 
-    /// <summary>Asked before each transmission: an answer that the other side has no such connection any more ends it.</summary>
+    /// <summary>Checked before each transmission: whether the peer no longer knows the connection.</summary>
     public required Func<bool> IsRefused { get; init; }
 
     public required Action OnRefused { get; init; }
 
-    /// <summary>Whether what was sent last did not arrive, and waits to be sent again.</summary>
+    /// <summary>Whether a lost frame is waiting for its retransmission.</summary>
     public bool IsHeldUp => _underWay.Count > 0 && _pause > FirstPause;
 
     public void Send(object? frame)
@@ -42,8 +42,7 @@ internal sealed class SimulatedStream(Link link, SimulatedProcess network, Actio
             Transmit();
     }
 
-    /// <summary>Nothing more arrives.</summary>
-    /// <returns>What was under way.</returns>
+    /// <summary>Stops all delivery, and returns the frames that were in flight.</summary>
     public IReadOnlyList<object> End()
     {
         _isEnded = true;
@@ -71,7 +70,7 @@ internal sealed class SimulatedStream(Link link, SimulatedProcess network, Actio
         }
 
         _pause = FirstPause;
-        // Frames that were sent together arrive together: the delay counts from sending, not from the arrival of the one before.
+        // The delay counts from sending, not from the previous arrival, so frames sent together arrive together.
         var left = _underWay.Peek().SentAt + delay - network.Loop.Elapsed;
         _arrival ??= new VirtualTimer(network, Arrive);
         _arrival.Change(left, TimeSpan.Zero);

@@ -9,7 +9,8 @@ using AkkaHa.Simulation.Engine;
 namespace AkkaHa.Simulation.Network;
 
 /// <summary>
-/// Stands where a node has TCP (<c>akka.remote.dot-netty.tcp.transport-class</c>), with the same settings, and ends connections as <see cref="NodeTransport"/> does.
+/// Replaces the TCP transport (<c>akka.remote.dot-netty.tcp.transport-class</c>). It uses the same settings, and closes
+/// connections as <see cref="NodeTransport"/> does.
 /// </summary>
 internal sealed class SimulatedTransport : Transport, IPeerConnections
 {
@@ -24,7 +25,8 @@ internal sealed class SimulatedTransport : Transport, IPeerConnections
         System = system;
         Config = config;
         SchemeIdentifier = "tcp";
-        MaximumPayloadBytes = config.GetByteSize("maximum-frame-size", null) ?? throw new ConfigurationException("maximum-frame-size is missing.");
+        MaximumPayloadBytes = config.GetByteSize("maximum-frame-size", null)
+            ?? throw new ConfigurationException("maximum-frame-size is missing.");
         Address = new Address("tcp", system.Name, config.GetString("hostname"), config.GetInt("port"));
         DialTimeout = config.GetTimeSpan("dial-timeout");
         Process = ProcessSetup.Of(system.Settings);
@@ -36,14 +38,12 @@ internal sealed class SimulatedTransport : Transport, IPeerConnections
 
     public SimulatedNetwork Network { get; }
 
-    /// <summary>Makes the references of the actor system.</summary>
     public RemoteActorRefProvider ActorRefs { get; }
 
     public Address Address { get; }
 
     public string Host => Address.Host;
 
-    /// <summary>How long a dial waits for an answer.</summary>
     public TimeSpan DialTimeout { get; }
 
     public SimulatedProcess Process { get; }
@@ -51,10 +51,8 @@ internal sealed class SimulatedTransport : Transport, IPeerConnections
     /// <summary>The signpost that Akka.Remote is writing to a connection.</summary>
     public ShortWay.Signpost? Leaving { get; set; }
 
-    /// <summary>Who has dialled this actor system.</summary>
     public Callers Callers { get; } = new();
 
-    /// <summary>Whether somebody takes connections here.</summary>
     public bool IsListening => _listener.Task.IsCompletedSuccessfully;
 
     public override Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
@@ -90,10 +88,8 @@ internal sealed class SimulatedTransport : Transport, IPeerConnections
         return Task.FromResult(true);
     }
 
-    /// <summary>A connection has come in.</summary>
     public void Accept(AssociationHandle connection) => _listener.Task.Result.Notify(new InboundAssociation(connection));
 
-    /// <summary>The short way to another actor system.</summary>
     public ShortWay WayTo(Address address)
     {
         if (!_ways.TryGetValue(address, out var way))
@@ -101,7 +97,7 @@ internal sealed class SimulatedTransport : Transport, IPeerConnections
         return way;
     }
 
-    /// <summary>Gives a message to the actor that it is for, as Akka.Remote does with one that it has read.</summary>
+    /// <summary>Delivers a message to its recipient, as Akka.Remote does after deserializing one.</summary>
     public void Deliver(Parcel parcel)
     {
         var home = parcel.Recipient.LocalAddressToUse;
@@ -113,15 +109,17 @@ internal sealed class SimulatedTransport : Transport, IPeerConnections
             recipient.Tell(parcel.Message, sender);
     }
 
-    /// <summary>The reference of this actor system to an actor for which another one has its own.</summary>
+    /// <summary>Translates another actor system's reference into one of this system.</summary>
     private IInternalActorRef NameHere(IActorRef there, Address home)
     {
         if (_names.TryGetValue(there, out var name))
             return name;
         var path = there.Path;
-        name = ActorRefs.ResolveActorRefWithLocalAddress(
-            string.IsNullOrEmpty(path.Address.Host) ? path.ToSerializationFormatWithAddress(home) : path.ToSerializationFormat(), ActorRefs.DefaultAddress);
-        // An actor that is not there yet may come, and one of a path without a number may be another one next time.
+        var serialized = string.IsNullOrEmpty(path.Address.Host)
+            ? path.ToSerializationFormatWithAddress(home)
+            : path.ToSerializationFormat();
+        name = ActorRefs.ResolveActorRefWithLocalAddress(serialized, ActorRefs.DefaultAddress);
+        // Not cached: a missing actor may appear later, and a path without a UID may mean another actor next time.
         if (path.Uid == ActorCell.UndefinedUid || name is MinimalActorRef)
             return name;
         if (_names.Count >= MostNames)
@@ -130,5 +128,6 @@ internal sealed class SimulatedTransport : Transport, IPeerConnections
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.StaticMethod, Name = "DeliverSelection")]
-    private static extern void DeliverSelection(ActorSelection? type, IInternalActorRef anchor, IActorRef? sender, ActorSelectionMessage selection);
+    private static extern void DeliverSelection(
+        ActorSelection? type, IInternalActorRef anchor, IActorRef? sender, ActorSelectionMessage selection);
 }

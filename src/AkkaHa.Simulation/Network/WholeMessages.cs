@@ -5,23 +5,23 @@ using AkkaHa.Protocol;
 namespace AkkaHa.Simulation.Network;
 
 /// <summary>
-/// Decides which messages between nodes are handed over as they are: those that are no more than data, as they are immutable. One in so many of each kind goes
-/// through Akka.Remote all the same, as bytes, so that what a message loses on the wire is lost here, too.
+/// Decides which messages between nodes skip serialization: those that are plain, immutable data. A sample of each type
+/// still goes through Akka.Remote, so that serialization bugs show up.
 /// </summary>
 internal sealed class WholeMessages
 {
     private const int AsBytesEvery = 17;
 
-    // Of a kind that comes so often, as heartbeats do, fewer will do.
+    // Frequent types, such as heartbeats, are sampled less often.
     private const int OftenFrom = 1_000;
     private const int OftenAsBytesEvery = 100 * AsBytesEvery;
 
-    // What is said again and again; by the others nodes join and leave.
+    // Akka.Cluster's periodic messages. Its other messages handle joining and leaving.
     private static readonly string[] _dataOfTheCluster = ["Heartbeat", "HeartbeatRsp", "GossipStatus", "GossipEnvelope"];
 
     private readonly Dictionary<Type, Kind> _kinds = [];
 
-    /// <summary>Whether a message is handed over as it is this time.</summary>
+    /// <summary>Whether the message skips serialization this time.</summary>
     public bool Takes(ActorSystem sender, object message)
     {
         var content = message is ActorSelectionMessage selection ? selection.Message : message;
@@ -32,7 +32,9 @@ internal sealed class WholeMessages
     }
 
     private static bool IsData(ActorSystem sender, object message) =>
-        message.GetType() is { Namespace: "Akka.Cluster" } type ? _dataOfTheCluster.Contains(type.Name) : sender.Serialization.FindSerializerFor(message) is AkkaHaSerializer;
+        message.GetType() is { Namespace: "Akka.Cluster" } type
+            ? _dataOfTheCluster.Contains(type.Name)
+            : sender.Serialization.FindSerializerFor(message) is AkkaHaSerializer;
 
     private struct Kind
     {

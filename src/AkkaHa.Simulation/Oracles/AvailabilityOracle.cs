@@ -38,7 +38,7 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
             _unreported.Remove(new Kill(world.Machine(node), world.Machine(node).Daemon, alert.Subject));
     }
 
-    /// <summary>A fault begins; without a kind, a link or a daemon has changed.</summary>
+    /// <summary>A fault begins. Without a kind, a link or a daemon has changed.</summary>
     public void Disturbed(FaultKind? kind = null)
     {
         if (kind is not null || world.Machines.Values.Any(machine => machine.Guests.Count > 0))
@@ -112,7 +112,7 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
         var saved = machine.FreezeStore.Load()?.State;
         var isOnline = board.State.Nodes.GetValueOrDefault(machine.Name) is { IsOnline: true }
             && !board.State.LeftOut.Contains(machine.Name);
-        // It may have been admitted again without hearing of it.
+        // It may have been readmitted without knowing it yet.
         var knowsDenial = saved?.DeniedAsOf is not null && _denied.Contains(machine.Boot);
         if (!isOnline || knowsDenial || saved is not { Permit.Terms.KeepsGuests: true, Proposed.KeepsGuests: true })
             return true;

@@ -8,8 +8,9 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Oracles;
 
 /// <summary>
-/// Reads the journals of all voters as they are written and knows from them alone what is committed. S4: what is committed stays, and what
-/// was acknowledged is committed. S5: the epochs of committed entries only grow. Every start and every fence follows a commit.
+/// Derives what is committed from the voters' journals alone, as they are written. S4: committed entries stay, and
+/// acknowledged commands are committed. S5: the epochs of committed entries only grow. Every start and every fence
+/// follows a commit.
 /// </summary>
 internal sealed class LogOracle(OracleBoard board)
 {
@@ -24,26 +25,26 @@ internal sealed class LogOracle(OracleBoard board)
     private readonly HashSet<Token> _lost = [];
     private long _begunAt = -1;
 
-    /// <summary>What operators want, by the committed commands alone.</summary>
+    /// <summary>The requested states, derived from the committed commands alone.</summary>
     public IReadOnlyDictionary<ResourceId, RequestedState> Requested => _requested;
 
-    /// <summary>The groups, by the committed commands alone.</summary>
+    /// <summary>The groups, derived from the committed commands alone.</summary>
     public IReadOnlyDictionary<GroupName, ResourceGroup> Groups => _groups;
 
-    /// <summary>Nodes that had to be proven dead.</summary>
+    /// <summary>The nodes for which a fence or a power-off drill was committed.</summary>
     public IReadOnlySet<NodeName> Fenced => _fenced;
 
     public IReadOnlyList<LogEntry> CommittedEntries => _committed;
 
-    /// <summary>Who votes, by the newest committed change.</summary>
+    /// <summary>The voters of the latest committed configuration.</summary>
     public ImmutableSortedDictionary<NodeName, Voter> Voters { get; private set; } = ImmutableSortedDictionary<NodeName, Voter>.Empty;
 
     /// <summary>The node whose CRM committed last; null before the first.</summary>
     public NodeName? Crm => _committed.Count > 0 ? _committed[^1].Epoch.Node : null;
 
     /// <summary>
-    /// The voter whose vote an operator is taking. A CRM counts without it from the append of that entry on, before any journal shows it. Such a majority shares a voter with
-    /// each one of the old votes.
+    /// The voter whose vote an operator is removing. The CRM stops counting it when it appends that entry, before any
+    /// journal shows it. Such a majority overlaps every majority of the old voters.
     /// </summary>
     public NodeName? LosesVote { get; set; }
 
@@ -53,7 +54,7 @@ internal sealed class LogOracle(OracleBoard board)
 
     public int Epochs => _epochs.Count;
 
-    /// <summary>The world begins with a log that is there already: what is in it was committed before anybody looked.</summary>
+    /// <summary>Starts from an existing log, whose entries count as committed.</summary>
     public void Begin(LogSnapshot snapshot, ClusterState state)
     {
         _begunAt = snapshot.Index;
@@ -68,7 +69,7 @@ internal sealed class LogOracle(OracleBoard board)
         }
     }
 
-    /// <summary>The cluster has lost what it committed after this entry.</summary>
+    /// <summary>A restore has discarded the committed entries after this index.</summary>
     public void Rewind(long lastIndex)
     {
         var kept = _committed.Take((int)lastIndex + 1).ToList();
@@ -80,7 +81,7 @@ internal sealed class LogOracle(OracleBoard board)
         kept.ForEach(Keep);
     }
 
-    /// <summary>Whether the entry behind an order was committed, and is lost by a restore.</summary>
+    /// <summary>Whether the entry behind an order was committed and then lost in a restore.</summary>
     public bool HasLost(Token token) => _lost.Contains(token);
 
     public void Durable(NodeName voter, JournalEvent one)
@@ -106,27 +107,30 @@ internal sealed class LogOracle(OracleBoard board)
         }
     }
 
-    /// <summary>Whether all that is committed stands in this voter's journal.</summary>
+    /// <summary>Whether this voter's journal holds all committed entries.</summary>
     public bool HoldsAll(NodeName voter) =>
         _committed.Count > 0 && _voters.TryGetValue(voter, out var mirror) && mirror.Has(_committed.Count - 1, _committed[^1].Epoch);
 
-    /// <summary>Whether all in this voter's journal is committed.</summary>
+    /// <summary>Whether this voter's journal holds only committed entries.</summary>
     public bool HoldsNoMore(NodeName voter) => _voters[voter].LastIndex < _committed.Count;
 
     /// <summary>Whether the rules let the resource run there (S6).</summary>
     public bool MayRunOn(ResourceId id, NodeName node) =>
-        _groupOf.GetValueOrDefault(id) is not { } name || !_groups.TryGetValue(name, out var group) || !group.Restricted || group.Nodes.ContainsKey(node);
+        _groupOf.GetValueOrDefault(id) is not { } name || !_groups.TryGetValue(name, out var group)
+        || !group.Restricted || group.Nodes.ContainsKey(node);
 
     public void Acknowledged(LogCommand command, long index)
     {
         board.Checked();
         if (index >= _committed.Count)
-            board.Violated("S4", FormattableString.Invariant($"{command.Describe()} was acknowledged as entry {index}, which no majority of the voters has on disk."));
+            board.Violated("S4", FormattableString.Invariant(
+                $"{command.Describe()} was acknowledged as entry {index}, which no majority of the voters has on disk."));
         else if (AsGiven(_committed[(int)index].Command).ToString() != AsGiven(command).ToString())
-            board.Violated("S4", FormattableString.Invariant($"{command.Describe()} was acknowledged as entry {index}, but that is {_committed[(int)index].Describe()}."));
+            board.Violated("S4", FormattableString.Invariant(
+                $"{command.Describe()} was acknowledged as entry {index}, but that is {_committed[(int)index].Describe()}."));
     }
 
-    // Without what the CRM adds.
+    // Clears the fields that the CRM fills in.
     private static LogCommand AsGiven(LogCommand command) => command switch
     {
         BeginDrill drill => drill with { At = default, By = "" },
@@ -149,7 +153,8 @@ internal sealed class LogOracle(OracleBoard board)
         }
 
         if (entry.Command is PlaceStart placed && (placed.Id != id || placed.Session.Node != machine.Name))
-            board.Violated("S5", $"{machine.Name} starts {id} by the token {token}, which places {placed.Id} on {placed.Session.Node}.");
+            board.Violated("S5",
+                $"{machine.Name} starts {id} by the token {token}, which places {placed.Id} on {placed.Session.Node}.");
     }
 
     public void Fences(Machine user, NodeName target)
@@ -168,10 +173,13 @@ internal sealed class LogOracle(OracleBoard board)
         {
             if (mirror[index] is not { } entry || entry.Epoch != epoch)
                 return;
-            if (!HasMajority(voters, index, epoch) && !(Leaving is { } leaving && HasMajority(voters.Remove(leaving), index, epoch)))
+            var isCommitted = HasMajority(voters, index, epoch)
+                || (Leaving is { } leaving && HasMajority(voters.Remove(leaving), index, epoch));
+            if (!isCommitted)
                 continue;
             for (var next = _committed.Count; next <= index; next++)
-                Commit(mirror[next] ?? throw new InvalidOperationException(FormattableString.Invariant($"the journal of a voter has a gap at {next}")));
+                Commit(mirror[next] ?? throw new InvalidOperationException(
+                    FormattableString.Invariant($"the journal of a voter has a gap at {next}")));
             return;
         }
     }
@@ -183,9 +191,11 @@ internal sealed class LogOracle(OracleBoard board)
     {
         board.Checked();
         if (claimed >= _committed.Count)
-            board.Violated("S4", FormattableString.Invariant($"a CRM told {voter} that entry {claimed} is committed, but no majority of the voters has it on disk."));
+            board.Violated("S4", FormattableString.Invariant(
+                $"a CRM told {voter} that entry {claimed} is committed, but no majority of the voters has it on disk."));
         else if (claimed >= 0 && mirror[claimed] is { } entry && entry.Epoch != _committed[(int)claimed].Epoch)
-            board.Violated("S4", $"{voter} holds {entry.Describe()} for committed, but {_committed[(int)claimed].Describe()} was committed there.");
+            board.Violated("S4",
+                $"{voter} holds {entry.Describe()} for committed, but {_committed[(int)claimed].Describe()} was committed there.");
     }
 
     private void Commit(LogEntry entry)
@@ -223,7 +233,7 @@ internal sealed class LogOracle(OracleBoard board)
                 _requested.Remove(c.Id);
                 break;
             case PlaceStart c when _requested.GetValueOrDefault(c.Id, RequestedState.Ignored) != RequestedState.Started:
-                // A refused entry changes nothing; only a start that follows from it would break the rule.
+                // The state machine refuses this entry. Only a start that followed from it would break the rule.
                 break;
             case StartFence c:
                 _fenced.Add(c.Boot.Node);
@@ -234,7 +244,8 @@ internal sealed class LogOracle(OracleBoard board)
             case BeginDrill c:
                 _drills[entry.Index] = c;
                 break;
-            case StepDrill { Phase: DrillPhase.Struck } c when _drills.TryGetValue(c.Drill, out var drill) && drill.Kind == DrillKind.PowerOff:
+            case StepDrill { Phase: DrillPhase.Struck } c
+                when _drills.TryGetValue(c.Drill, out var drill) && drill.Kind == DrillKind.PowerOff:
                 _fenced.Add(drill.Node);
                 break;
             case ProveBoot:
@@ -243,7 +254,7 @@ internal sealed class LogOracle(OracleBoard board)
         }
     }
 
-    /// <summary>One voter's log as its journal has it.</summary>
+    /// <summary>One voter's log, rebuilt from its journal.</summary>
     private sealed class Mirror
     {
         private readonly List<LogEntry?> _entries = [];

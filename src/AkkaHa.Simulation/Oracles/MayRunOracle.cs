@@ -7,14 +7,14 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Oracles;
 
 /// <summary>
-/// What S1 rests on: wherever a guest runs, the committed log says that a copy of it may be alive there. Once that is wrong, the next start may be the
-/// second copy, even if chance sends it to the node where the first one is.
+/// The basis of S1: wherever a guest runs, that boot is in its committed may-run set. Otherwise the next start could
+/// create a second copy, even if this run happens to place it on the same node.
 /// </summary>
 internal sealed class MayRunOracle(OracleBoard board, SimulatedWorld world)
 {
     public ClusterState State { get; private set; } = ClusterState.Empty;
 
-    /// <summary>The world begins with a log that is there already.</summary>
+    /// <summary>Starts from an existing log.</summary>
     public void Begin(ClusterState state) => State = state;
 
     public void Committed(LogEntry entry)
@@ -27,7 +27,9 @@ internal sealed class MayRunOracle(OracleBoard board, SimulatedWorld world)
         {
             foreach (var guest in machine.Guests.Values)
             {
-                if (guest.CanWrite && before.TryGetValue(guest.Id, out var earlier) && earlier.MayRun.Contains(guest.Boot))
+                var wasListedWriter = guest.CanWrite
+                    && before.TryGetValue(guest.Id, out var earlier) && earlier.MayRun.Contains(guest.Boot);
+                if (wasListedWriter)
                     Check(machine, guest, entry.Describe());
             }
         }
@@ -35,19 +37,21 @@ internal sealed class MayRunOracle(OracleBoard board, SimulatedWorld world)
 
     public void Runs(Machine machine, Guest guest)
     {
-        // A restored log cannot know of a start that was under way. That no second copy follows is for the writers' oracle to see.
+        // A restored log cannot know of a start that was in progress. WriterOracle checks that no second copy follows.
         if (!board.Log.HasLost(guest.Token))
             Check(machine, guest, "it was let run");
     }
 
-    // What HA does not watch, or an operator started by hand, it finds out about later.
+    // Skips guests that HA does not manage or that were started manually, since HA learns of those later.
     private void Check(Machine machine, Guest guest, string since)
     {
         board.Checked();
         if (guest.Token != Token.None && State.Resources.TryGetValue(guest.Id, out var resource)
-            && resource is { Requested: RequestedState.Started or RequestedState.Stopped } && !resource.MayRun.Contains(guest.Boot))
+            && resource is { Requested: RequestedState.Started or RequestedState.Stopped }
+            && !resource.MayRun.Contains(guest.Boot))
         {
-            board.Violated("S1", $"{guest.Id} runs on {machine.Name}, and by the log no copy of it can be alive there ({since}); it may be on [{string.Join(", ", resource.MayRun)}].");
+            board.Violated("S1",
+                $"{guest.Id} runs on {machine.Name}, and by the log no copy of it can be alive there ({since}); it may be on [{string.Join(", ", resource.MayRun)}].");
         }
     }
 }

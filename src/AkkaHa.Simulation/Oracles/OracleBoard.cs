@@ -9,10 +9,10 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Oracles;
 
-/// <summary>Sees what happens in the world and asks the oracles about it. The first violation ends the run.</summary>
+/// <summary>Passes the world's events to the oracles. The first violation ends the run.</summary>
 internal sealed class OracleBoard
 {
-    // More than any cluster has to decide within the window: a CRM that takes back what it has decided keeps itself busy for ever.
+    // More than any cluster needs within the window. It detects a CRM that keeps reversing its own decisions.
     private const int MostCommits = 1000;
     private const int MostCommitsForEach = 10;
 
@@ -38,20 +38,19 @@ internal sealed class OracleBoard
         Outages = new OutageRecord(world);
         Blockers = new BlockerOracle(this, world);
         Availability = new AvailabilityOracle(this, world);
-        // What the product itself holds for impossible is a finding, too.
+        // A failed invariant in the product is a violation too.
         InvariantViolation.WitnessedBy(text => Violated("invariant", text));
     }
 
     public Violation? Violation { get; private set; }
 
-    /// <summary>How many times a rule was looked at.</summary>
     public long Checks { get; private set; }
 
     public LogOracle Log => _log;
 
     public BlockerOracle Blockers { get; }
 
-    /// <summary>What the committed entries make.</summary>
+    /// <summary>The state that results from the committed entries.</summary>
     public ClusterState State => _mayRun.State;
 
     public OutageRecord Outages { get; }
@@ -60,10 +59,10 @@ internal sealed class OracleBoard
 
     public AvailabilityOracle Availability { get; }
 
-    /// <summary>Told of every entry as soon as a majority of the voters has it on disk.</summary>
+    /// <summary>Called for each entry as soon as a majority of the voters has it on disk.</summary>
     public Action<LogEntry>? OnCommitted { get; set; }
 
-    /// <summary>The world begins with a log that is there already: what is in it was committed before anybody looked.</summary>
+    /// <summary>Starts from an existing log, whose entries count as committed.</summary>
     public void Begin(LogSnapshot snapshot, ClusterState state)
     {
         _log.Begin(snapshot, state);
@@ -107,12 +106,13 @@ internal sealed class OracleBoard
         _log.Fences(user, target);
     }
 
-    /// <summary>A daemon has cleared an order in its own mailbox: one to end the machine is for the guests that live there.</summary>
+    /// <summary>A daemon has cleared its own mailbox. It must not clear a fence order while it has guests.</summary>
     public void OrderCleared(Machine machine, SbdCommand order)
     {
         Checked();
         if (Sentry.IsDeadly(order) && machine.Guests.Count > 0)
-            Violated("S3", $"{machine.Name} clears the order {order} in its mailbox and runs {string.Join(", ", machine.Guests.Keys)}.");
+            Violated("S3",
+                $"{machine.Name} clears the order {order} in its mailbox and runs {string.Join(", ", machine.Guests.Keys)}.");
     }
 
     public void Thawed(NodeName node) => _quorum.Thawed(node);
@@ -124,7 +124,7 @@ internal sealed class OracleBoard
         Availability.Disturbed();
     }
 
-    /// <summary>A step of the run is over: some rules are broken by what does not happen.</summary>
+    /// <summary>Called after each step, because some rules are broken by inaction.</summary>
     public void Stepped() => _selfFence.Look();
 
     public void Durable(Machine machine, object journalled)
@@ -133,15 +133,16 @@ internal sealed class OracleBoard
             _log.Durable(machine.Name, one);
     }
 
-    /// <summary>The cluster has lost what it committed after this entry.</summary>
+    /// <summary>A restore has discarded the committed entries after this index.</summary>
     public void Rewind(long lastIndex)
     {
         _log.Rewind(lastIndex);
-        _mayRun.Begin(_log.CommittedEntries.Aggregate(ClusterState.Empty, (state, entry) => ClusterStateMachine.Apply(state, entry).State));
+        _mayRun.Begin(_log.CommittedEntries.Aggregate(
+            ClusterState.Empty, (state, entry) => ClusterStateMachine.Apply(state, entry).State));
         VotersChanged(_log.Voters.Keys);
     }
 
-    /// <summary>A node's journal is an older one now.</summary>
+    /// <summary>A node's journal was replaced by a backup.</summary>
     public void Restored(Machine machine, IEnumerable<JournalEvent> journal)
     {
         foreach (var one in journal)
@@ -155,7 +156,8 @@ internal sealed class OracleBoard
         if (_world.Elapsed - _windowSince >= CommitWindow)
             (_windowSince, _commits) = (_world.Elapsed, 0);
         if (++_commits > MostCommits + (MostCommitsForEach * _log.Requested.Count))
-            Violated("L1", FormattableString.Invariant($"{_commits} entries were committed within {CommitWindow.TotalSeconds} s, the last one: {Short(entry.Command)}"));
+            Violated("L1", FormattableString.Invariant(
+                $"{_commits} entries were committed within {CommitWindow.TotalSeconds} s, the last one: {Short(entry.Command)}"));
         Decisions.Add(entry, _world.Elapsed);
         OnCommitted?.Invoke(entry);
         if (entry.Command is LoseNode loss)
@@ -165,10 +167,9 @@ internal sealed class OracleBoard
             case ProveBoot proven:
                 _writers.Proven(proven.Proof);
                 break;
-            // A real second copy has ended the run before this, so HA gives up a guest that ran once. A silent hypervisor is left out: its guests count as running.
-            // A copy that is suspended is a real one, though it has ended no run.
-            case DeclareSplit split when !split.Copies.Select(s => _world.Machine(s.Node)).Any(m => m.IsHypervisorSilent || m.Guests.GetValueOrDefault(split.Id)?.IsSuspended == true):
-                Violated("L1", $"{split.Id} is said to have run on {string.Join(" and ", split.Copies.Select(s => s.Node))} at once, and did not.");
+            case DeclareSplit split when !IsPlausible(split):
+                Violated("L1",
+                    $"{split.Id} is said to have run on {string.Join(" and ", split.Copies.Select(s => s.Node))} at once, and did not.");
                 break;
             case Genesis genesis:
                 VotersChanged(genesis.Voters.Keys);
@@ -187,6 +188,12 @@ internal sealed class OracleBoard
         _mayRun.Committed(entry);
     }
 
+    // A second running copy would already have ended the run, so a declared split is normally false. The exceptions are
+    // a silent hypervisor, whose guests count as running, and a manually paused copy, which is real but does not end
+    // the run.
+    private bool IsPlausible(DeclareSplit split) => split.Copies.Select(s => _world.Machine(s.Node))
+        .Any(m => m.IsHypervisorSilent || m.Guests.GetValueOrDefault(split.Id)?.IsSuspended == true);
+
     private void VotersChanged(IEnumerable<NodeName> voters)
     {
         _quorum.VotersChanged(voters);
@@ -197,7 +204,8 @@ internal sealed class OracleBoard
     {
         LoseNode c => $"{c.Boot} is lost: {c.Reason}",
         StartFence c => $"{c.Boot} is being fenced",
-        AdmitBoot c => $"{c.Report.Session} is admitted with {string.Join(", ", c.Report.Guests.Values.Select(g => $"{g.Id} {g.State}"))}",
+        AdmitBoot c =>
+            $"{c.Report.Session} is admitted with {string.Join(", ", c.Report.Guests.Values.Select(g => $"{g.Id} {g.State}"))}",
         ParkResource c => $"{c.Id} is in error: {c.Reason}",
         AddResource c => $"{c.Definition.Id} is added, {c.Requested}",
         MoveResource c => $"{c.Id} shall {c.Kind} to {c.Target}",

@@ -3,7 +3,7 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Oracles;
 
-/// <summary>How long guests that lost their machine did not run.</summary>
+/// <summary>Measures the downtime of guests whose machine went down.</summary>
 internal sealed class OutageRecord(SimulatedWorld world)
 {
     private readonly Dictionary<ResourceId, TimeSpan> _since = [];

@@ -6,15 +6,17 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Oracles;
 
 /// <summary>
-/// S2, no quorum, no action: whoever fences was with a majority of the votes a moment ago, and whoever starts a guest was not longer without
-/// one than the self-fence bound.
+/// S2, no quorum, no action: a node that fences reached a majority of the votes a moment ago. A node that starts a
+/// guest has not been without one for longer than the self-fence bound.
 /// </summary>
 internal sealed class QuorumOracle(OracleBoard board, SimulatedWorld world)
 {
-    /// <summary>authority-ttl, and the time that a message needs between actors of a node.</summary>
+    /// <summary><c>authority-ttl</c> plus the latency between the actors of a node.</summary>
     private static readonly TimeSpan FenceBound = TimeSpan.FromSeconds(2.5);
 
-    /// <summary>What a node without a majority may still do ends with its lease and the bound behind it.</summary>
+    /// <summary>
+    /// A node without a majority may act until its lease and the rest of the self-fence bound have passed.
+    /// </summary>
     private static readonly TimeSpan StartBound = TimeSpan.FromSeconds(21);
 
     private readonly Dictionary<NodeName, TimeSpan> _heardMajorityUntil = [];
@@ -23,7 +25,6 @@ internal sealed class QuorumOracle(OracleBoard board, SimulatedWorld world)
     private HashSet<NodeName> _connected = [];
     private ImmutableSortedSet<NodeName> _voters = [];
 
-    /// <summary>Other nodes vote from now on.</summary>
     public void VotersChanged(IEnumerable<NodeName> voters)
     {
         _voters = [.. voters];
@@ -40,34 +41,40 @@ internal sealed class QuorumOracle(OracleBoard board, SimulatedWorld world)
         var nodes = world.Machines.Keys.ToList();
         IReadOnlyCollection<NodeName> voters = _voters.IsEmpty ? nodes : _voters;
         var votes = Majorities.Of(voters.Count);
-        _hearMajority = [.. nodes.Where(n => IsUp(n) && voters.Count(o => o == n || (IsUp(o) && Hears(n, o) && Hears(o, n))) >= votes)];
+        _hearMajority = [.. nodes.Where(n => IsUp(n) && voters.Count(o => Reaches(n, o)) >= votes)];
         _connected = [.. nodes.Where(n => IsUp(n) && Component(n, nodes).Count(voters.Contains) >= votes)];
     }
 
-    /// <summary>A node that stood still does what it was about to do; for that moment it is not to blame.</summary>
+    /// <summary>A resumed node may finish the action that it had begun, so it is briefly excused.</summary>
     public void Thawed(NodeName node) => _heardMajorityUntil[node] = world.Elapsed;
 
     public void Fences(Machine user, NodeName target)
     {
         board.Checked();
-        if (!_hearMajority.Contains(user.Name) && world.Elapsed - _heardMajorityUntil.GetValueOrDefault(user.Name) > FenceBound)
+        var withoutMajority = world.Elapsed - _heardMajorityUntil.GetValueOrDefault(user.Name);
+        if (!_hearMajority.Contains(user.Name) && withoutMajority > FenceBound)
         {
             board.Violated("S2", FormattableString.Invariant(
-                $"{user.Name} switches {target} off, {(world.Elapsed - _heardMajorityUntil.GetValueOrDefault(user.Name)).TotalSeconds:0.00} s after it last had a majority of the votes."));
+                $"{user.Name} switches {target} off, {withoutMajority.TotalSeconds:0.00} s after it last had a majority of the votes."));
         }
     }
 
     public void Starts(Machine machine, ResourceId id)
     {
         board.Checked();
-        if (!_connected.Contains(machine.Name) && world.Elapsed - _connectedUntil.GetValueOrDefault(machine.Name) > StartBound)
+        var withoutMajority = world.Elapsed - _connectedUntil.GetValueOrDefault(machine.Name);
+        if (!_connected.Contains(machine.Name) && withoutMajority > StartBound)
         {
             board.Violated("S2", FormattableString.Invariant(
-                $"{machine.Name} starts {id}, {(world.Elapsed - _connectedUntil.GetValueOrDefault(machine.Name)).TotalSeconds:0.00} s after it last was with a majority of the votes."));
+                $"{machine.Name} starts {id}, {withoutMajority.TotalSeconds:0.00} s after it last was with a majority of the votes."));
         }
     }
 
-    private bool IsUp(NodeName node) => world.Machines.TryGetValue(node, out var machine) && machine is { IsOn: true, Daemon: { IsFrozen: false } };
+    private bool IsUp(NodeName node) =>
+        world.Machines.TryGetValue(node, out var machine) && machine is { IsOn: true, Daemon: { IsFrozen: false } };
+
+    private bool Reaches(NodeName node, NodeName other) =>
+        other == node || (IsUp(other) && Hears(node, other) && Hears(other, node));
 
     private bool Hears(NodeName one, NodeName other) => !world.Links.IsCut(other, one);
 

@@ -6,12 +6,13 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Oracles;
 
 /// <summary>
-/// The second half of S2: what a node without a majority runs ends with its lease, or with the node, whose watchdog is no longer fed. It does not ask
-/// the leases of the product, but counts from the last moment at which the links could have brought one.
+/// The second half of S2: the guests of a node without a majority are killed when its lease expires, or by its
+/// watchdog. The oracle ignores the product's leases, and counts from the last moment at which the links allowed a
+/// renewal.
 /// </summary>
 internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
 {
-    /// <summary>For clocks that run slower than the world's, and for what a kill takes.</summary>
+    /// <summary>Allows for slow clocks and for the duration of a kill.</summary>
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
@@ -24,7 +25,7 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
     private List<NodeName> _voters = [];
     private TimeSpan _nextLook;
 
-    /// <summary>Other nodes vote from now on; a lease that the earlier ones gave lasts as long as it would have.</summary>
+    /// <summary>A lease that the previous voters granted stays valid until it expires.</summary>
     public void VotersChanged(IEnumerable<NodeName> voters)
     {
         foreach (var node in world.Machines.Keys)
@@ -40,7 +41,6 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
         _open = [.. world.Machines.Keys.Where(IsUp).SelectMany(Links).Where(l => !world.Links.IsCut(l.From, l.To))];
     }
 
-    /// <summary>Time has passed.</summary>
     public void Look()
     {
         if (world.Elapsed < _nextLook)
@@ -52,12 +52,13 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
             if (IsExcused(machine) || MayFreeze(machine))
                 _excusedUntil[machine.Name] = world.Elapsed;
             var settings = world.Configuration.SettingsOf(machine.Name);
-            // Twice, as many drivers reset only when their timer has run out twice.
+            // The timeout counts twice, because many drivers reset only on the second expiry.
             var bound = settings.Lease.NodeTtl + (2 * settings.Watchdog.Timeout) + Margin;
             var alone = world.Elapsed - LastWithMajority(machine.Name);
-            // What a person has just put there is ended as soon as the node sees it.
+            // A guest that was just started manually is killed only once the node finds it.
+            bool IsOverdue(Guest g) => !g.IsExiting && (g.Token != Token.None || world.Elapsed - g.SpawnedAt > bound);
             if (alone > bound && world.Elapsed - _excusedUntil.GetValueOrDefault(machine.Name) > bound
-                && machine.Guests.Values.Any(g => !g.IsExiting && (g.Token != Token.None || world.Elapsed - g.SpawnedAt > bound)))
+                && machine.Guests.Values.Any(IsOverdue))
             {
                 board.Violated("S2", FormattableString.Invariant(
                     $"{machine.Name} runs {string.Join(", ", machine.Guests.Keys)}, {alone.TotalSeconds:0.0} s after a majority of the votes could last renew its lease."));
@@ -80,26 +81,43 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
         return _freezing.Contains(machine.Boot) && (!machine.Watchdog.IsArmed || reachesStorage);
     }
 
-    /// <summary>Disarmed guests need no lease, one for a restart is longer, and without a watchdog there must be somebody who can kill them.</summary>
+    /// <summary>
+    /// Disarmed guests need no lease, and a restart lease is longer. Without a watchdog, only a running daemon whose
+    /// kills work can enforce the lease.
+    /// </summary>
     private static bool IsExcused(Machine machine) =>
-        machine.LeaseFreeSince is not null || (machine.IsRestarting && machine.BootTime < machine.LeaseUntil) || (!machine.Watchdog.IsArmed && (machine.KillsHang || machine.Daemon is not { IsFrozen: false }));
+        machine.LeaseFreeSince is not null || HasRestartLease(machine) || CannotSelfFence(machine);
 
-    /// <summary>A lease that was asked for later has had no majority's answers: to each voter a message must have gone since, and one back.</summary>
+    private static bool HasRestartLease(Machine machine) =>
+        machine.IsRestarting && machine.BootTime < machine.LeaseUntil;
+
+    private static bool CannotSelfFence(Machine machine) =>
+        !machine.Watchdog.IsArmed && (machine.KillsHang || machine.Daemon is not { IsFrozen: false });
+
+    /// <summary>
+    /// The latest time at which a lease request could have succeeded. It needs a message to each voter of a majority,
+    /// and one back.
+    /// </summary>
     private TimeSpan LastWithMajority(NodeName node)
     {
-        // Nothing runs before a log says who votes.
+        // No guest runs before the log names the voters.
         if (_voters.Count == 0)
             return TimeSpan.Zero;
-        var contacts = _voters.Select(v => v == node ? OpenUntil((v, v)) : Earlier(OpenUntil((node, v)), OpenUntil((v, node)))).OrderDescending();
-        return Later(contacts.ElementAtOrDefault(Majorities.Of(_voters.Count) - 1), _withEarlierVotersUntil.GetValueOrDefault(node));
+        var contacts = _voters
+            .Select(v => v == node ? OpenUntil((v, v)) : Earlier(OpenUntil((node, v)), OpenUntil((v, node))))
+            .OrderDescending();
+        var withCurrentVoters = contacts.ElementAtOrDefault(Majorities.Of(_voters.Count) - 1);
+        return Later(withCurrentVoters, _withEarlierVotersUntil.GetValueOrDefault(node));
     }
 
-    private TimeSpan OpenUntil((NodeName From, NodeName To) link) => _open.Contains(link) ? world.Elapsed : _openUntil.GetValueOrDefault(link);
+    private TimeSpan OpenUntil((NodeName From, NodeName To) link) =>
+        _open.Contains(link) ? world.Elapsed : _openUntil.GetValueOrDefault(link);
 
     private IEnumerable<(NodeName From, NodeName To)> Links(NodeName node) =>
         _voters.Where(IsUp).SelectMany(v => v == node ? [(v, v)] : new[] { (node, v), (v, node) });
 
-    private bool IsUp(NodeName node) => world.Machines.TryGetValue(node, out var machine) && machine is { IsOn: true, Daemon: { IsFrozen: false } };
+    private bool IsUp(NodeName node) =>
+        world.Machines.TryGetValue(node, out var machine) && machine is { IsOn: true, Daemon: { IsFrozen: false } };
 
     private static TimeSpan Earlier(TimeSpan one, TimeSpan other) => one < other ? one : other;
 

@@ -6,14 +6,15 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Oracles;
 
 /// <summary>
-/// S1, one VM, one writer, and one disk, one VM: a guest that was let run counts as a writer until its process is gone, frozen or not; and one that was migrated writes
-/// only to disks that nobody else has written to since. S3: what the log holds for proven dead is dead. S6: no machine runs more than fits.
+/// S1: a guest has one writer, and a disk has one guest. A running guest counts as a writer even while its host is
+/// suspended. A migrated guest resumes only if its disks were not written after its memory was copied. S3: a boot that
+/// is proven dead is dead. S6: no machine runs more than fits.
 /// </summary>
 internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
 {
     private static readonly TimeSpan _untilSeen = TimeSpan.FromSeconds(20);
 
-    // Copies that have arrived from a source that ran on afterwards.
+    // Migration targets whose source resumed after they had arrived.
     private readonly HashSet<Guest> _outdated = [];
 
     public void Runs(Machine machine, Guest guest)
@@ -34,7 +35,8 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
 
         CheckDisks(machine, guest);
         if (_outdated.Contains(guest))
-            board.Violated("S1", $"{guest.Id} goes on on {machine.Name} from a moment that its disks have left behind: its source ran on after it had arrived.");
+            board.Violated("S1",
+                $"{guest.Id} goes on on {machine.Name} from a moment that its disks have left behind: its source ran on after it had arrived.");
         if (world.Settings.Arbiters.Contains(machine.Name))
             board.Violated("S6", $"{guest.Id} runs on {machine.Name}, which is an arbiter.");
         if (!board.Log.MayRunOn(guest.Id, machine.Name))
@@ -54,18 +56,21 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
         board.Checked();
         var machine = world.Machine(proof.Boot.Node);
         world.Trace.Add("log", $"{proof.Boot} is proven dead by {proof.By} ({proof.Kind})");
-        // A boot without guests may be alive after the bound, as it has killed them, and after its own word that it has none.
-        if (machine.IsOn && ((machine.Boot == proof.Boot && proof.Kind is not (ProofKind.Bound or ProofKind.EmptyBoot)) || machine.Guests.Values.Any(g => g.Boot == proof.Boot && g.State == RunState.Running)))
+        // A boot may outlive a proof by the bound or by its own report, provided that it runs no guests.
+        var mustBeOver = proof.Kind is not (ProofKind.Bound or ProofKind.EmptyBoot);
+        var runsGuests = machine.Guests.Values.Any(g => g.Boot == proof.Boot && g.State == RunState.Running);
+        if (machine.IsOn && ((machine.Boot == proof.Boot && mustBeOver) || runsGuests))
         {
             board.Violated("S3", $"{proof.Boot} is proven dead by {proof.By} ({proof.Kind}), but that boot is alive and runs "
                 + (machine.Guests.Count == 0 ? "nothing." : string.Join(", ", machine.Guests.Keys) + "."));
         }
     }
 
-    // HA cannot leave room for what a person has just put there: a node looks for such guests every 10 s, and tells the CRM, which may have placed another one meanwhile.
+    // HA cannot reserve room for a guest that was just started manually. A node scans for those every 10 s, and the CRM
+    // may place another guest before it gets the report.
     private bool IsUnseen(Guest guest) => guest.Token == Token.None && world.Elapsed - guest.SpawnedAt < _untilSeen;
 
-    // One disk, one guest, under whatever name each was given it.
+    // A disk has one writer, under whatever name.
     private void CheckDisks(Machine machine, Guest guest)
     {
         var disks = DisksOf(guest);
@@ -76,7 +81,8 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
             foreach (var writer in other.Guests.Values)
             {
                 if (writer.Id != guest.Id && writer.CanWrite && disks.Overlaps(DisksOf(writer)))
-                    board.Violated("S1", $"{guest.Id} runs on {machine.Name} with the disk {string.Join(", ", disks)}, which {writer.Id} on {other.Name} still writes.");
+                    board.Violated("S1",
+                        $"{guest.Id} runs on {machine.Name} with the disk {string.Join(", ", disks)}, which {writer.Id} on {other.Name} still writes.");
             }
         }
     }

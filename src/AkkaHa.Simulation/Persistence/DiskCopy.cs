@@ -3,9 +3,8 @@ using Akka.Persistence;
 
 namespace AkkaHa.Simulation.Persistence;
 
-/// <summary>All that a journal and its snapshots were at one moment: a backup.</summary>
-/// <param name="Journal">The events.</param>
-/// <param name="Highest">The number of the last event that was ever written.</param>
-/// <param name="Snapshots">The snapshots.</param>
+/// <summary>A backup of a journal and its snapshots, with the highest sequence number ever written.</summary>
 internal sealed record DiskCopy(
-    ImmutableArray<IPersistentRepresentation> Journal, long Highest, ImmutableArray<(SnapshotMetadata Metadata, object Snapshot)> Snapshots);
+    ImmutableArray<IPersistentRepresentation> Journal,
+    long Highest,
+    ImmutableArray<(SnapshotMetadata Metadata, object Snapshot)> Snapshots);

@@ -4,7 +4,7 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Persistence;
 
-/// <summary>How a node's disk behaves now.</summary>
+/// <summary>The current condition of a node's disk.</summary>
 internal enum DiskHealth
 {
     Sound,
@@ -20,8 +20,8 @@ internal enum DiskHealth
 }
 
 /// <summary>
-/// What a node's journal and snapshots are written to. It outlives power cuts; what was not yet synced then is lost, or is there though nobody
-/// was told, or is there in part, by chance.
+/// The disk with a node's journal and snapshots. After a power cut, each unsynced write is randomly lost, complete or
+/// partial.
 /// </summary>
 internal sealed class SimulatedDisk(string node, Chance chance, Trace trace)
 {
@@ -31,7 +31,7 @@ internal sealed class SimulatedDisk(string node, Chance chance, Trace trace)
 
     public DiskHealth Health { get; set; }
 
-    /// <summary>Told of every event that is durable from now on.</summary>
+    /// <summary>Called for each event when it becomes durable.</summary>
     public Action<object>? Durable { get; set; }
 
     public List<(SnapshotMetadata Metadata, object Snapshot)> Snapshots { get; } = [];
@@ -47,8 +47,8 @@ internal sealed class SimulatedDisk(string node, Chance chance, Trace trace)
         return write;
     }
 
-    /// <summary>The write is synced.</summary>
-    /// <exception cref="IOException">The disk does not take it; nothing of it is there.</exception>
+    /// <summary>Syncs a write.</summary>
+    /// <exception cref="IOException">The write failed, and nothing of it is stored.</exception>
     public void Finish(PendingWrite write)
     {
         _underWay.Remove(write);
@@ -56,13 +56,14 @@ internal sealed class SimulatedDisk(string node, Chance chance, Trace trace)
             throw new IOException($"{node}: no space left on device");
         if (Health == DiskHealth.Broken)
             throw new IOException($"{node}: input/output error");
-        // As the table's UNIQUE constraint has it: what an actor system that has ended had under way may arrive in the midst of the next one's writes.
+        // Like the table's UNIQUE constraint. A late write of a terminated actor system may arrive among the next one's
+        // writes.
         if (IsTaken(write.Events))
             throw new IOException($"{node}: an event with that number is there already");
         Keep(write.Events);
     }
 
-    /// <summary>Whoever wrote is gone; with the power goes what was in the caches, too.</summary>
+    /// <summary>The writer has died or lost power. A random prefix of each pending write is kept.</summary>
     public void Interrupt()
     {
         foreach (var write in _underWay)
@@ -77,7 +78,7 @@ internal sealed class SimulatedDisk(string node, Chance chance, Trace trace)
         _underWay.Clear();
     }
 
-    /// <summary>It holds this before the world begins.</summary>
+    /// <summary>Stores a snapshot before the run begins.</summary>
     public void Begin(string persistenceId, object snapshot)
     {
         Snapshots.Add((new SnapshotMetadata(persistenceId, 1, DateTime.UnixEpoch), snapshot));
@@ -99,11 +100,13 @@ internal sealed class SimulatedDisk(string node, Chance chance, Trace trace)
     public void DeleteTo(string persistenceId, long sequenceNr) =>
         _journals.GetValueOrDefault(persistenceId)?.RemoveAll(e => e.SequenceNr <= sequenceNr);
 
-    /// <summary>What a backup of one journal holds now.</summary>
+    /// <summary>Takes a backup of one journal.</summary>
     public DiskCopy Copy(string persistenceId) => new(
-        [.. Read(persistenceId)], _highest.GetValueOrDefault(persistenceId), [.. Snapshots.Where(s => s.Metadata.PersistenceId == persistenceId)]);
+        [.. Read(persistenceId)],
+        _highest.GetValueOrDefault(persistenceId),
+        [.. Snapshots.Where(s => s.Metadata.PersistenceId == persistenceId)]);
 
-    /// <summary>An operator puts a backup in the place of a journal, and these events behind it.</summary>
+    /// <summary>Replaces a journal with a backup, and appends the given events.</summary>
     public void Restore(string persistenceId, DiskCopy copy, ImmutableArray<object> then)
     {
         Snapshots.RemoveAll(s => s.Metadata.PersistenceId == persistenceId);
@@ -113,7 +116,7 @@ internal sealed class SimulatedDisk(string node, Chance chance, Trace trace)
         Keep([.. then.Select((e, n) => new Persistent(e, copy.Highest + 1 + n, persistenceId))]);
     }
 
-    /// <summary>A new, empty disk is put in.</summary>
+    /// <summary>Replaces the disk with an empty one.</summary>
     public void Wipe()
     {
         _journals.Clear();
@@ -121,7 +124,8 @@ internal sealed class SimulatedDisk(string node, Chance chance, Trace trace)
         Snapshots.Clear();
     }
 
-    private bool IsTaken(ImmutableArray<IPersistentRepresentation> events) => events.Any(e => e.SequenceNr <= _highest.GetValueOrDefault(e.PersistenceId));
+    private bool IsTaken(ImmutableArray<IPersistentRepresentation> events) =>
+        events.Any(e => e.SequenceNr <= _highest.GetValueOrDefault(e.PersistenceId));
 
     private void Keep(ImmutableArray<IPersistentRepresentation> events)
     {
@@ -142,5 +146,5 @@ internal sealed class SimulatedDisk(string node, Chance chance, Trace trace)
     }
 }
 
-/// <summary>Events on their way to the disk.</summary>
+/// <summary>Events that are not synced yet.</summary>
 internal sealed record PendingWrite(ImmutableArray<IPersistentRepresentation> Events);

@@ -9,7 +9,7 @@ internal sealed class SimulatedDiskSetup(SimulatedDisk disk, Coroutines process)
 {
     public SimulatedDisk Disk => disk;
 
-    /// <summary>Waits on the time of the process that writes: a frozen one finishes no write.</summary>
+    /// <summary>The writing process. Its writes do not finish while it is suspended.</summary>
     public Coroutines Process => process;
 
     public static SimulatedDiskSetup Of(ActorSystem system) =>

@@ -28,7 +28,8 @@ internal sealed class SimulatedJournal : AsyncWriteJournal
 
     /// <inheritdoc/>
     public override Task ReplayMessagesAsync(
-        IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max, Action<IPersistentRepresentation> recoveryCallback)
+        IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
+        Action<IPersistentRepresentation> recoveryCallback)
     {
         foreach (var one in _setup.Disk.Read(persistenceId))
         {

@@ -11,7 +11,8 @@ internal sealed class SimulatedSnapshotStore : SnapshotStore
     private List<(SnapshotMetadata Metadata, object Snapshot)> Snapshots => _setup.Disk.Snapshots;
 
     /// <inheritdoc/>
-    protected override Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken stop)
+    protected override Task<SelectedSnapshot?> LoadAsync(
+        string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken stop)
     {
         var newest = Snapshots.Where(s => s.Metadata.PersistenceId == persistenceId
                 && s.Metadata.SequenceNr <= criteria.MaxSequenceNr && s.Metadata.SequenceNr >= criteria.MinSequenceNr)
@@ -20,14 +21,16 @@ internal sealed class SimulatedSnapshotStore : SnapshotStore
     }
 
     /// <inheritdoc/>
-    protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken stop) => _setup.Process.Run(async () =>
-    {
-        await _setup.Process.Delay(_setup.Disk.WriteTime());
-        if (_setup.Disk.Health is DiskHealth.Full or DiskHealth.Broken)
-            throw new IOException("no space left on device");
-        Snapshots.RemoveAll(s => s.Metadata.PersistenceId == metadata.PersistenceId && s.Metadata.SequenceNr == metadata.SequenceNr);
-        Snapshots.Add((metadata, snapshot));
-    });
+    protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken stop) =>
+        _setup.Process.Run(async () =>
+        {
+            await _setup.Process.Delay(_setup.Disk.WriteTime());
+            if (_setup.Disk.Health is DiskHealth.Full or DiskHealth.Broken)
+                throw new IOException("no space left on device");
+            Snapshots.RemoveAll(s =>
+                s.Metadata.PersistenceId == metadata.PersistenceId && s.Metadata.SequenceNr == metadata.SequenceNr);
+            Snapshots.Add((metadata, snapshot));
+        });
 
     /// <inheritdoc/>
     protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken stop)

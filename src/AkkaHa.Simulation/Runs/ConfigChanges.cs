@@ -14,7 +14,7 @@ internal sealed class ConfigChanges(SimulatedWorld world, Chance chance)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
-    // The others assume the original votes, or start guests on what may no longer be a node.
+    // Other steps assume the original votes, or start guests on a node that may have been removed.
     private static readonly ImmutableArray<string> SafeWithRemoval =
         ["started", "stopped", "disabled", "migrate", "relocate", "ignored", "maintenance", "service", "drill", "drill-all"];
 
@@ -61,7 +61,7 @@ internal sealed class ConfigChanges(SimulatedWorld world, Chance chance)
     }
 
     /// <summary>
-    /// What keeps the nodes from running one configuration with all acknowledged changes; null if nothing.
+    /// Why the nodes do not all run one configuration with every acknowledged change; null if they do.
     /// </summary>
     public string? Unsettled()
     {
@@ -75,8 +75,9 @@ internal sealed class ConfigChanges(SimulatedWorld world, Chance chance)
             machine.Daemon?.Settings.Placement.StartsPerNode)).Distinct().ToList();
         if (versions is not [var only])
             return "the nodes run different configurations.";
-        // An operator who goes on without a majority gives up what only that majority knew.
-        var isKept = _acknowledged == 0 || world.Oracles.State is { Configuration.Generation: > 1 } or { WasRestored: true }
+        // Continuing without a majority, or from a backup, may lose acknowledged changes.
+        var mayHaveLostEntries = world.Oracles.State is { Configuration.Generation: > 1 } or { WasRestored: true };
+        var isKept = _acknowledged == 0 || mayHaveLostEntries
             || only.Text.Contains(FormattableString.Invariant($"= {_acknowledged}"), StringComparison.Ordinal);
         return isKept ? null : "an acknowledged configuration is lost.";
     }

@@ -9,7 +9,8 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Runs;
 
 /// <summary>
-/// An operator restores a node's state log from an older backup (<c>state restore</c>) and is wrong: other voters live, and hold what is newer.
+/// An operator mistakenly restores a node's state log from an older backup (<c>state restore</c>), although other
+/// voters are alive and have newer entries.
 /// </summary>
 internal sealed class DiskRestore(SimulatedWorld world, Chance chance)
 {
@@ -18,13 +19,16 @@ internal sealed class DiskRestore(SimulatedWorld world, Chance chance)
     /// <summary>Whether the operator restores with <c>--disarm</c>.</summary>
     public bool Disarms { get; init; }
 
-    /// <summary>Whether a restored node waits for its vote: as long as it does, no other one can be spared.</summary>
-    public bool IsOpen => _last is { } last && world.Oracles.Log.Voters.TryGetValue(last.Node, out var voter) && voter.Replica == last.Replica;
+    /// <summary>
+    /// Whether a restored node still waits for its vote. Until it has one, no other voter can be spared.
+    /// </summary>
+    public bool IsOpen => _last is { } last
+        && world.Oracles.Log.Voters.TryGetValue(last.Node, out var voter) && voter.Replica == last.Replica;
 
-    /// <summary>Makes a backup now, and puts it back a while later.</summary>
+    /// <summary>Takes a backup now, and restores it later.</summary>
     public void Begin(NodeName node)
     {
-        // Of a disk that cannot be read there is no backup to make.
+        // An unreadable disk cannot be backed up.
         if (world.Machine(node).Disk.Health == DiskHealth.Broken)
             return;
         var backup = world.Machine(node).Disk.Copy(ReplicaActor.Id);
@@ -36,7 +40,8 @@ internal sealed class DiskRestore(SimulatedWorld world, Chance chance)
         var voters = world.Oracles.Log.Voters;
         var machine = world.Machine(node);
         var replica = Read(node, backup);
-        if (IsOpen || machine.IsUnplugged || machine.Disk.Health == DiskHealth.Broken || replica.Configuration is null || !voters.ContainsKey(node) || !CanSpare(node))
+        var isUnavailable = machine.IsUnplugged || machine.Disk.Health == DiskHealth.Broken;
+        if (IsOpen || isUnavailable || replica.Configuration is null || !voters.ContainsKey(node) || !CanSpare(node))
             return;
         machine.Unplug();
         PutBack(machine, backup);
@@ -44,7 +49,10 @@ internal sealed class DiskRestore(SimulatedWorld world, Chance chance)
         machine.PlugIn();
     }
 
-    /// <summary>Restores a node that goes on from the backup, and others with it. Their daemons are stopped. All that was committed since the backup is lost.</summary>
+    /// <summary>
+    /// Restores the backup on a machine and on the others given, whose daemons must be stopped. Everything committed
+    /// since the backup is lost.
+    /// </summary>
     public void RollBack(DiskCopy backup, Machine machine, params IEnumerable<Machine> others)
     {
         machine.Disk.Interrupt();
@@ -56,15 +64,16 @@ internal sealed class DiskRestore(SimulatedWorld world, Chance chance)
     private void PutBack(Machine machine, DiskCopy backup)
     {
         var replica = Read(machine.Name, backup);
-        world.Trace.Add("operator", FormattableString.Invariant($"{machine.Name} gets back the state log that it had at entry {replica.Log.LastIndex}"));
+        world.Trace.Add("operator", FormattableString.Invariant(
+            $"{machine.Name} gets back the state log that it had at entry {replica.Log.LastIndex}"));
         var then = Restoration.Of(replica, Read(machine.Name, machine.Disk.Copy(ReplicaActor.Id)), disarms: Disarms);
         machine.Disk.Restore(ReplicaActor.Id, backup, [.. then]);
         world.Oracles.Restored(machine, [.. Events(backup), .. then]);
     }
 
     /// <summary>
-    /// Whether the others have enough on their disks without this one. While a voter is being replaced, whose replica is gone, the old voters must still
-    /// confirm it: to take another one's memory then is to lose a majority, which no cluster mends by itself.
+    /// Whether the other voters' disks still form a majority. While a voter with a lost replica is being replaced, the
+    /// old voters must confirm the change. Restoring another one then would lose the majority for good.
     /// </summary>
     private bool CanSpare(NodeName node)
     {
@@ -72,7 +81,8 @@ internal sealed class DiskRestore(SimulatedWorld world, Chance chance)
         var sound = from other in voters.Keys
                     where other != node && world.Machine(other).Disk.Health != DiskHealth.Broken
                     let replica = Read(other, world.Machine(other).Disk.Copy(ReplicaActor.Id))
-                    where replica is { Learns: null, Committed: { } committed } && committed.Voters.Values.All(v => voters.GetValueOrDefault(v.Node)?.Replica == v.Replica)
+                    where replica is { Learns: null, Committed: { } committed }
+                        && committed.Voters.Values.All(v => voters.GetValueOrDefault(v.Node)?.Replica == v.Replica)
                     select other;
         return sound.Count() >= Majorities.Of(voters.Count);
     }

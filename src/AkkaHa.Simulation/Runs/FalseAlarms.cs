@@ -6,13 +6,13 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Runs;
 
-/// <summary>Something that a healthy node goes through and that should not cost it its place.</summary>
+/// <summary>A disturbance that a healthy node should survive without being declared lost.</summary>
 /// <param name="Kind"><see cref="FaultKind.Freeze"/> or <see cref="FaultKind.Loss"/>.</param>
 /// <param name="Seconds">How long it lasts.</param>
-/// <param name="Loss">The part of its frames that is lost, from 0 to 1; 0 for a freeze.</param>
+/// <param name="Loss">The share of frames that is lost, from 0 to 1; 0 for a suspension.</param>
 public sealed record Disturbance(FaultKind Kind, double Seconds, double Loss)
 {
-    /// <summary>Freezes and losses from what every network knows to what none tolerates.</summary>
+    /// <summary>Suspensions and packet loss, from routine to extreme.</summary>
     public static ImmutableArray<Disturbance> All { get; } =
     [
         .. from seconds in new[] { 0.5, 1, 1.5, 2, 3, 4, 6 } select new Disturbance(FaultKind.Freeze, seconds, 0),
@@ -24,31 +24,28 @@ public sealed record Disturbance(FaultKind Kind, double Seconds, double Loss)
         Loss > 0 ? $"{Loss * 100:0} % loss for {Seconds:0.#} s" : (FormattableString)$"frozen for {Seconds:0.#} s");
 }
 
-/// <summary>How often a disturbance of one node of three was taken for its death.</summary>
-/// <param name="Disturbance">What the node went through.</param>
-/// <param name="Runs">How often it was tried, each time with another seed, node and moment.</param>
-/// <param name="Lost">In how many runs a node was taken for lost.</param>
-/// <param name="Fenced">In how many runs a node was fenced for it.</param>
+/// <summary>How often a disturbance of one of three nodes was mistaken for a failure.</summary>
+/// <param name="Disturbance">The disturbance.</param>
+/// <param name="Runs">The number of runs, each with its own seed, node and moment.</param>
+/// <param name="Lost">The runs in which a node was declared lost.</param>
+/// <param name="Fenced">The runs in which a node was fenced.</param>
 public sealed record FalseAlarmCount(Disturbance Disturbance, int Runs, int Lost, int Fenced);
 
-/// <summary>A disturbance to be tried many times.</summary>
-/// <param name="Settings">A node's settings over the defaults, as HOCON.</param>
-/// <param name="Disturbance">What one node goes through.</param>
-/// <param name="Seeds">The seeds, one run each.</param>
+/// <summary>The arguments of <see cref="FalseAlarms.Count"/>, as sent to a worker.</summary>
 internal sealed record DisturbanceWork(string Settings, Disturbance Disturbance, ImmutableArray<long> Seeds);
 
 /// <summary>
-/// Measures how often settings take a healthy node for dead: the real actors on three simulated machines, one of them disturbed at a drawn moment.
+/// Measures how often settings mistake a healthy node for dead. It runs three simulated machines, and disturbs one at a
+/// random moment.
 /// </summary>
 public static class FalseAlarms
 {
     private static readonly TimeSpan FormedWithin = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(15);
 
-    /// <summary>Counts for one disturbance.</summary>
-    /// <param name="settings">A node's settings over the defaults, as HOCON.</param>
-    /// <param name="disturbance">What one node goes through.</param>
-    /// <param name="seeds">The seeds, one run each.</param>
+    /// <summary>
+    /// Runs a disturbance once per seed. <paramref name="settings"/> is HOCON that overrides a node's defaults.
+    /// </summary>
     /// <exception cref="InvalidOperationException">A cluster did not form.</exception>
     public static FalseAlarmCount Count(string settings, Disturbance disturbance, IEnumerable<long> seeds)
     {
@@ -70,8 +67,11 @@ public static class FalseAlarms
         var world = new SimulatedWorld(new WorldSettings { Seed = seed, Nodes = nodes, OwnFile = settings });
         var client = new OperatorClient(world);
         world.PowerOn();
-        if (!world.RunUntil(() => client.Status(nodes[0]) is { IsStale: false } status && status.Nodes.Count(n => n.Condition == "online") == nodes.Count, FormedWithin))
-            throw new InvalidOperationException(FormattableString.Invariant($"seed {seed}: no cluster formed within {FormedWithin.TotalSeconds} s"));
+        bool IsFormed() => client.Status(nodes[0]) is { IsStale: false } status
+            && status.Nodes.Count(n => n.Condition == "online") == nodes.Count;
+        if (!world.RunUntil(IsFormed, FormedWithin))
+            throw new InvalidOperationException(
+                FormattableString.Invariant($"seed {seed}: no cluster formed within {FormedWithin.TotalSeconds} s"));
         foreach (var number in Enumerable.Range(101, 3))
             client.Submit(nodes[0], new AddResource(OperatorClient.Definition(ResourceId.Vm(number), 512), RequestedState.Started));
         var (lost, fenced) = (false, false);

@@ -7,11 +7,12 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Runs;
 
 /// <summary>
-/// A majority of the voters loses its power. An operator pulls their plugs, goes on with the votes that are left (<c>quorum expected</c>), and later
-/// lets the others return.
+/// A majority of the voters loses power. An operator unplugs them, continues with the remaining votes (<c>quorum
+/// expected</c>), and later lets them return.
 /// </summary>
 /// <remarks>
-/// They return one after the other, as the manual has it: while they have not heard of the new generation, they could be a majority of the old votes.
+/// They return one at a time, as the manual requires. Until they learn of the new generation, they could form a
+/// majority of the old votes.
 /// </remarks>
 internal sealed class MajorityLoss(SimulatedWorld world, OperatorClient client, Chance chance)
 {
@@ -23,18 +24,19 @@ internal sealed class MajorityLoss(SimulatedWorld world, OperatorClient client, 
     private bool _isRestored;
     private NodeName? _returning;
 
-    /// <summary>The majority falls now, if somebody is left who can go on without a loss.</summary>
-    /// <param name="survivor">A node that is to be left, if it can lead.</param>
+    /// <summary>Cuts the power of a majority now, if the survivor can lead without losing a committed entry.</summary>
     public void Strike(NodeName survivor)
     {
         var voters = world.Oracles.Log.Voters.Keys.ToImmutableSortedSet();
-        if (_isUnderWay || _returning is not null || voters.Count < 2 || !voters.Contains(survivor) || !CanGoOn(survivor))
+        var isBusy = _isUnderWay || _returning is not null;
+        if (isBusy || voters.Count < 2 || !voters.Contains(survivor) || !CanGoOn(survivor))
             return;
-        var left = voters.Remove(survivor).Where(n => world.Machine(n).IsOn).Take(Majorities.Of(voters.Count) - 2).Append(survivor).ToImmutableSortedSet();
+        var left = voters.Remove(survivor).Where(n => world.Machine(n).IsOn).Take(Majorities.Of(voters.Count) - 2)
+            .Append(survivor).ToImmutableSortedSet();
         var lost = voters.Except(left);
         foreach (var node in lost)
             world.Machine(node).Unplug();
-        // What was under way to a disk when the power went may be there, and committed by that.
+        // A write that was pending at the power cut may have reached the disk and committed an entry.
         if (!CanGoOn(survivor))
         {
             foreach (var node in lost)
@@ -47,7 +49,7 @@ internal sealed class MajorityLoss(SimulatedWorld world, OperatorClient client, 
         GoOn(survivor, left);
     }
 
-    /// <summary>The node has a restored log, and all others are unplugged already.</summary>
+    /// <summary>Continues with one node that has a restored log. All others are already unplugged.</summary>
     public void GoOnAlone(NodeName survivor)
     {
         _isUnderWay = _isRestored = true;
@@ -74,11 +76,11 @@ internal sealed class MajorityLoss(SimulatedWorld world, OperatorClient client, 
             }
 
             var votes = status.Electorate.Voters.Count - dead.Count;
-            // A restored log may count no other voter, while the settings do.
+            // A restored log may list no other voter, although the settings do.
             dead = dead.IsEmpty && _isRestored ? [.. world.Machines.Keys.Except(left)] : dead;
             foreach (var node in dead)
                 world.Machine(node).Unplug();
-            // They are unplugged, whatever their outlets read.
+            // Forced, because they are unplugged even if their outlets read on.
             client.Force(survivor, new ForceExpected(votes, dead, OperatorKnowsOff: true) { IsForced = true });
         });
         world.Loop.After(RetryCommand, () => GoOn(survivor, left));
@@ -103,7 +105,8 @@ internal sealed class MajorityLoss(SimulatedWorld world, OperatorClient client, 
     {
         if (_returning != node)
             return;
-        // An open fence switches a node off that has power again. The operator waits for this node with all others unplugged, and need not be called first.
+        // An open fence may power the returning node off again. The operator is waiting for it, and powers it on
+        // without the usual repair delay.
         var machine = world.Machine(node);
         if (machine.StaysOff && offFor >= PowerOnPause)
             machine.PowerOn();

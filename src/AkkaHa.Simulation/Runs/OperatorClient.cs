@@ -9,7 +9,7 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Runs;
 
-/// <summary>What an operator does: asks for the status and gives commands, through the gateway of any node.</summary>
+/// <summary>An operator who requests the status and submits commands through any node's gateway.</summary>
 internal sealed class OperatorClient(SimulatedWorld world)
 {
     private readonly Dictionary<NodeName, (long Question, ClusterStatus? Status)> _statuses = [];
@@ -23,7 +23,7 @@ internal sealed class OperatorClient(SimulatedWorld world)
 
     public int Refused { get; private set; }
 
-    /// <summary>A definition like those that an operator would give.</summary>
+    /// <summary>A typical resource definition.</summary>
     public static ResourceDefinition Definition(ResourceId id, int memoryMib) => new(
         id, new Guid((int)id.Kind + 1, 0, 0, BitConverter.GetBytes((long)id.Number)), "", memoryMib, 1,
         [new DiskDefinition("shared", SharedDisks.Name(VmDefinition.NameOf(id)))])
@@ -31,49 +31,51 @@ internal sealed class OperatorClient(SimulatedWorld world)
         IsCanary = id.Number % 4 == 1,
     };
 
-    /// <summary>The newest status that a node gave; asks it for another one.</summary>
+    /// <summary>Returns the node's latest status, and requests a new one.</summary>
     public ClusterStatus? Status(NodeName node)
     {
         var question = ++_questions;
         AskStatus(node, status =>
         {
-            // A node that waits for its cluster takes longer to answer than one that is in it.
+            // Answers may arrive out of order, because a node that waits for its cluster answers more slowly.
             if (_statuses.GetValueOrDefault(node).Question < question)
                 _statuses[node] = (question, status);
         });
         return _statuses.GetValueOrDefault(node).Status;
     }
 
-    /// <summary>Asks for the status; only the answer of an acting CRM comes back.</summary>
+    /// <summary>Requests the status. Only an answer from an acting CRM is passed on.</summary>
     public void Ask(NodeName node, Action<ClusterStatus> onStatus) => AskStatus(node, status =>
     {
         if (!status.IsStale)
             onStatus(status);
     });
 
-    /// <summary>Gives or takes a node's vote.</summary>
+    /// <summary>Adds, removes or replaces a node's vote.</summary>
     public void Change(NodeName node, ChangeVoter change)
     {
-        if (world.Machine(node).Daemon?.Ask(change, reply => OnChanged(change, reply)) != true || change.Change != VoterChange.Remove)
+        var isSent = world.Machine(node).Daemon?.Ask(change, reply => OnChanged(change, reply)) == true;
+        if (!isSent || change.Change != VoterChange.Remove)
             return;
         world.Oracles.Log.LosesVote = change.Node;
-        // What is said of majorities must not rest on a command that got lost.
+        // The command may get lost, so the oracle's majorities must not rely on it for long.
         world.Loop.After(TimeSpan.FromSeconds(0.1), () => world.Oracles.Log.LosesVote = null);
     }
 
-    /// <summary>Asks a node who votes, by what it knows.</summary>
-    public void Quorum(NodeName node, Action<QuorumStatus> onStatus) => world.Machine(node).Daemon?.Ask(QuorumRequest.Instance, reply =>
-    {
-        if (reply is QuorumStatus status)
-            onStatus(status);
-    });
+    /// <summary>Asks a node for its own view of the voters.</summary>
+    public void Quorum(NodeName node, Action<QuorumStatus> onStatus) =>
+        world.Machine(node).Daemon?.Ask(QuorumRequest.Instance, reply =>
+        {
+            if (reply is QuorumStatus status)
+                onStatus(status);
+        });
 
     public void Rebalance(NodeName node) => world.Machine(node).Daemon?.Ask(new RebalanceRequest(Applies: true), reply =>
         world.Trace.Add("operator", reply is RebalanceReply { Plan.Moves.Count: var moves }
             ? FormattableString.Invariant($"rebalances with {moves} moves")
             : $"cannot rebalance: {(reply as CommandRefused)?.Reason}"));
 
-    /// <summary>Goes on with fewer votes.</summary>
+    /// <summary>Continues with fewer votes (<c>quorum expected</c>).</summary>
     public void Force(NodeName node, ForceExpected command) => world.Machine(node).Daemon?.Ask(command, reply =>
     {
         if (reply is CommandAccepted)
@@ -84,31 +86,37 @@ internal sealed class OperatorClient(SimulatedWorld world)
         else if (reply is CommandRefused refused)
         {
             Refused++;
-            world.Trace.Add("operator", $"to go on without the votes of {string.Join(", ", command.Dead)} is refused: {refused.Reason}");
+            world.Trace.Add("operator",
+                $"to go on without the votes of {string.Join(", ", command.Dead)} is refused: {refused.Reason}");
         }
     });
 
-    /// <summary>Gives a command; what comes of it is told to the oracles and, if wanted, to the caller: null if it was acknowledged, else the refusal.</summary>
-    public void Submit(NodeName node, LogCommand command, Action<string?>? onAnswer = null) => world.Machine(node).Daemon?.Ask(new Submit(command), reply =>
-    {
-        switch (reply)
+    /// <summary>
+    /// Submits a command and reports its acknowledgement to the oracles. <paramref name="onAnswer"/> gets null if it
+    /// was acknowledged, or else the reason for the refusal.
+    /// </summary>
+    public void Submit(NodeName node, LogCommand command, Action<string?>? onAnswer = null) =>
+        world.Machine(node).Daemon?.Ask(new Submit(command), reply =>
         {
-            case CommandAccepted accepted:
-                Acknowledged++;
-                world.Trace.Add("operator", string.Create(CultureInfo.InvariantCulture, $"{command.Describe()} is acknowledged as entry {accepted.Index}"));
-                world.Oracles.Acknowledged(command, accepted.Index);
-                if (command is AddResource add)
-                    _guests.Add(add.Definition.Id);
-                else if (command is RemoveResource remove)
-                    _guests.Remove(remove.Id);
-                onAnswer?.Invoke(null);
-                break;
-            case CommandRefused refused:
-                Refused++;
-                onAnswer?.Invoke(refused.Reason);
-                break;
-        }
-    });
+            switch (reply)
+            {
+                case CommandAccepted accepted:
+                    Acknowledged++;
+                    world.Trace.Add("operator", string.Create(CultureInfo.InvariantCulture,
+                        $"{command.Describe()} is acknowledged as entry {accepted.Index}"));
+                    world.Oracles.Acknowledged(command, accepted.Index);
+                    if (command is AddResource add)
+                        _guests.Add(add.Definition.Id);
+                    else if (command is RemoveResource remove)
+                        _guests.Remove(remove.Id);
+                    onAnswer?.Invoke(null);
+                    break;
+                case CommandRefused refused:
+                    Refused++;
+                    onAnswer?.Invoke(refused.Reason);
+                    break;
+            }
+        });
 
     private void AskStatus(NodeName node, Action<ClusterStatus> onStatus) =>
         world.Machine(node).Daemon?.Ask(StatusRequest.Instance, reply =>
@@ -124,7 +132,8 @@ internal sealed class OperatorClient(SimulatedWorld world)
         if (reply is CommandAccepted accepted)
         {
             Acknowledged++;
-            world.Trace.Add("operator", string.Create(CultureInfo.InvariantCulture, $"{change.Change} the vote of {change.Node} is acknowledged as entry {accepted.Index}"));
+            world.Trace.Add("operator", string.Create(CultureInfo.InvariantCulture,
+                $"{change.Change} the vote of {change.Node} is acknowledged as entry {accepted.Index}"));
         }
         else if (reply is CommandRefused refused)
         {

@@ -8,10 +8,12 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Runs;
 
 /// <summary>
-/// An operator puts the whole cluster back to a backup, by the steps of the manual: all that was committed since is lost. Where one node has the only vote,
-/// the others run on meanwhile. Else they are switched off, and the node goes on alone (<c>quorum expected</c>).
+/// An operator rolls the whole cluster back to a backup, as the manual describes. Everything committed since is lost.
+/// If one node has the only vote, the others keep running. Otherwise they are powered off, and the node continues alone
+/// (<c>quorum expected</c>).
 /// </summary>
-internal sealed class Rollback(SimulatedWorld world, OperatorClient client, DiskRestore disks, MajorityLoss majorityLoss, Chance chance)
+internal sealed class Rollback(
+    SimulatedWorld world, OperatorClient client, DiskRestore disks, MajorityLoss majorityLoss, Chance chance)
 {
     private static readonly TimeSpan RetryCommand = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
@@ -19,7 +21,7 @@ internal sealed class Rollback(SimulatedWorld world, OperatorClient client, Disk
     private (DiskCopy Copy, bool HadOnlyVote)? _backup;
     private bool _hasBegun;
 
-    /// <summary>Takes the votes of all other nodes, one after the other.</summary>
+    /// <summary>Removes the votes of all other nodes, one at a time.</summary>
     public void TakeVotes(NodeName keeper)
     {
         var voters = world.Oracles.Log.Voters;
@@ -30,19 +32,20 @@ internal sealed class Rollback(SimulatedWorld world, OperatorClient client, Disk
         world.Loop.After(RetryCommand, () => TakeVotes(keeper));
     }
 
-    /// <summary>Makes a backup as soon as the node's journal holds what is committed, and no more.</summary>
+    /// <summary>Takes a backup as soon as the node's journal holds exactly the committed entries.</summary>
     public void BackUp(NodeName node)
     {
         if (_hasBegun)
             return;
         var (disk, log) = (world.Machine(node).Disk, world.Oracles.Log);
-        if (disk.Health != DiskHealth.Broken && log.Voters.ContainsKey(node) && log.HoldsAll(node) && log.HoldsNoMore(node))
+        var isReadable = disk.Health != DiskHealth.Broken;
+        if (isReadable && log.Voters.ContainsKey(node) && log.HoldsAll(node) && log.HoldsNoMore(node))
             _backup = (disk.Copy(ReplicaActor.Id), HasOnlyVote(node));
         else
             world.Loop.After(TimeSpan.FromSeconds(0.1), () => BackUp(node));
     }
 
-    /// <summary>Stops the node's daemon, or kills it, and puts the backup back if the node still votes.</summary>
+    /// <summary>Stops or kills the node's daemon, and restores the backup if the node is still a voter.</summary>
     public void Begin(NodeName node)
     {
         _hasBegun = true;
@@ -54,14 +57,19 @@ internal sealed class Rollback(SimulatedWorld world, OperatorClient client, Disk
         {
             if (!isStopped)
                 machine.CrashDaemon(restartAfter: TimeSpan.Zero);
-            if (machine.IsOn && world.Oracles.Log.Voters.ContainsKey(node) && world.Machines.Values.All(m => m.Disk.Health != DiskHealth.Broken))
+            var canRestore = machine.IsOn && world.Oracles.Log.Voters.ContainsKey(node)
+                && world.Machines.Values.All(m => m.Disk.Health != DiskHealth.Broken);
+            if (canRestore)
                 PutBack(machine, backup.Copy, backup.HadOnlyVote && HasOnlyVote(node));
             machine.DaemonHeld = false;
             machine.StartDaemon();
         });
     }
 
-    /// <summary>The operator ends each guest that the restored log lacks, or gives other disks. Such a guest may hold the disks of another one.</summary>
+    /// <summary>
+    /// Kills each guest that the restored log lacks or defines with other disks, since it may hold another guest's
+    /// disks.
+    /// </summary>
     public void EndGuestsOnOtherDisks()
     {
         if (!_hasBegun)
@@ -71,7 +79,10 @@ internal sealed class Rollback(SimulatedWorld world, OperatorClient client, Disk
         {
             foreach (var guest in machine.Guests.Values.ToList())
             {
-                if (resources.GetValueOrDefault(guest.Id) is not { } resource || !guest.Disks.SequenceEqual(resource.Definition.Disks.Select(disk => SharedDisks.Behind(disk.Path))))
+                var matchesLog = resources.GetValueOrDefault(guest.Id) is { } resource
+                    && guest.Disks.SequenceEqual(
+                        resource.Definition.Disks.Select(disk => SharedDisks.Behind(disk.Path)));
+                if (!matchesLog)
                     machine.EndGuest(guest, GuestExitReason.Crashed, "an operator has ended it");
             }
         }
@@ -86,8 +97,9 @@ internal sealed class Rollback(SimulatedWorld world, OperatorClient client, Disk
         disks.RollBack(backup, machine, chance.Is(0.5) ? others : []);
         if (!keepsVote)
             majorityLoss.GoOnAlone(machine.Name);
-        // The restored log waits for no node that it does not know.
-        foreach (var unknown in world.Machines.Values.Where(other => keepsVote && other != machine && !world.Oracles.State.Nodes.ContainsKey(other.Name)))
+        // The restored log does not wait for nodes that it does not know.
+        bool IsUnknown(Machine other) => other != machine && !world.Oracles.State.Nodes.ContainsKey(other.Name);
+        foreach (var unknown in world.Machines.Values.Where(other => keepsVote && IsUnknown(other)))
             unknown.PowerOff("it has joined after the backup");
     }
 

@@ -10,17 +10,19 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Runs;
 
 /// <summary>
-/// Carries a plan out: a phase in which faults happen and the safety rules must hold, then everything is healed and every VM must run
-/// within a bound (L1).
+/// Executes a plan. In the safety phase, faults are injected and the safety rules must hold. Then all faults are
+/// healed, and every VM must run within a time limit (L1).
 /// </summary>
 public sealed class Run
 {
     private const int VmMemoryMib = 512;
 
-    // The VMs have the numbers behind it.
+    // VM numbers start just above this.
     private const int FirstVm = 100;
 
-    /// <summary>From the healing until everything runs: boots, a grace for who rejoins, growing pauses of retries.</summary>
+    /// <summary>
+    /// The time from healing until everything must run. It covers boots, the rejoin grace and retry backoff.
+    /// </summary>
     private static readonly TimeSpan LivenessBound = TimeSpan.FromSeconds(240);
 
     private static readonly TimeSpan FirstAdd = TimeSpan.FromSeconds(10);
@@ -88,12 +90,13 @@ public sealed class Run
         _config = new ConfigChanges(_world, new Chance(plan.Seed, "configuration changes"));
     }
 
-    /// <summary>Carries a plan out.</summary>
+    /// <summary>Executes a plan.</summary>
     /// <param name="plan">The plan.</param>
-    /// <param name="sink">Gets every line of the trace; null for none. With a sink the hash counts every step, too.</param>
-    /// <param name="actorLogLevel">What the actors log from this level on stands in the trace; null for nothing.</param>
-    /// <param name="stop">Ends it early, with what came of it until then.</param>
-    public static RunResult Of(RunPlan plan, Action<string>? sink = null, string? actorLogLevel = null, CancellationToken stop = default)
+    /// <param name="sink">Receives every trace line. With a sink, the hash also covers every step.</param>
+    /// <param name="actorLogLevel">The lowest level of actor logs to include in the trace; null for none.</param>
+    /// <param name="stop">Ends the run early, with a partial result.</param>
+    public static RunResult Of(
+        RunPlan plan, Action<string>? sink = null, string? actorLogLevel = null, CancellationToken stop = default)
     {
         var before = Environment.CpuUsage.TotalTime;
         var result = new Run(plan, sink, actorLogLevel, stop).Carry();
@@ -107,7 +110,8 @@ public sealed class Run
         foreach (var step in _plan.Operator)
             _world.Loop.After(TimeSpan.FromSeconds(step.AtSeconds), () => Give(step));
         if (_plan.RestrictedVms > 0)
-            Insist(() => new PutGroup(Restricted) { AllowOffline = true }, FirstAdd, () => _world.Oracles.Log.Groups.ContainsKey(Restricted.Name));
+            Insist(() => new PutGroup(Restricted) { AllowOffline = true }, FirstAdd,
+                () => _world.Oracles.Log.Groups.ContainsKey(Restricted.Name));
         for (var n = 1; n <= _plan.Vms; n++)
             Add(ResourceId.Vm(FirstVm + n));
         Tend();
@@ -121,7 +125,8 @@ public sealed class Run
             if (_world.RunUntil(IsSettled, LivenessBound))
                 settled = (_world.Elapsed - healed).TotalSeconds;
             else if (!_world.Settings.Stop.IsCancellationRequested)
-                _world.Oracles.Violated("L1", FormattableString.Invariant($"{LivenessBound.TotalSeconds} s after everything was healed {_missing}"));
+                _world.Oracles.Violated("L1", FormattableString.Invariant(
+                    $"{LivenessBound.TotalSeconds} s after everything was healed {_missing}"));
         }
 
         foreach (var machine in _world.Machines.Values)
@@ -147,7 +152,9 @@ public sealed class Run
         };
     }
 
-    /// <summary>Every resource stands as it is requested, on the machines and in the words of the CRM alike (L1).</summary>
+    /// <summary>
+    /// Whether every resource is in its requested state, both on the machines and in the CRM's status (L1).
+    /// </summary>
     private bool IsSettled()
     {
         var node = _chance.Of([.. _world.Machines.Keys]);
@@ -163,9 +170,11 @@ public sealed class Run
             return false;
         }
 
-        // Looked at ten times a second: with hundreds of VMs on dozens of nodes, nothing may be searched for each of them.
+        // Indexed, because this runs ten times a second, with up to hundreds of VMs on dozens of nodes.
         var resources = status.Resources.ToDictionary(r => r.Id);
-        var running = _world.Machines.Values.SelectMany(m => m.Guests.Values.Where(g => g.State == RunState.Running), (m, g) => (g.Id, m.Name)).ToLookup(g => g.Id, g => g.Name);
+        var running = _world.Machines.Values
+            .SelectMany(m => m.Guests.Values.Where(g => g.State == RunState.Running), (m, g) => (g.Id, m.Name))
+            .ToLookup(g => g.Id, g => g.Name);
         foreach (var (id, requested) in _world.Oracles.Log.Requested)
         {
             var told = resources.GetValueOrDefault(id);
@@ -178,24 +187,29 @@ public sealed class Run
             };
             if (isRight && told?.Requested == requested.ToString().ToLowerInvariant())
                 continue;
-            _missing = $"{id} is requested {requested} and {told?.Actual ?? "is not known"} on {told?.Node?.ToString() ?? "no node"} ({told?.Reason}); it runs on [{string.Join(", ", runs)}].";
+            var (actual, where) = (told?.Actual ?? "is not known", told?.Node?.ToString() ?? "no node");
+            _missing =
+                $"{id} is requested {requested} and {actual} on {where} ({told?.Reason}); it runs on [{string.Join(", ", runs)}].";
             return false;
         }
 
         return true;
     }
 
-    private ResourceDefinition Definition(ResourceId id) =>
-        OperatorClient.Definition(id, VmMemoryMib) with { Group = id.Number <= FirstVm + _plan.RestrictedVms ? Restricted.Name : null };
+    private ResourceDefinition Definition(ResourceId id) => OperatorClient.Definition(id, VmMemoryMib) with
+    {
+        Group = id.Number <= FirstVm + _plan.RestrictedVms ? Restricted.Name : null,
+    };
 
     private void Add(ResourceId id)
     {
-        Insist(() => new AddResource(Definition(id), RequestedState.Started), FirstAdd, () => _world.Oracles.Log.Requested.ContainsKey(id));
+        Insist(() => new AddResource(Definition(id), RequestedState.Started), FirstAdd,
+            () => _world.Oracles.Log.Requested.ContainsKey(id));
     }
 
     private void Give(OperatorStep step)
     {
-        // With fewer votes, a single disk that has forgotten something can be the majority that no cluster survives the loss of.
+        // With fewer votes, the one restored disk could be a majority, and no cluster survives losing that.
         if (_diskRestore.IsOpen && step.Verb is ("no-vote" or "expected"))
             return;
         var node = _world.NodeOf(step.Node);
@@ -234,8 +248,9 @@ public sealed class Run
         "rolling" => new BeginRolling([], step.Resource, Reboots: true) { AllowsDowntime = _plan.StartsByCommand },
         "stop-rolling" => StopRolling.ByOperator,
         "arm" or "disarm" => new SetArmed(step.Verb == "arm", "somebody works on the network"),
-        // A swarm is never well enough for a drill that is not forced.
-        "drill" or "drill-all" => new BeginDrill(DrillWords.Kind(step.Resource), to()) { RisksAll = step.Verb == "drill-all", IsForced = true },
+        // A cluster under random faults is never healthy enough for an unforced drill.
+        "drill" or "drill-all" =>
+            new BeginDrill(DrillWords.Kind(step.Resource), to()) { RisksAll = step.Verb == "drill-all", IsForced = true },
         "add" => new AddResource(OperatorClient.Definition(id(), VmMemoryMib), RequestedState.Started),
         "remove" => new RemoveResource(id()),
         "disk" => new SetResource(Definition(id()) with { Disks = [new DiskDefinition("shared", step.To!)] }),
@@ -244,7 +259,7 @@ public sealed class Run
         _ => new SetRequested(id(), Enum.Parse<RequestedState>(step.Verb, ignoreCase: true)),
     };
 
-    /// <summary>Gives a command through any node again and again until it is committed.</summary>
+    /// <summary>Submits a command through random nodes until it is committed.</summary>
     private void Insist(Func<LogCommand> command, TimeSpan after, Func<bool> isDone) => _world.Loop.After(after, () =>
     {
         if (isDone())
@@ -253,8 +268,8 @@ public sealed class Run
         Insist(command, RetryCommand, isDone);
     });
 
-    // An operator looks every now and then and clears what is in error; who has mended everything trusts the nodes again that failed too often,
-    // and lets HA and all nodes work again.
+    // An operator clears errors periodically. After healing, they also end quarantines, maintenance and drills, and arm
+    // the cluster.
     private void Tend() => _world.Loop.After(TimeSpan.FromSeconds(20), () =>
     {
         var node = _chance.Of([.. _world.Machines.Keys]);

@@ -4,7 +4,7 @@ using AkkaHa.Simulation.Oracles;
 
 namespace AkkaHa.Simulation.Runs;
 
-/// <summary>What came of a run.</summary>
+/// <summary>The result of a run.</summary>
 public sealed record RunResult
 {
     /// <summary>The plan that was run.</summary>
@@ -13,19 +13,19 @@ public sealed record RunResult
     /// <summary>The rule that was broken; null if none was.</summary>
     public required Violation? Violation { get; init; }
 
-    /// <summary>Whether it was ended from outside before it came to its end.</summary>
+    /// <summary>Whether the run was cancelled.</summary>
     public bool IsCutShort { get; init; }
 
     /// <summary>How much simulated time passed.</summary>
     public required double SimulatedSeconds { get; init; }
 
-    /// <summary>How much processor time it took.</summary>
+    /// <summary>The CPU time that it took.</summary>
     public double ProcessorSeconds { get; init; }
 
     /// <summary>Steps of the loop.</summary>
     public required long Steps { get; init; }
 
-    /// <summary>How many times a rule was looked at.</summary>
+    /// <summary>How many rule checks were made.</summary>
     public required long Checks { get; init; }
 
     /// <summary>Entries that were committed.</summary>
@@ -34,25 +34,25 @@ public sealed record RunResult
     /// <summary>Proofs that were committed.</summary>
     public required int Proofs { get; init; }
 
-    /// <summary>CRMs that led.</summary>
+    /// <summary>How many epochs have committed an entry.</summary>
     public required int Epochs { get; init; }
 
-    /// <summary>Commands of operators that were acknowledged.</summary>
+    /// <summary>Operator commands that were acknowledged.</summary>
     public required int Acknowledged { get; init; }
 
     /// <summary>The faults that were injected, by kind.</summary>
     public required ImmutableSortedDictionary<FaultKind, int> Faults { get; init; }
 
-    /// <summary>How long guests that lost their machine did not run, in seconds.</summary>
+    /// <summary>The downtimes of guests whose machine went down, in seconds.</summary>
     public required ImmutableArray<double> OutageSeconds { get; init; }
 
-    /// <summary>How long it took from the healing until all ran; null if it did not come to that.</summary>
+    /// <summary>The time from healing until everything ran; null if that never happened.</summary>
     public required double? SettledAfterSeconds { get; init; }
 
     /// <summary>The newest lines of the trace.</summary>
     public required ImmutableArray<string> Tail { get; init; }
 
-    /// <summary>Of the whole trace: two runs of one plan have the same.</summary>
+    /// <summary>A hash of the whole trace, which is equal for two runs of one plan.</summary>
     public required string Hash { get; init; }
 
     /// <summary>A hash of the committed entries and their times.</summary>

@@ -3,15 +3,12 @@ using System.Collections.Immutable;
 namespace AkkaHa.Simulation.Runs;
 
 /// <summary>
-/// Makes a failing plan smaller: fewer faults, fewer commands, fewer VMs, a shorter run, as long as the same rule is broken. What is left
-/// tells what it takes.
+/// Reduces the faults, commands, VMs and duration of a failing plan while it still violates the same rule. What remains
+/// shows the cause.
 /// </summary>
 public static class Shrinker
 {
-    /// <summary>The smallest failing plan that was found.</summary>
-    /// <param name="failed">The result to begin with.</param>
-    /// <param name="maxRuns">How many runs it may take.</param>
-    /// <param name="onSmaller">Told of every smaller one; null for none.</param>
+    /// <summary>Returns the smallest failing run found within <paramref name="maxRuns"/> attempts.</summary>
     public static RunResult Shrink(RunResult failed, int maxRuns, Action<RunResult>? onSmaller = null)
     {
         var rule = failed.Violation?.Rule ?? throw new ArgumentException("The run did not fail.", nameof(failed));
@@ -29,7 +26,7 @@ public static class Shrinker
             return true;
         }
 
-        // What comes after a broken safety rule has no part in it.
+        // Nothing after a safety violation can have caused it.
         if (rule != "L1")
         {
             Try(best.Plan with
@@ -57,7 +54,7 @@ public static class Shrinker
         return best;
     }
 
-    /// <summary>Leaves out halves, then quarters, then single ones.</summary>
+    /// <summary>Tries removing halves, then quarters, and so on down to single items.</summary>
     private static bool Without<T>(ImmutableArray<T> items, Func<ImmutableArray<T>, bool> tryWith)
     {
         var found = false;

@@ -7,13 +7,13 @@ using AkkaHa.Simulation.Faults;
 
 namespace AkkaHa.Simulation.Runs;
 
-/// <summary>What the runs of a swarm have in common; what is null is drawn by each seed for itself.</summary>
+/// <summary>The options shared by the runs of a swarm. Each seed draws its own value for those that are null.</summary>
 public sealed record SwarmOptions
 {
-    /// <summary>How many nodes.</summary>
+    /// <summary>The number of nodes.</summary>
     public int? Nodes { get; init; }
 
-    /// <summary>How many VMs.</summary>
+    /// <summary>The number of VMs.</summary>
     public int? Vms { get; init; }
 
     /// <summary>Whether some runs also change the configuration and the set of nodes.</summary>
@@ -30,61 +30,64 @@ public sealed record SwarmOptions
 }
 
 /// <summary>
-/// Draws a run from a seed. Each seed has its own mix of faults: one that has a little of everything seldom gets where two kinds alone lead.
+/// Generates a plan from a seed. Each seed has its own mix of faults, because a run with a little of everything rarely
+/// reaches the states that two kinds alone lead to.
 /// </summary>
 public static class Swarm
 {
-    // A large cluster takes as long as a hundred small ones, and nearly all that can go wrong goes wrong in a small one.
+    // A large cluster takes as long as a hundred small ones, which find nearly all bugs too.
     private const double ShareOfLarge = 0.001;
     private const int LargeNodes = 31;
     private const int LargeVmsFor = 5;
 
-    // What operators seldom do. Most seeds go without: a disarmed cluster recovers nothing, and that hides what faults lead to.
+    // Most seeds omit rare commands: a disarmed cluster recovers nothing, which hides the effects of faults.
     private const double ShareWithRareSteps = 0.25;
 
-    // After which an operator goes on with fewer votes.
+    // An operator then continues with fewer votes.
     private const double ShareWithLostMajority = 0.2;
 
-    // In which an operator puts the whole cluster back to a backup.
+    // An operator rolls the whole cluster back to a backup.
     private const double ShareWithRollback = 0.2;
 
-    // Of the operators who restore a backup: those who disarm the cluster with it.
+    // Among the runs with a restore.
     private const double ShareWithDisarmedRestores = 0.3;
 
-    // Somebody has pulled cables, or copied a device's address. It is there for long, and matters when another node is lost.
+    // Swapped cables or a copied device address. The mistake persists, and matters when a node is lost.
     private const double ShareWithCrossedDevices = 0.1;
 
-    // Of the clusters whose network stays whole: somebody has given a node the BMC of a machine outside the cluster.
+    // Among the runs without cut links: a node is configured with the BMC of a machine outside the cluster.
     private const double ShareWithStrangers = 0.3;
 
-    // Clusters whose guests libvirt runs.
+    // Guests behave as with libvirt.
     private const double ShareWithEarlyEnds = 0.25;
 
-    // Clusters with large guests.
     private const double ShareWithSlowGuests = 0.2;
 
-    // People who move guests with the hypervisor's own tools.
+    // Operators migrate or start guests with the hypervisor's own tools.
     private const double ShareWithHandMoves = 0.25;
 
-    // And start them.
     private const double ShareWithHandStarts = 0.25;
 
-    // And repair the disk of one with a rescue system.
+    // An operator repairs a guest's disk with a rescue system.
     private const double ShareWithRescue = 0.15;
 
-    // Clusters that are drilled while real faults happen.
+    // Drills run while other faults happen.
     private const double ShareWithDrills = 0.25;
 
-    // Clusters whose guests commands start, as OCF agents do.
+    // Commands start the guests, as with OCF agents.
     private const double ShareWithCommands = 0.15;
 
-    // A hypervisor's daemon that hangs, or an agent that is late.
+    // A hung hypervisor daemon, or a slow agent.
     private const double ShareWithSilentHypervisors = 0.15;
 
-    // The network of the management controllers fails for one node.
+    // One node loses its network to the BMCs.
     private const double ShareWithCutFencePaths = 0.15;
 
-    private static readonly ImmutableArray<FaultKind> All = [.. Enum.GetValues<FaultKind>().Where(kind => kind is not (FaultKind.BmcsCrossed or FaultKind.HypervisorSilent or FaultKind.FencePathCut or FaultKind.BmcOfStranger))];
+    private static readonly ImmutableArray<FaultKind> All =
+    [
+        .. Enum.GetValues<FaultKind>().Where(kind => kind is not (
+            FaultKind.BmcsCrossed or FaultKind.HypervisorSilent or FaultKind.FencePathCut or FaultKind.BmcOfStranger)),
+    ];
 
     /// <summary>The plan of a seed.</summary>
     public static RunPlan Draw(long seed, SwarmOptions options)
@@ -127,20 +130,33 @@ public static class Swarm
             RestoresDisarmed = new Chance(seed, "disarmed restores").Is(ShareWithDisarmedRestores),
             DriftPercent = chance.Is(0.5) ? 1 : 0,
             RepairSeconds = chance.Between(10, 90),
-            Configuration = chance.Is(0.25) ? "timing { heartbeat-interval = 300ms, acceptable-pause = 1200ms, stable-after = 1s, gossip-interval = 100ms, authority-ttl = 1200ms, freeze-tolerance = 500ms }"
+            Configuration = chance.Is(0.25)
+                ? "timing { heartbeat-interval = 300ms, acceptable-pause = 1200ms, stable-after = 1s, gossip-interval = 100ms, authority-ttl = 1200ms, freeze-tolerance = 500ms }"
                 : seed % 3 == 0 ? RunPlan.NoGrace : "",
-            Faults = [.. Bearable(Times(chance, 5, options.SafetySeconds, pause).Select(at => DrawFault(chance, chance.Of(mix), at, names)))],
-            Operator = [.. Times(chance, 30, options.SafetySeconds, chance.Between(5, 60)).Select(at => DrawStep(chance, at, names, vms))],
+            Faults = [.. Bearable(Times(chance, 5, options.SafetySeconds, pause)
+                .Select(at => DrawFault(chance, chance.Of(mix), at, names)))],
+            Operator = [.. Times(chance, 30, options.SafetySeconds, chance.Between(5, 60))
+                .Select(at => DrawStep(chance, at, names, vms))],
         };
         var crossed = new Chance(seed, "crossed devices");
         if (plan.HasBmcs && options.Faults.IsEmpty && crossed.Is(ShareWithCrossedDevices))
             plan = plan with { Faults = [.. CrossedDevices(crossed, options.SafetySeconds, names), .. plan.Faults] };
         var silent = new Chance(seed, "silent hypervisors");
         if (options.Faults.IsEmpty && silent.Is(ShareWithSilentHypervisors))
-            plan = plan with { Faults = [.. plan.Faults, .. Times(silent, 20, options.SafetySeconds, silent.Between(10, 60)).Select(at => DrawFault(silent, FaultKind.HypervisorSilent, at, names))] };
+        {
+            var faults = Times(silent, 20, options.SafetySeconds, silent.Between(10, 60))
+                .Select(at => DrawFault(silent, FaultKind.HypervisorSilent, at, names));
+            plan = plan with { Faults = [.. plan.Faults, .. faults] };
+        }
+
         var fencePaths = new Chance(seed, "fence paths");
         if (plan.HasBmcs && options.Faults.IsEmpty && fencePaths.Is(ShareWithCutFencePaths))
-            plan = plan with { Faults = [.. plan.Faults, .. Times(fencePaths, 20, options.SafetySeconds, fencePaths.Between(20, 60)).Select(at => DrawFault(fencePaths, FaultKind.FencePathCut, at, names))] };
+        {
+            var faults = Times(fencePaths, 20, options.SafetySeconds, fencePaths.Between(20, 60))
+                .Select(at => DrawFault(fencePaths, FaultKind.FencePathCut, at, names));
+            plan = plan with { Faults = [.. plan.Faults, .. faults] };
+        }
+
         var rare = new Chance(seed, "rare steps");
         if (rare.Is(ShareWithRareSteps))
             plan = plan with { Operator = [.. plan.Operator, .. RareSteps(rare, plan, names)] };
@@ -151,45 +167,57 @@ public static class Swarm
         if (drills.Is(ShareWithDrills))
             plan = plan with { Operator = [.. plan.Operator, .. Drills(drills, plan, names)] };
         var disks = new Chance(seed, "disks");
-        // A backup that is restored does not know of the disks that were given away since.
+        // A restored backup does not know of the disks that were reassigned since.
         if (disks.Is(ShareWithRareSteps) && plan.Operator.All(step => step.Verb != "restore"))
             plan = plan with { Operator = [.. plan.Operator, .. DiskSteps(disks, plan, names)] };
         var starts = new Chance(seed, "starts by hand");
-        // Who has given a guest's disk away starts it no more. And a hypervisor that is silent for long cannot say what was started by hand.
-        if (starts.Is(ShareWithHandStarts) && plan.Operator.All(step => step.Verb != "disk") && plan.Faults.All(fault => fault.Kind != FaultKind.HypervisorSilent))
+        // Nobody starts a guest manually after reassigning its disk. A long-silent hypervisor cannot report a manual
+        // start.
+        var reassignsDisks = plan.Operator.Any(step => step.Verb == "disk");
+        if (starts.Is(ShareWithHandStarts) && !reassignsDisks && !Has(plan, FaultKind.HypervisorSilent))
             plan = plan with { Operator = [.. plan.Operator, .. StartsByHand(starts, plan, names)] };
         var rescue = new Chance(seed, "rescue system");
-        if (options.Faults.IsEmpty && rescue.Is(ShareWithRescue) && plan.Operator.All(step => step.Verb != "disk"))
-            plan = plan with { Operator = [.. plan.Operator, DrawStep(rescue, Math.Round(15 + (rescue.NextDouble() * plan.SafetySeconds * 0.3), 3), names, vms) with { Verb = "rescue" }] };
+        if (options.Faults.IsEmpty && rescue.Is(ShareWithRescue) && !reassignsDisks)
+        {
+            var at = Math.Round(15 + (rescue.NextDouble() * plan.SafetySeconds * 0.3), 3);
+            var step = DrawStep(rescue, at, names, vms) with { Verb = "rescue" };
+            plan = plan with { Operator = [.. plan.Operator, step] };
+        }
+
         plan = WithLostMajority(plan, new Chance(seed, "lost majority"), names);
         plan = WithRollback(plan, new Chance(seed, "rolled back"), names);
         var stranger = new Chance(seed, "controller of a stranger");
-        // Only the host's own answer shows that what reads off is another machine.
+        // Only the host's own answer reveals that the BMC that reads off belongs to another machine.
         if (plan.HasBmcs && options.Faults.IsEmpty && IsNetworkWhole(plan) && stranger.Is(ShareWithStrangers))
             plan = plan with { Faults = [.. plan.Faults, .. ControllerOfStranger(stranger, options.SafetySeconds, names)] };
         var button = new Chance(seed, "switched on by hand");
-        if (!button.Is(ShareWithHandStarts) || !options.Faults.IsEmpty || plan.Operator.Any(step => step.Verb == "disk") || !ShowsPowerReturn(plan))
+        if (!button.Is(ShareWithHandStarts) || !options.Faults.IsEmpty || reassignsDisks || !ShowsPowerReturn(plan))
             return plan with { HasManualTools = NeedsManualTools(plan) || new Chance(seed, "manual tools").Is(0.3) };
         var switchedOn = DrawStep(button, Math.Round(plan.SafetySeconds * (0.4 + (button.NextDouble() * 0.3)), 3), names, vms);
         var verb = button.Of(["start-without-daemon", "start-after-shutdown"]);
-        // A quick failover waits for no such host, so the node that the guest leaves has to stay.
-        var isMoved = IsNetworkWhole(plan) && plan.Faults.All(fault => fault.Kind is >= FaultKind.BmcSlow and <= FaultKind.BmcReset or FaultKind.GuestCrash) && button.Is(0.5);
+        // A prompt failover does not wait for such a host, so the migration's source must not fail.
+        var sparesNodes = IsNetworkWhole(plan) && plan.Faults.All(
+            fault => fault.Kind is >= FaultKind.BmcSlow and <= FaultKind.BmcReset or FaultKind.GuestCrash);
+        var isMoved = sparesNodes && button.Is(0.5);
         return plan with { Operator = [.. plan.Operator, switchedOn with { Verb = isMoved ? "move-without-daemon" : verb }] };
     }
 
-    /// <summary>The name of a run's node.</summary>
-    /// <param name="number">From 1 on.</param>
+    /// <summary>The name of a run's node, numbered from 1.</summary>
     public static string Node(int number) => string.Create(CultureInfo.InvariantCulture, $"n{number}");
 
     private static bool NeedsManualTools(RunPlan plan) => plan.StartsByCommand || plan.SourcesEndEarly
         || plan.Operator.Any(step =>
             step.Verb is "by-hand" or "by-hand-ignored" or "start-by-hand" or "lend-disks" or "rescue");
 
-    // That a host is on again shows on the network, or by a controller that answers for its own machine. Where both fail, nothing can tell.
-    private static bool ShowsPowerReturn(RunPlan plan) => !Has(plan, FaultKind.HypervisorSilent) && (IsNetworkWhole(plan)
-        || (plan.HasBmcs && !Has(plan, FaultKind.BmcDead, FaultKind.BmcSlow, FaultKind.BmcLate, FaultKind.BmcReset, FaultKind.BmcsCrossed, FaultKind.FencePathCut)));
+    // Only the network or a host's own working BMC can show that the host is on again.
+    private static bool ShowsPowerReturn(RunPlan plan) =>
+        !Has(plan, FaultKind.HypervisorSilent) && (IsNetworkWhole(plan) || HasReliableBmcs(plan));
 
-    // Drills cut links, too, and so does the trouble that follows a start by hand or a rescue.
+    private static bool HasReliableBmcs(RunPlan plan) => plan.HasBmcs && !Has(
+        plan, FaultKind.BmcDead, FaultKind.BmcSlow, FaultKind.BmcLate, FaultKind.BmcReset, FaultKind.BmcsCrossed,
+        FaultKind.FencePathCut);
+
+    // Drills cut links too, as do the faults that follow a manual start or a rescue.
     private static bool IsNetworkWhole(RunPlan plan) =>
         !Has(plan, FaultKind.Partition, FaultKind.OneWay, FaultKind.LinkCut, FaultKind.Flap, FaultKind.HostPause)
         && !plan.Operator.Any(step => step.Verb is "drill" or "drill-all" or "start-by-hand" or "rescue");
@@ -202,7 +230,9 @@ public static class Swarm
             yield return Math.Round(at, 3);
     }
 
-    /// <summary>No cluster keeps what it has acknowledged when a majority of its disks is lost: one disk is replaced at most.</summary>
+    /// <summary>
+    /// Keeps at most one disk replacement, because no cluster survives losing a majority of its disks.
+    /// </summary>
     private static IEnumerable<Fault> Bearable(IEnumerable<Fault> faults)
     {
         var isReplaced = false;
@@ -236,7 +266,7 @@ public static class Swarm
         return new Fault(kind, at, Math.Round(lasts, 3), order[..count]);
     }
 
-    // What reads off is the other one: that matters most when both are in trouble, and one of the devices works no more.
+    // Each device reads the other machine. That matters most when both nodes fail, and one of the devices is dead.
     private static IEnumerable<Fault> CrossedDevices(Chance chance, double seconds, ImmutableArray<string> names)
     {
         var crossed = DrawFault(chance, FaultKind.BmcsCrossed, 5, names) with { LastsSeconds = seconds };
@@ -244,7 +274,8 @@ public static class Swarm
         var at = 25 + (chance.NextDouble() * seconds / 2);
         foreach (var node in crossed.Nodes)
         {
-            yield return DrawFault(chance, chance.Of([FaultKind.Partition, FaultKind.Freeze, FaultKind.PowerCut]), Math.Round(at, 3), names) with { LastsSeconds = 40, Nodes = [node] };
+            var kind = chance.Of([FaultKind.Partition, FaultKind.Freeze, FaultKind.PowerCut]);
+            yield return DrawFault(chance, kind, Math.Round(at, 3), names) with { LastsSeconds = 40, Nodes = [node] };
             at += chance.Is(0.5) ? 0 : chance.NextDouble() * 60;
         }
 
@@ -252,23 +283,28 @@ public static class Swarm
             yield return new Fault(FaultKind.BmcDead, Math.Round(at - 2, 3), 60, [chance.Of(crossed.Nodes)]);
     }
 
-    // It matters when the node's daemon answers no more, and its guests live on.
+    // The wrong BMC matters when the node's daemon goes silent while its guests keep running.
     private static IEnumerable<Fault> ControllerOfStranger(Chance chance, double seconds, ImmutableArray<string> names)
     {
         var wrong = DrawFault(chance, FaultKind.BmcOfStranger, 5, names) with { LastsSeconds = seconds };
         yield return wrong;
-        yield return new Fault(chance.Of([FaultKind.DaemonCrash, FaultKind.Freeze]), Math.Round(25 + (chance.NextDouble() * seconds / 4), 3), chance.Between(10, 40), wrong.Nodes);
+        yield return new Fault(
+            chance.Of([FaultKind.DaemonCrash, FaultKind.Freeze]),
+            Math.Round(25 + (chance.NextDouble() * seconds / 4), 3), chance.Between(10, 40), wrong.Nodes);
     }
 
     private static OperatorStep DrawStep(Chance chance, double at, ImmutableArray<string> names, int vms) => new(
-        at, chance.Of(names), chance.Of(["started", "started", "stopped", "disabled", "ignored", "migrate", "migrate", "migrate", "relocate"]),
+        at, chance.Of(names),
+        chance.Of(["started", "started", "stopped", "disabled", "ignored", "migrate", "migrate", "migrate", "relocate"]),
         string.Create(CultureInfo.InvariantCulture, $"vm:{100 + chance.Between(1, vms)}"), chance.Of(names));
 
     private static IEnumerable<OperatorStep> StepsByHand(Chance chance, RunPlan plan, ImmutableArray<string> names) =>
-        Times(chance, 30, plan.SafetySeconds, chance.Between(5, 30)).Select(at => DrawStep(chance, at, names, plan.Vms) with { Verb = chance.Of(["by-hand", "by-hand", "by-hand-ignored"]) });
+        Times(chance, 30, plan.SafetySeconds, chance.Between(5, 30)).Select(at =>
+            DrawStep(chance, at, names, plan.Vms) with { Verb = chance.Of(["by-hand", "by-hand", "by-hand-ignored"]) });
 
     private static IEnumerable<OperatorStep> StartsByHand(Chance chance, RunPlan plan, ImmutableArray<string> names) =>
-        Times(chance, 15, plan.SafetySeconds, chance.Between(5, 30)).Select(at => DrawStep(chance, at, names, plan.Vms) with { Verb = chance.Is(0.8) ? "start-by-hand" : "lend-disks" });
+        Times(chance, 15, plan.SafetySeconds, chance.Between(5, 30)).Select(at =>
+            DrawStep(chance, at, names, plan.Vms) with { Verb = chance.Is(0.8) ? "start-by-hand" : "lend-disks" });
 
     private static IEnumerable<OperatorStep> Drills(Chance chance, RunPlan plan, ImmutableArray<string> names) =>
         Times(chance, 30, plan.SafetySeconds, chance.Between(10, 60)).Select(at => DrawStep(chance, at, names, plan.Vms) with
@@ -279,15 +315,18 @@ public static class Swarm
 
     private static IEnumerable<OperatorStep> RareSteps(Chance chance, RunPlan plan, ImmutableArray<string> names)
     {
-        // With fewer votes, a single replaced disk can be the majority that no cluster survives the loss of.
-        ImmutableArray<string> verbs = plan.Faults.Any(f => f.Kind == FaultKind.DiskReplaced)
-            ? ["maintenance", "service", "disarm", "arm", "arm", "remove", "add", "add"]
-            : ["no-vote", "vote", "vote", "same-vote", "restore", "maintenance", "service", "disarm", "arm", "arm", "remove", "add", "add"];
+        ImmutableArray<string> common = ["maintenance", "service", "disarm", "arm", "arm", "remove", "add", "add"];
+        // With fewer votes, the one replaced disk could be a majority, and no cluster survives losing that.
+        ImmutableArray<string> verbs = Has(plan, FaultKind.DiskReplaced)
+            ? common
+            : ["no-vote", "vote", "vote", "same-vote", "restore", .. common];
         var mix = verbs.Where(_ => chance.Is(0.6)).ToImmutableArray();
-        return mix.IsEmpty ? [] : Times(chance, 30, plan.SafetySeconds, chance.Between(5, 40)).Select(at => DrawStep(chance, at, names, plan.Vms) with { Verb = chance.Of(mix) });
+        return mix.IsEmpty ? [] : Times(chance, 30, plan.SafetySeconds, chance.Between(5, 40))
+            .Select(at => DrawStep(chance, at, names, plan.Vms) with { Verb = chance.Of(mix) });
     }
 
-    // Everybody is to be back before the end. What the others make of the votes that they once had shows when the node that went on is cut off from them.
+    // The loss comes early, so that all nodes return in time. A later partition of the survivor shows whether the
+    // others still use their old votes.
     private static RunPlan WithLostMajority(RunPlan plan, Chance chance, ImmutableArray<string> names)
     {
         if (!chance.Is(ShareWithLostMajority) || plan.Faults.Any(f => f.Kind == FaultKind.DiskReplaced))
@@ -302,23 +341,29 @@ public static class Swarm
         };
     }
 
-    // One loss of votes is enough for a run. In most, one node has the only vote: then the guests of the others live through the restore.
+    // One loss of votes per run is enough. Usually one node has the only vote, so the others' guests survive the
+    // restore.
     private static RunPlan WithRollback(RunPlan plan, Chance chance, ImmutableArray<string> names)
     {
-        if (!chance.Is(ShareWithRollback) || Has(plan, FaultKind.DiskReplaced) || plan.Operator.Any(step => step.Verb is "restore" or "expected"))
+        var losesVotes = Has(plan, FaultKind.DiskReplaced)
+            || plan.Operator.Any(step => step.Verb is "restore" or "expected");
+        if (!chance.Is(ShareWithRollback) || losesVotes)
             return plan;
         var node = chance.Of(names[..plan.Nodes]);
         var backupAt = 20 + (chance.NextDouble() * plan.SafetySeconds * 0.3);
         var backAt = backupAt + (chance.NextDouble() * plan.SafetySeconds * 0.3);
         ImmutableArray<OperatorStep> votes = chance.Is(0.6) ? [new OperatorStep(8, node, "only-vote", "")] : [];
-        return plan with { Operator = [.. plan.Operator, .. votes, new OperatorStep(Math.Round(backupAt, 3), node, "backup", ""), new OperatorStep(Math.Round(backAt, 3), node, "roll-back", "")] };
+        var backup = new OperatorStep(Math.Round(backupAt, 3), node, "backup", "");
+        var rollBack = new OperatorStep(Math.Round(backAt, 3), node, "roll-back", "");
+        return plan with { Operator = [.. plan.Operator, .. votes, backup, rollBack] };
     }
 
-    // Now and then a disk that nobody has had yet; else that of a VM, which may run with it still.
+    // The new disk is sometimes unused, and otherwise that of a VM that may still be running with it.
     private static IEnumerable<OperatorStep> DiskSteps(Chance chance, RunPlan plan, ImmutableArray<string> names) =>
         Times(chance, 30, plan.SafetySeconds, chance.Between(3, 20)).Select(at => DrawStep(chance, at, names, plan.Vms) with
         {
             Verb = "disk",
-            To = SharedDisks.AnyName(chance, string.Create(CultureInfo.InvariantCulture, $"vm-{100 + chance.Between(1, plan.Vms + 2)}")),
+            To = SharedDisks.AnyName(
+                chance, string.Create(CultureInfo.InvariantCulture, $"vm-{100 + chance.Between(1, plan.Vms + 2)}")),
         });
 }

@@ -5,7 +5,7 @@ using AkkaHa.Simulation.Faults;
 
 namespace AkkaHa.Simulation.Runs;
 
-/// <summary>What came of many runs.</summary>
+/// <summary>The combined results of many runs.</summary>
 public sealed class SwarmSummary
 {
     private static readonly JsonSerializerOptions Format = new()
@@ -18,19 +18,19 @@ public sealed class SwarmSummary
     private readonly List<double> _outages = [];
     private readonly List<double> _settled = [];
 
-    /// <summary>Runs that ended.</summary>
+    /// <summary>Runs that finished.</summary>
     public int Seeds { get; private set; }
 
-    /// <summary>Simulated time of all of them together.</summary>
+    /// <summary>Total simulated time.</summary>
     public double SimulatedHours { get; private set; }
 
-    /// <summary>Processor time of all of them together.</summary>
+    /// <summary>Total CPU time.</summary>
     public double ProcessorSeconds { get; private set; }
 
     /// <summary>Steps of the loop.</summary>
     public long Steps { get; private set; }
 
-    /// <summary>How many times a rule was looked at.</summary>
+    /// <summary>How many rule checks were made.</summary>
     public long Checks { get; private set; }
 
     /// <summary>Entries that were committed.</summary>
@@ -48,13 +48,15 @@ public sealed class SwarmSummary
     /// <summary>The violations, with the seed of each.</summary>
     public SortedDictionary<long, string> Violations { get; } = [];
 
-    /// <summary>How long guests that lost their machine did not run: median, 90th, 99th percentile, longest, in seconds.</summary>
+    /// <summary>
+    /// The downtime of guests whose machine went down: median, 90th and 99th percentile, and maximum.
+    /// </summary>
     public ImmutableArray<double> OutageSeconds => Distribution(_outages);
 
-    /// <summary>How long after the healing everything ran: the same.</summary>
+    /// <summary>The time from healing until everything ran, at the same percentiles.</summary>
     public ImmutableArray<double> SettledAfterSeconds => Distribution(_settled);
 
-    /// <summary>Counts a result in.</summary>
+    /// <summary>Adds the result of a run.</summary>
     public void Add(RunResult result)
     {
         Seeds += result.IsCutShort ? 0 : 1;
@@ -71,10 +73,11 @@ public sealed class SwarmSummary
         if (result.SettledAfterSeconds is { } settled)
             _settled.Add(settled);
         if (result.Violation is { } violation)
-            Violations[result.Plan.Seed] = FormattableString.Invariant($"{violation.Rule} at {violation.AtSeconds:0.000} s: {violation.Text}");
+            Violations[result.Plan.Seed] =
+                FormattableString.Invariant($"{violation.Rule} at {violation.AtSeconds:0.000} s: {violation.Text}");
     }
 
-    /// <summary>As one JSON object.</summary>
+    /// <summary>The summary as one JSON object.</summary>
     public string ToJson() => JsonSerializer.Serialize(this, Format);
 
     private static ImmutableArray<double> Distribution(List<double> values)
@@ -82,6 +85,7 @@ public sealed class SwarmSummary
         if (values.Count == 0)
             return [];
         values.Sort();
-        return [.. new[] { 0.5, 0.9, 0.99, 1 }.Select(p => Math.Round(values[Math.Min(values.Count - 1, (int)(p * values.Count))], 2))];
+        double[] quantiles = [0.5, 0.9, 0.99, 1];
+        return [.. quantiles.Select(p => Math.Round(values[Math.Min(values.Count - 1, (int)(p * values.Count))], 2))];
     }
 }

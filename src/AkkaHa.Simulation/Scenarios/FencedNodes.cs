@@ -11,25 +11,33 @@ internal sealed class FencedNodes(SimulatedWorld world)
 
     public IReadOnlyCollection<NodeName> Names => _names;
 
-    /// <summary>Looks at every committed state.</summary>
+    /// <summary>Called with every committed state.</summary>
     public void Look(ClusterState state)
     {
         foreach (var machine in world.Machines.Values)
         {
-            // One that was off from the beginning has nothing to prove; what is configured there waits for it all the same.
+            // A node that was off from the start needs no proof, but its resources wait for it all the same.
             var isGone = state.Nodes.TryGetValue(machine.Name, out var node) ? HadToBeProven(node) : !machine.IsOn;
             if (isGone && !_names.Contains(machine.Name) && state.Resources.Values.Any(r => IsBoundTo(r, machine.Name)))
                 _names.Add(machine.Name);
         }
     }
 
-    // One that went on purpose, or came back by itself in time, was not to be proven.
-    private static bool HadToBeProven(NodeRecord node) =>
-        node is { Condition: NodeCondition.Offline, Leaving: null, Proof.Kind: ProofKind.Device or ProofKind.Bound or ProofKind.Operator };
+    // Excludes nodes that left on purpose or returned in time.
+    private static bool HadToBeProven(NodeRecord node) => node is
+    {
+        Condition: NodeCondition.Offline,
+        Leaving: null,
+        Proof.Kind: ProofKind.Device or ProofKind.Bound or ProofKind.Operator,
+    };
 
-    /// <summary>Whether HA would start or keep the resource elsewhere once the node is dead: what it leaves alone, or what was taken away by hand, binds no node.</summary>
+    /// <summary>
+    /// Whether HA would recover the resource once the node is dead. That excludes resources that HA leaves alone or
+    /// that were migrated away manually.
+    /// </summary>
     private bool IsBoundTo(ResourceRecord resource, NodeName node) =>
-        resource is { Removed: false, Requested: RequestedState.Started or RequestedState.Stopped, Actual: not ActualState.Error }
+        resource is { Removed: false, Actual: not ActualState.Error }
+        && resource.Requested is RequestedState.Started or RequestedState.Stopped
         && (resource.Owner?.Node ?? resource.LastNode) == node
         && !world.RunningOn(resource.Id).Any(n => n != node);
 }

@@ -4,8 +4,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Simulation.Scenarios;
 
-/// <summary>A small cluster, what happens to it, and where everything must stand at the end.</summary>
-/// <param name="Name">Its name.</param>
+/// <summary>A small cluster, a list of steps, and the expected final state.</summary>
 internal sealed record Scenario(string Name)
 {
     public ImmutableList<ScenarioNode> Nodes { get; init; } = [];
@@ -21,14 +20,16 @@ internal sealed record Scenario(string Name)
     /// <summary>Memory that each node offers to guests, in MiB; a resource takes 128.</summary>
     public int NodeMemoryMib { get; init; } = 64 * 1024;
 
-    /// <summary>Lists of commands, each as people write it.</summary>
+    /// <summary>Each step is a list of commands, as written in the file.</summary>
     public ImmutableList<ImmutableList<string>> Steps { get; init; } = [];
 
-    public ImmutableSortedDictionary<ResourceId, ExpectedResource> ExpectedResources { get; init; } = ImmutableSortedDictionary<ResourceId, ExpectedResource>.Empty;
+    public ImmutableSortedDictionary<ResourceId, ExpectedResource> ExpectedResources { get; init; } =
+        ImmutableSortedDictionary<ResourceId, ExpectedResource>.Empty;
 
-    public ImmutableSortedDictionary<NodeName, string> ExpectedNodes { get; init; } = ImmutableSortedDictionary<NodeName, string>.Empty;
+    public ImmutableSortedDictionary<NodeName, string> ExpectedNodes { get; init; } =
+        ImmutableSortedDictionary<NodeName, string>.Empty;
 
-    /// <summary>Null where it is not checked.</summary>
+    /// <summary>Null if it is not checked.</summary>
     public ImmutableSortedSet<NodeName>? ExpectedFenced { get; init; }
 }
 
@@ -63,11 +64,13 @@ internal sealed record ScenarioResource(ResourceId Id, NodeName Node, RequestedS
     public NodeName? OnlyOn { get; init; }
 }
 
-internal sealed record ScenarioGroup(string Name, ImmutableSortedDictionary<NodeName, int> Nodes, bool Restricted, bool Failback, ImmutableList<ResourceId> Members);
+internal sealed record ScenarioGroup(
+    string Name, ImmutableSortedDictionary<NodeName, int> Nodes, bool Restricted, bool Failback,
+    ImmutableList<ResourceId> Members);
 
 internal sealed record ScenarioAffinity(AffinityKind Kind, bool Strict, ImmutableList<ResourceId> Resources);
 
-/// <param name="Actual">Null where it is not checked.</param>
+/// <param name="Actual">Null if it is not checked.</param>
 /// <param name="Node">The node it runs on; null for none.</param>
 /// <param name="ChecksNode">Whether the node is checked.</param>
 internal sealed record ExpectedResource(string? Actual, NodeName? Node, bool ChecksNode);

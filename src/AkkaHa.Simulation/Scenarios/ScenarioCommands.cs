@@ -6,7 +6,9 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Scenarios;
 
-/// <summary>The commands of scenario files: some are done to the world, some are given to the cluster as an operator gives them.</summary>
+/// <summary>
+/// The commands of scenario files. Some act on the simulated world, and others are operator commands.
+/// </summary>
 internal sealed class ScenarioCommands(SimulatedWorld world)
 {
     private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(1);
@@ -15,14 +17,14 @@ internal sealed class ScenarioCommands(SimulatedWorld world)
 
     public bool HasNetwork(NodeName node) => !_withoutNetwork.Contains(node);
 
-    /// <summary>Waits where the command says so.</summary>
+    /// <summary>Waits if the command is <c>delay</c>.</summary>
     public async Task Delay(string line)
     {
         if (line.Split(' ') is ["delay", var time])
             await world.Loop.Delay(ScenarioWords.Time(time)!.Value);
     }
 
-    /// <summary>Does it to the world, if it is a command of that kind.</summary>
+    /// <summary>Applies a command that acts on the world. Returns false for any other.</summary>
     public bool ToWorld(string line)
     {
         switch (line.Split(' '))
@@ -40,7 +42,7 @@ internal sealed class ScenarioCommands(SimulatedWorld world)
                 SetNetwork(new NodeName(node), state == "on");
                 return true;
             case ["crm", var node, var state]:
-                // The manager alone stops there; what runs on the node is the LRM's, and the LRM goes on.
+                // Only the CRM stops there. The node's guests belong to the LRM, which continues.
                 world.Configuration.SetCrm(new NodeName(node), isAllowed: state == "start");
                 world.Machine(new NodeName(node)).Daemon?.Stop(RestartPause);
                 return true;
@@ -55,16 +57,19 @@ internal sealed class ScenarioCommands(SimulatedWorld world)
         }
     }
 
-    /// <summary>The command that an operator gives; null where there is none.</summary>
+    /// <summary>The operator command for a line; null if there is none.</summary>
     public LogCommand? ToLog(string line) => line.Split(' ') switch
     {
         ["state", var id, var state] => new SetRequested(ResourceId.Parse(id), ScenarioWords.Parse<RequestedState>(state)!.Value),
-        ["stop", var id, var time] => new SetRequested(ResourceId.Parse(id), RequestedState.Stopped) { StopWithin = ScenarioWords.Time(time) },
+        ["stop", var id, var time] =>
+            new SetRequested(ResourceId.Parse(id), RequestedState.Stopped) { StopWithin = ScenarioWords.Time(time) },
         ["add", var id, var node, var state] => new AddResource(
             OperatorClient.Definition(ResourceId.Parse(id), memoryMib: 128), ScenarioWords.Parse<RequestedState>(state)!.Value)
         { Node = new NodeName(node) },
-        ["migrate", var id, var node] => new MoveResource(ResourceId.Parse(id), new NodeName(node), MoveKind.Migrate, "an operator asked for it"),
-        ["relocate", var id, var node] => new MoveResource(ResourceId.Parse(id), new NodeName(node), MoveKind.Relocate, "an operator asked for it"),
+        ["migrate", var id, var node] =>
+            new MoveResource(ResourceId.Parse(id), new NodeName(node), MoveKind.Migrate, "an operator asked for it"),
+        ["relocate", var id, var node] =>
+            new MoveResource(ResourceId.Parse(id), new NodeName(node), MoveKind.Relocate, "an operator asked for it"),
         ["maintenance", var node, var state] => new SetMaintenance(new NodeName(node), state == "on"),
         ["disarm"] => new SetArmed(false, "a scenario asked for it"),
         ["arm"] => new SetArmed(true, ""),

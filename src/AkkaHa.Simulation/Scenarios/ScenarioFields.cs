@@ -5,16 +5,16 @@ using AkkaHa.Node.Hocon;
 
 namespace AkkaHa.Simulation.Scenarios;
 
-/// <summary>One object of a scenario file: reads its fields and says what is wrong with them, and where.</summary>
+/// <summary>Reads the fields of one object in a scenario file, and reports errors with their location.</summary>
 internal sealed class ScenarioFields
 {
     private readonly HoconObject? _fields;
     private readonly string _where;
 
     /// <param name="fields">The object; null for one without fields.</param>
-    /// <param name="where">What errors call it; empty for the file itself.</param>
+    /// <param name="where">Its name in errors; empty for the file itself.</param>
     /// <param name="known">The keys that it may have; null for any.</param>
-    /// <exception cref="FormatException">It has another key.</exception>
+    /// <exception cref="FormatException">It has an unknown key.</exception>
     public ScenarioFields(HoconObject? fields, string where, params string[]? known)
     {
         _fields = fields;
@@ -32,8 +32,9 @@ internal sealed class ScenarioFields
 
     public string Need(string key) => Text(key) ?? throw new FormatException($"{Prefix}'{key}' is missing");
 
-    /// <summary>The text of a field; null where it is not there, or null.</summary>
-    public string? Text(string key) => Value(key) is { } value && Of(key, value, v => v.GetString()) is { } text && text != "null" ? text : null;
+    /// <summary>The text of a field; null if it is missing or <c>null</c>.</summary>
+    public string? Text(string key) =>
+        Value(key) is { } value && Of(key, value, v => v.GetString()) is { } text && text != "null" ? text : null;
 
     public bool? Flag(string key) => Text(key) switch
     {
@@ -50,13 +51,17 @@ internal sealed class ScenarioFields
         var text => throw new FormatException($"{Prefix}'{key}' is '{text}'; expected a number, 0 or more"),
     };
 
-    /// <summary>A field that holds one of a few words; null where it is not there.</summary>
-    public string? Word(string key, params string[] words) =>
-        Text(key) is not { } text || words.Contains(text) ? Text(key) : throw new FormatException($"{Prefix}'{key}' is '{text}'; expected {string.Join(" or ", words)}");
+    /// <summary>A field that holds one of the given words; null if it is missing.</summary>
+    public string? Word(string key, params string[] words) => Text(key) is not { } text || words.Contains(text)
+        ? Text(key)
+        : throw new FormatException($"{Prefix}'{key}' is '{text}'; expected {string.Join(" or ", words)}");
 
-    /// <summary>A field that holds a value of an enumeration, written small; null where it is not there.</summary>
+    /// <summary>A field that holds an enum value in lower case; null if it is missing.</summary>
     public T? Choice<T>(string key)
-        where T : struct, Enum => Text(key) is { } text ? ScenarioWords.Parse<T>(text) ?? throw new FormatException($"{Prefix}'{key}' is '{text}'; expected {ScenarioWords.AnyOf<T>()}") : null;
+        where T : struct, Enum => Text(key) is { } text
+            ? ScenarioWords.Parse<T>(text)
+                ?? throw new FormatException($"{Prefix}'{key}' is '{text}'; expected {ScenarioWords.AnyOf<T>()}")
+            : null;
 
     public NodeName? Node(string key, ImmutableSortedSet<NodeName> nodes) => Text(key) is { } text ? NodeOf(text, nodes) : null;
 
@@ -68,7 +73,11 @@ internal sealed class ScenarioFields
             : throw new FormatException($"{Prefix}{text} is not one of its nodes ({string.Join(", ", nodes)})");
     }
 
-    public ImmutableList<string> Texts(string key) => [.. List(key).Select(v => Of(key, v, i => i.GetString()) ?? throw new FormatException($"{Prefix}'{key}' holds a null"))];
+    public ImmutableList<string> Texts(string key) =>
+    [
+        .. List(key).Select(v =>
+            Of(key, v, i => i.GetString()) ?? throw new FormatException($"{Prefix}'{key}' holds a null")),
+    ];
 
     public IEnumerable<HoconValue> List(string key) => Value(key) is { } value ? Of(key, value, v => v.GetArray()) : [];
 

@@ -6,15 +6,17 @@ using AkkaHa.Node.Hocon;
 
 namespace AkkaHa.Simulation.Scenarios;
 
-/// <summary>Reads scenario files: HOCON, of which JSON is a part. What the format does not know is refused: a scenario without it would tell nothing.</summary>
+/// <summary>
+/// Reads scenario files in HOCON, which includes JSON. Unknown keys and commands are rejected, because a scenario that
+/// skipped them would prove nothing.
+/// </summary>
 internal static class ScenarioFile
 {
-    private static readonly string[] _states = ["frozen", "ignored", "unknown", .. Enum.GetValues<ActualState>().Select(ScenarioWords.Of)];
+    private static readonly string[] _states =
+        ["frozen", "ignored", "unknown", .. Enum.GetValues<ActualState>().Select(ScenarioWords.Of)];
 
-    /// <summary>Reads a scenario.</summary>
-    /// <param name="text">The file's text.</param>
-    /// <param name="source">What errors call it.</param>
-    /// <exception cref="FormatException">The text is no scenario.</exception>
+    /// <summary>Parses a scenario. <paramref name="source"/> is its name in errors.</summary>
+    /// <exception cref="FormatException">The text is not a valid scenario.</exception>
     public static Scenario Read(string text, string source)
     {
         try
@@ -29,14 +31,18 @@ internal static class ScenarioFile
 
     private static Scenario Read(HoconObject file)
     {
-        var root = new ScenarioFields(file, "", "name", "nodes", "resources", "groups", "affinity", "shutdown-policy", "node-memory-mib", "steps", "expect");
+        var root = new ScenarioFields(
+            file, "", "name", "nodes", "resources", "groups", "affinity", "shutdown-policy", "node-memory-mib", "steps",
+            "expect");
         var nodes = root.Objects("nodes").Select(Node).ToImmutableList();
         var names = nodes.Select(n => n.Name).ToImmutableSortedSet();
         if (names.IsEmpty)
             throw new FormatException("it has no 'nodes'");
         if (names.Count < nodes.Count)
             throw new FormatException("two nodes have the same name");
-        var expect = new ScenarioFields(root.Object("expect") ?? throw new FormatException("'expect' is missing"), "expect", "resources", "nodes", "fenced");
+        var expect = new ScenarioFields(
+            root.Object("expect") ?? throw new FormatException("'expect' is missing"),
+            "expect", "resources", "nodes", "fenced");
         var resources = root.Objects("resources").Select(r => Resource(r, names)).ToImmutableList();
         if (resources.GroupBy(r => r.Id).FirstOrDefault(g => g.Count() > 1) is { } twice)
             throw new FormatException($"{twice.Key} is listed twice");
@@ -49,8 +55,10 @@ internal static class ScenarioFile
             NodeMemoryMib = root.Number("node-memory-mib") ?? 64 * 1024,
             ShutdownPolicy = root.Choice<ShutdownPolicy>("shutdown-policy") ?? ShutdownPolicy.Conditional,
             Steps = [.. root.List("steps").Select((list, number) => Commands(list, number + 1, names))],
-            ExpectedResources = Keyed(expect, "resources").ToImmutableSortedDictionary(f => ResourceId.Parse(f.Key), f => Expected(f.Key, f.Value.GetObject(), names)),
-            ExpectedNodes = Keyed(expect, "nodes").ToImmutableSortedDictionary(f => expect.NodeOf(f.Key, names), f => Condition(f.Key, f.Value.GetString())),
+            ExpectedResources = Keyed(expect, "resources").ToImmutableSortedDictionary(
+                f => ResourceId.Parse(f.Key), f => Expected(f.Key, f.Value.GetObject(), names)),
+            ExpectedNodes = Keyed(expect, "nodes").ToImmutableSortedDictionary(
+                f => expect.NodeOf(f.Key, names), f => Condition(f.Key, f.Value.GetString())),
             ExpectedFenced = expect.Has("fenced") ? [.. expect.Texts("fenced").Select(n => expect.NodeOf(n, names))] : null,
         };
     }
@@ -58,7 +66,10 @@ internal static class ScenarioFile
     private static ScenarioNode Node(HoconObject value)
     {
         var node = new ScenarioFields(value, "a node", "name", "power", "network");
-        return new ScenarioNode(new NodeName(node.Need("name")), node.Word("power", "on", "off") == "on", node.Word("network", "on", "off") == "on");
+        return new ScenarioNode(
+            new NodeName(node.Need("name")),
+            node.Word("power", "on", "off") == "on",
+            node.Word("network", "on", "off") == "on");
     }
 
     private static ScenarioResource Resource(HoconObject value, ImmutableSortedSet<NodeName> nodes)
@@ -68,7 +79,9 @@ internal static class ScenarioFile
             value, id.ToString(), "id", "node", "state", "failback", "max-restart", "max-relocate", "group", "behaviour", "actual",
             "boot-order", "after", "readiness-timeout-seconds", "on-stop-failure");
         resource.Need("state");
-        var behaviour = new ScenarioFields(resource.Object("behaviour"), $"{id}, behaviour", "start-failures", "migrate-failures", "stop-fails", "only-on");
+        var behaviour = new ScenarioFields(
+            resource.Object("behaviour"), $"{id}, behaviour",
+            "start-failures", "migrate-failures", "stop-fails", "only-on");
         return new ScenarioResource(id, resource.NodeOf(resource.Need("node"), nodes), resource.Choice<RequestedState>("state")!.Value)
         {
             Failback = resource.Flag("failback"),
@@ -91,7 +104,9 @@ internal static class ScenarioFile
     {
         var name = new ScenarioFields(value, "a group", null).Need("name");
         var group = new ScenarioFields(value, $"group {name}", "name", "nodes", "restricted", "failback", "members");
-        var priorities = new ScenarioFields(group.Object("nodes") ?? throw new FormatException($"group {name}: 'nodes' is missing"), $"group {name}", null);
+        var priorities = new ScenarioFields(
+            group.Object("nodes") ?? throw new FormatException($"group {name}: 'nodes' is missing"),
+            $"group {name}", null);
         return new ScenarioGroup(
             name,
             priorities.Keys.ToImmutableSortedDictionary(n => priorities.NodeOf(n, nodes), n => priorities.Number(n) ?? 0),
@@ -104,7 +119,10 @@ internal static class ScenarioFile
     {
         var rule = new ScenarioFields(value, "an affinity rule", "kind", "strict", "resources");
         rule.Need("kind");
-        return new ScenarioAffinity(rule.Choice<AffinityKind>("kind")!.Value, rule.Flag("strict") ?? true, [.. rule.Texts("resources").Select(ResourceId.Parse)]);
+        return new ScenarioAffinity(
+            rule.Choice<AffinityKind>("kind")!.Value,
+            rule.Flag("strict") ?? true,
+            [.. rule.Texts("resources").Select(ResourceId.Parse)]);
     }
 
     private static ImmutableList<string> Commands(HoconValue list, int number, ImmutableSortedSet<NodeName> nodes)
@@ -114,7 +132,8 @@ internal static class ScenarioFile
         {
             var line = string.Join(' ', (value.GetString() ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries));
             if (ScenarioWords.Problem(line, n => nodes.Any(known => known.Value == n)) is { } problem)
-                throw new FormatException(string.Create(CultureInfo.InvariantCulture, $"step {number} has the command '{line}': {problem}"));
+                throw new FormatException(
+                    string.Create(CultureInfo.InvariantCulture, $"step {number} has the command '{line}': {problem}"));
             commands.Add(line);
         }
 
@@ -127,11 +146,13 @@ internal static class ScenarioFile
         return new ExpectedResource(expected.Word("actual", _states), expected.Node("node", nodes), expected.Has("node"));
     }
 
-    private static string Condition(string node, string? condition) => condition is "online" or "offline" or "maintenance" or "quarantined"
-        ? condition
-        : throw new FormatException(
-            $"expect, {node}: '{condition}' is not a node state; expected online, offline, "
-            + "maintenance or quarantined");
+    private static string Condition(string node, string? condition) =>
+        condition is "online" or "offline" or "maintenance" or "quarantined"
+            ? condition
+            : throw new FormatException(
+                $"expect, {node}: '{condition}' is not a node state; expected online, offline, "
+                + "maintenance or quarantined");
 
-    private static IEnumerable<KeyValuePair<string, HoconField>> Keyed(ScenarioFields from, string key) => from.Object(key) is { } fields ? fields : [];
+    private static IEnumerable<KeyValuePair<string, HoconField>> Keyed(ScenarioFields from, string key) =>
+        from.Object(key) is { } fields ? fields : [];
 }

@@ -6,10 +6,10 @@ using AkkaHa.Simulation.Runs;
 
 namespace AkkaHa.Simulation.Scenarios;
 
-/// <content>How the cluster gets what the file has configured.</content>
+/// <content>Applies the scenario's configuration to the cluster.</content>
 public sealed partial class ScenarioRun
 {
-    /// <summary>What the file has configured is given to the cluster as soon as it is complete.</summary>
+    /// <summary>Submits the configuration as soon as all reachable nodes are online.</summary>
     private async Task SetUp()
     {
         await _world.Loop.Delay(FirstList + LookAgain);
@@ -24,31 +24,34 @@ public sealed partial class ScenarioRun
             await Insist(new SetShutdownPolicy(_scenario.ShutdownPolicy));
         foreach (var group in _scenario.Groups)
         {
-            await Insist(new PutGroup(new ResourceGroup(new GroupName(group.Name), group.Nodes) { Restricted = group.Restricted, Failback = group.Failback })
+            var definition = new ResourceGroup(new GroupName(group.Name), group.Nodes)
             {
-                AllowOffline = true,
-            });
+                Restricted = group.Restricted,
+                Failback = group.Failback,
+            };
+            await Insist(new PutGroup(definition) { AllowOffline = true });
         }
 
-        // A rule names resources that are there already. What it keeps apart starts once it stands, and need not move again.
+        // A rule can only name existing resources. Those that it keeps apart start after it, so they need not move.
         var apart = _scenario.Resources.Where(r => r.Requested == RequestedState.Started
             && _scenario.Affinity.Any(a => a.Kind == AffinityKind.Apart && a.Resources.Contains(r.Id))).ToList();
-        // Where guests that belong together start depends on all of them, so none starts before their rule stands.
+        // The placement of guests that belong together depends on all of them, so none starts before their rule exists.
         var isHeld = _scenario.Affinity.Any(a => a.Kind == AffinityKind.Together);
         if (isHeld)
             await Insist(new SetArmed(false, "guests and their rules are being added"));
         foreach (var resource in _scenario.Resources)
         {
-            // What is in error got there on its own node: it has tried no other one.
+            // A resource in error must fail on its own node, without trying another.
             var definition = resource.IsInError ? Definition(resource) with { MaxRestart = 0, MaxRelocate = 0 } : Definition(resource);
-            await Insist(new AddResource(definition, apart.Contains(resource) ? RequestedState.Stopped : resource.Requested) { Node = resource.Node });
+            var requested = apart.Contains(resource) ? RequestedState.Stopped : resource.Requested;
+            await Insist(new AddResource(definition, requested) { Node = resource.Node });
         }
 
         for (var number = 0; number < _scenario.Affinity.Count; number++)
         {
             var rule = _scenario.Affinity[number];
-            await Insist(new PutAffinity(new AffinityRule(
-                new RuleName(string.Create(CultureInfo.InvariantCulture, $"rule{number + 1}")), rule.Kind, rule.Strict, [.. rule.Resources])));
+            var name = new RuleName(string.Create(CultureInfo.InvariantCulture, $"rule{number + 1}"));
+            await Insist(new PutAffinity(new AffinityRule(name, rule.Kind, rule.Strict, [.. rule.Resources])));
         }
 
         if (isHeld)
@@ -83,11 +86,15 @@ public sealed partial class ScenarioRun
     private bool IsComplete() => _status is { IsStale: false } status && _world.Machines.Values.All(
         m => !m.IsOn || !_commands.HasNetwork(m.Name) || status.Nodes.Any(n => n.Name == m.Name && n.Condition == "online"));
 
-    /// <summary>A cluster comes into being by itself only when all its voters are there; where one stays off, an operator says so.</summary>
+    /// <summary>
+    /// A cluster forms by itself only when all its voters are present. Otherwise an operator initializes it.
+    /// </summary>
     private void InitIncomplete()
     {
         var heard = _world.Machines.Values.Where(m => m.IsOn && _commands.HasNetwork(m.Name)).ToList();
-        if (_state.Configuration is not null || heard.Count == _world.Machines.Count || heard.Count < Core.Membership.Majorities.Of(_world.Machines.Count))
+        var total = _world.Machines.Count;
+        var needsInit = _state.Configuration is null && heard.Count != total;
+        if (!needsInit || heard.Count < Core.Membership.Majorities.Of(total))
             return;
         foreach (var machine in heard)
             machine.Daemon?.Ask(InitCluster.Instance, _ => { });

@@ -9,7 +9,7 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Scenarios;
 
-/// <summary>Carries a scenario out on the real actors and compares where everything stands at the end with what is expected.</summary>
+/// <summary>Runs a scenario on the real actors, and compares the final state with the expected one.</summary>
 public sealed partial class ScenarioRun
 {
     private static readonly TimeSpan FirstList = TimeSpan.FromSeconds(20);
@@ -41,11 +41,11 @@ public sealed partial class ScenarioRun
                 Nodes = [.. scenario.Nodes.Select(n => n.Name)],
                 BootTime = TimeSpan.FromSeconds(5),
                 MemoryMib = scenario.NodeMemoryMib,
-                // There is no fence device in these files: a lost node is dead by its bound.
+                // The files define no fence device, so fencing takes as long as a proof by the self-fence bound.
                 FenceTime = TimeSpan.FromSeconds(21),
-                // Nor is there a storage heartbeat, without which such a node cannot freeze.
+                // Nor do they have a storage heartbeat, which a node needs in order to freeze.
                 NodeConfiguration = "lease.on-quorum-loss = stop",
-                // What stops or starts at once is ready in the order that it was told to.
+                // Fixed times, so that concurrent starts and stops finish in the order in which they were issued.
                 GuestStartMin = GuestStart,
                 GuestStartMax = GuestStart,
                 GuestStopMin = GuestStop,
@@ -59,24 +59,23 @@ public sealed partial class ScenarioRun
         _world.Oracles.OnCommitted = OnCommitted;
     }
 
-    /// <summary>Carries a scenario out.</summary>
+    /// <summary>Runs a scenario.</summary>
     /// <param name="text">The scenario's text.</param>
-    /// <param name="source">What errors call it.</param>
-    /// <param name="seed">Decides about what is left to chance.</param>
-    /// <param name="sink">Gets every line of the trace; null for none.</param>
-    /// <param name="actorLogLevel">What the actors log from this level on stands in the trace; null for nothing.</param>
-    /// <exception cref="FormatException">The text is no scenario.</exception>
-    public static ScenarioResult Of(string text, string source, long seed = 1, Action<string>? sink = null, string? actorLogLevel = null)
+    /// <param name="source">Its name in errors.</param>
+    /// <param name="seed">The seed of all random choices.</param>
+    /// <param name="sink">Receives every trace line.</param>
+    /// <param name="actorLogLevel">The lowest level of actor logs to include in the trace; null for none.</param>
+    /// <exception cref="FormatException">The text is not a valid scenario.</exception>
+    public static ScenarioResult Of(
+        string text, string source, long seed = 1, Action<string>? sink = null, string? actorLogLevel = null)
     {
         var run = new ScenarioRun(ScenarioFile.Read(text, source), seed, sink, actorLogLevel);
         run.Carry();
         return new ScenarioResult(run._scenario.Name, [.. run._differences], [.. run._world.Trace.Tail]);
     }
 
-    /// <summary>Only reads a scenario.</summary>
-    /// <param name="text">The scenario's text.</param>
-    /// <param name="source">What errors call it.</param>
-    /// <exception cref="FormatException">The text is no scenario.</exception>
+    /// <summary>Validates a scenario without running it. <paramref name="source"/> is its name in errors.</summary>
+    /// <exception cref="FormatException">The text is not a valid scenario.</exception>
     public static void Check(string text, string source) => ScenarioFile.Read(text, source);
 
     private void Carry()
@@ -90,7 +89,9 @@ public sealed partial class ScenarioRun
         }
 
         foreach (var resource in _scenario.Resources)
-            _world.Misbehave(resource.Id, resource.IsInError ? new GuestBehaviour { StartFailures = int.MaxValue } : BehaviourOf(resource));
+            _world.Misbehave(
+                resource.Id,
+                resource.IsInError ? new GuestBehaviour { StartFailures = int.MaxValue } : BehaviourOf(resource));
 
         var script = _world.Loop.Run(Script);
         var setup = _world.Loop.Run(SetUp);
@@ -152,14 +153,17 @@ public sealed partial class ScenarioRun
         }
     }
 
-    /// <summary>What does not run is moved by hand with its definition alone; where that lies now HA learns from who adds it again.</summary>
+    /// <summary>
+    /// Migrating a stopped guest manually moves only its definition. HA learns the new node when the resource is added
+    /// again.
+    /// </summary>
     private void ConfigureOn(ResourceId id, NodeName node)
     {
         if (_state.Resources.GetValueOrDefault(id) is { Removed: false } resource)
             Give(new AddResource(resource.Definition, resource.Requested) { Node = node }, _world.Elapsed + GiveUp);
     }
 
-    /// <summary>A host that goes down says so first, and waits until its guests are gone.</summary>
+    /// <summary>Announces the host's departure, waits until it is evacuated, and shuts it down.</summary>
     private async Task GoAway(Machine machine, LeaveKind kind)
     {
         await Insist(new BeginLeave(machine.Name, kind));
@@ -192,7 +196,7 @@ public sealed partial class ScenarioRun
             _differences.Add($"{command.Describe()} was not taken: {refusal}");
     }
 
-    /// <summary>Gives a command until it is taken. One that is refused for good changes nothing, however often it is given.</summary>
+    /// <summary>Retries a command until it is accepted. Repeating a permanently refused command is harmless.</summary>
     private void Give(LogCommand command, TimeSpan until)
     {
         var isDone = false;
@@ -217,8 +221,9 @@ public sealed partial class ScenarioRun
     private void OnCommitted(LogEntry entry)
     {
         _state = ClusterStateMachine.Apply(_state, entry).State;
-        // What put it into error is over once it is there.
-        foreach (var resource in _scenario.Resources.Where(r => r.IsInError && _state.Resources.GetValueOrDefault(r.Id)?.Actual == ActualState.Error))
+        // The failure that puts a resource into error ends once it is there.
+        bool HasFailed(ScenarioResource r) => _state.Resources.GetValueOrDefault(r.Id)?.Actual == ActualState.Error;
+        foreach (var resource in _scenario.Resources.Where(r => r.IsInError && HasFailed(r)))
             _world.Misbehave(resource.Id, BehaviourOf(resource));
         _fenced.Look(_state);
     }
@@ -242,8 +247,10 @@ public sealed partial class ScenarioRun
 
         foreach (var (name, expected) in _scenario.ExpectedNodes)
         {
-            // One that was never there is as good as off.
-            var condition = _status?.Nodes.Find(n => n.Name == name)?.Condition is { } known ? (known == "unknown" ? "offline" : known) : "unknown";
+            // A node that never joined counts as offline.
+            var condition = _status?.Nodes.Find(n => n.Name == name)?.Condition is { } known
+                ? (known == "unknown" ? "offline" : known)
+                : "unknown";
             if (condition != expected)
                 _differences.Add($"{name} is {condition}; expected {expected}.");
         }

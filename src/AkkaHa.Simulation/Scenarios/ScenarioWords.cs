@@ -3,16 +3,14 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Simulation.Scenarios;
 
-/// <summary>The words of scenario files: what is a command, and how states and times are written.</summary>
+/// <summary>The syntax of commands, states and durations in scenario files.</summary>
 internal static class ScenarioWords
 {
     private const string Commands =
         "power NODE on|off, network NODE on|off, reboot NODE, shutdown NODE, crm NODE stop|start, restart-daemon NODE, maintenance NODE on|off, delay Ns, "
         + "state ID STATE, migrate ID NODE, relocate ID NODE, manual-migrate ID NODE, stop ID Ns, add ID NODE STATE, remove ID, disarm, arm, release NODE";
 
-    /// <summary>What is wrong with a command, as the end of a sentence; null where nothing is.</summary>
-    /// <param name="line">The command.</param>
-    /// <param name="isNode">Whether there is a node of that name.</param>
+    /// <summary>Why a command is invalid, as the end of a sentence; null if it is valid.</summary>
     public static string? Problem(string line, Func<string, bool> isNode) => line.Split(' ') switch
     {
         ["power" or "network" or "maintenance", var node, "on" or "off"] => NodeProblem(node, isNode),
@@ -28,21 +26,23 @@ internal static class ScenarioWords
         _ => $"expected one of: {Commands}",
     };
 
-    /// <summary>The value of an enumeration that is written small; null where there is none.</summary>
+    /// <summary>Parses an enum value in lower case; null if there is none.</summary>
     public static T? Parse<T>(string text)
         where T : struct, Enum => Enum.GetValues<T>().Where(v => Of(v) == text).Select(v => (T?)v).FirstOrDefault();
 
-    /// <summary>A value as files write it.</summary>
+    /// <summary>Formats a value as in the files.</summary>
     public static string Of<T>(T value)
         where T : struct, Enum => value.ToString().ToLowerInvariant();
 
-    /// <summary>All values of an enumeration, for an error.</summary>
+    /// <summary>Lists all values of an enum, for an error message.</summary>
     public static string AnyOf<T>()
         where T : struct, Enum => string.Join(", ", Enum.GetValues<T>().Select(Of));
 
-    /// <summary>A time such as 20s; null if it is none.</summary>
+    /// <summary>Parses a duration such as 20s; null if it is invalid.</summary>
     public static TimeSpan? Time(string text) =>
-        text.EndsWith('s') && double.TryParse(text[..^1], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds) && seconds <= 1e6
+        text.EndsWith('s')
+        && double.TryParse(text[..^1], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
+        && seconds <= 1e6
             ? TimeSpan.FromSeconds(seconds)
             : null;
 

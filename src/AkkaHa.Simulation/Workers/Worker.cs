@@ -6,7 +6,7 @@ using AkkaHa.Simulation.Runs;
 
 namespace AkkaHa.Simulation.Workers;
 
-/// <summary>A process that simulates for another one: it gets one piece of work a line on standard input, and answers each with a line.</summary>
+/// <summary>A worker process. It reads one job per line from standard input, and answers each with one line.</summary>
 internal static class Worker
 {
     public const string Command = "worker";
@@ -15,12 +15,11 @@ internal static class Worker
     public const string FalseAlarms = "false-alarms";
     public const string Tests = "tests";
 
-    /// <summary>How work and answers are written.</summary>
     public static JsonSerializerOptions Format { get; } = new() { Converters = { new JsonStringEnumConverter() } };
 
     public static int Serve(string kind, string[] arguments)
     {
-        // Ctrl-C in a terminal reaches every process of it; who gives the work decides.
+        // Ctrl-C reaches every process of the terminal. The parent decides when to stop.
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = true);
         TakenThreadPool.Take();
         switch (kind)
@@ -46,23 +45,25 @@ internal static class Worker
     private static void Answer(Func<string, string> work)
     {
         var answers = Console.Out;
-        // What is printed on the way must not come between.
+        // Other output must not mix with the answers.
         Console.SetOut(Console.Error);
         while (Console.In.ReadLine() is { } line)
         {
             answers.WriteLine(OnOwnThread(() => work(line)));
             answers.Flush();
-            // Hardly anything lives now. A collection in the midst of a run would keep a whole world and carry it along.
+            // Almost nothing is alive now. A collection during a run would promote a whole world.
             MachineCalls.Machine = null;
             GC.Collect(0);
         }
     }
 
-    /// <summary>Akka.NET keeps what belongs to an actor system in the thread's own storage: with the thread it goes, or a long run would keep all of its worlds.</summary>
+    /// <summary>
+    /// Akka.NET keeps actor system state in thread-local storage. A new thread per job keeps the worlds from leaking.
+    /// </summary>
     private static string OnOwnThread(Func<string> work)
     {
         var answer = "";
-#pragma warning disable RS0030 // It is alone: the one before waits for it.
+#pragma warning disable RS0030 // No concurrency: the calling thread waits for it.
         var thread = new Thread(() => answer = work(), 16 << 20);
 #pragma warning restore RS0030
         thread.Start();

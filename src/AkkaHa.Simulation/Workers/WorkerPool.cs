@@ -6,13 +6,13 @@ namespace AkkaHa.Simulation.Workers;
 /// <summary>Spreads work over several processes, since each simulates one world at a time.</summary>
 internal static class WorkerPool
 {
-    /// <summary>Has all of the work done, and gives the answers back as they come.</summary>
-    /// <param name="kind">What kind of work it is.</param>
-    /// <param name="work">The work.</param>
-    /// <param name="jobs">How many processes.</param>
-    /// <param name="onAnswer">Told of each answer, one at a time; false ends the whole.</param>
-    /// <param name="stop">Ends it early; what is under way is lost then.</param>
-    public static void Run<TWork, TAnswer>(string kind, IEnumerable<TWork> work, int jobs, Func<TAnswer, bool> onAnswer, CancellationToken stop)
+    /// <summary>Runs all work on up to <paramref name="jobs"/> processes.</summary>
+    /// <remarks>
+    /// <paramref name="onAnswer"/> gets one answer at a time, and returns false to stop. Stopping discards the work in
+    /// progress.
+    /// </remarks>
+    public static void Run<TWork, TAnswer>(
+        string kind, IEnumerable<TWork> work, int jobs, Func<TAnswer, bool> onAnswer, CancellationToken stop)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
         using var left = new BlockingCollection<TWork>(new ConcurrentQueue<TWork>(work));
@@ -35,7 +35,7 @@ internal static class WorkerPool
                 }
                 catch (Exception) when (ended.IsCancellationRequested)
                 {
-                    // It was ended in the middle of this piece.
+                    // The worker was killed during this job.
                 }
             }
         }

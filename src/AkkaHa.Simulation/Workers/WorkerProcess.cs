@@ -3,14 +3,12 @@ using System.Text.Json;
 
 namespace AkkaHa.Simulation.Workers;
 
-/// <summary>Another process that simulates, as the one that gives it work sees it.</summary>
+/// <summary>The parent's handle to a worker process.</summary>
 internal sealed class WorkerProcess : IDisposable
 {
     private readonly Process _process;
 
-    /// <param name="program">Program and leading arguments of the simulation.</param>
-    /// <param name="kind">What kind of work it gets.</param>
-    /// <param name="arguments">What the kind needs.</param>
+    /// <summary><paramref name="program"/> is the simulation's executable and its leading arguments.</summary>
     public WorkerProcess(IReadOnlyList<string> program, string kind, params string[] arguments)
     {
         var start = new ProcessStartInfo(program[0], [.. program.Skip(1), Worker.Command, kind, .. arguments])
@@ -18,15 +16,15 @@ internal sealed class WorkerProcess : IDisposable
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
         };
-        // A run makes garbage quickly, mostly less than this, and keeps little of it: it is collected between the runs.
+        // Most runs allocate less than this and keep little, so garbage is collected only between runs.
         start.Environment["DOTNET_GCgen0size"] = "0x10000000";
-        // A swarm runs the same code for long: measured and compiled a third time, it goes half as fast again.
+        // A swarm runs the same code for a long time, so profile-guided recompilation makes it about 50 % faster.
         start.Environment["DOTNET_TieredPGO"] = kind == Worker.Swarm ? "1" : "0";
         _process = Process.Start(start) ?? throw new InvalidOperationException($"{program[0]} did not start.");
     }
 
-    /// <summary>Gives it a piece of work and waits for the answer.</summary>
-    /// <exception cref="InvalidOperationException">It has ended without an answer.</exception>
+    /// <summary>Sends a job and waits for the answer.</summary>
+    /// <exception cref="InvalidOperationException">The worker exited without an answer.</exception>
     public TAnswer Do<TWork, TAnswer>(TWork work)
     {
         try
@@ -36,7 +34,7 @@ internal sealed class WorkerProcess : IDisposable
         }
         catch (IOException)
         {
-            // It has ended: the missing answer says so.
+            // The worker has exited. The missing answer reports that below.
         }
 
         return _process.StandardOutput.ReadLine() is { } line
@@ -45,7 +43,6 @@ internal sealed class WorkerProcess : IDisposable
                 $"A simulation worker exited unexpectedly: {JsonSerializer.Serialize(work, Worker.Format)}");
     }
 
-    /// <summary>Ends it, whatever it does.</summary>
     public void Kill() => _process.Kill();
 
     /// <inheritdoc />

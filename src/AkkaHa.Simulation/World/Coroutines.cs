@@ -3,8 +3,8 @@ using AkkaHa.Simulation.Engine;
 namespace AkkaHa.Simulation.World;
 
 /// <summary>
-/// Runs asynchronous methods of simulated devices on the loop: after every wait they go on as a step of the part they belong to, so that what
-/// is frozen waits and what is killed never goes on.
+/// Runs the async methods of simulated devices on the loop. Each continuation is a step of their process, so it waits
+/// while that is suspended, and never runs once that is killed.
 /// </summary>
 internal sealed class Coroutines(SimulatedProcess process) : SynchronizationContext
 {
@@ -30,7 +30,7 @@ internal sealed class Coroutines(SimulatedProcess process) : SynchronizationCont
 
     public Task Delay(TimeSpan span) => Task.Delay(span, process.Time, CancellationToken.None);
 
-    /// <summary>Does something later, as a step of its own.</summary>
+    /// <summary>Runs an action later, as a separate step.</summary>
     public void After(TimeSpan delay, Action action) => new VirtualTimer(process, action).Change(delay, TimeSpan.Zero);
 
     public override void Post(SendOrPostCallback d, object? state) => process.Execute(() => d(state));

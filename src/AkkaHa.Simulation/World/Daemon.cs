@@ -16,8 +16,8 @@ using AkkaHa.Simulation.Persistence;
 namespace AkkaHa.Simulation.World;
 
 /// <summary>
-/// The process of a node's daemon: the real actors in one actor system after the other, as <see cref="NodeDaemon"/> runs them, on simulated
-/// devices.
+/// A node's daemon process. Like <see cref="NodeDaemon"/>, it runs the real actors in successive actor systems, but on
+/// simulated devices.
 /// </summary>
 internal sealed class Daemon
 {
@@ -45,8 +45,9 @@ internal sealed class Daemon
         var hasWatchdog = settings.Watchdog.Device is not null && !settings.Self.IsArbiter;
         if (hasWatchdog)
             machine.Watchdog.Arm(settings.Watchdog.Timeout);
+        var watchdogTimeout = hasWatchdog ? settings.Watchdog.Timeout : TimeSpan.Zero;
         _leaseGuard = new SimulatedLeaseGuard(
-            machine, VmHost, _devices, new LeaseTerms(settings.Lease.NodeTtl, hasWatchdog ? settings.Watchdog.Timeout : TimeSpan.Zero, hasWatchdog));
+            machine, VmHost, _devices, new LeaseTerms(settings.Lease.NodeTtl, watchdogTimeout, hasWatchdog));
     }
 
     public NodeSettings Settings { get; private set; }
@@ -66,7 +67,7 @@ internal sealed class Daemon
         _devices.Post(_ => StartIncarnation(), null);
     }
 
-    /// <summary>Something that this process does later, if it lives then.</summary>
+    /// <summary>Runs an action later, if this process is still alive.</summary>
     public void After(TimeSpan delay, Action<Coroutines> action) => _devices.After(delay, () => action(_devices));
 
     public void Reload(NodeSettings settings)
@@ -85,8 +86,9 @@ internal sealed class Daemon
 
     public void ShiftWallClock(TimeSpan by) => _process.ShiftWallClock(by);
 
-    /// <summary>Ends in good order, as after SIGTERM; the guests live on.</summary>
-    /// <param name="restartAfter">When it is started again; never if null.</param>
+    /// <summary>
+    /// Stops cleanly, as on SIGTERM, and leaves the guests running. With a null delay it is not restarted.
+    /// </summary>
     public void Stop(TimeSpan? restartAfter)
     {
         if (_stopping)
@@ -104,8 +106,7 @@ internal sealed class Daemon
             null);
     }
 
-    /// <summary>Gives the node's gateway a message as an operator's client does.</summary>
-    /// <returns>False if nobody listens there now.</returns>
+    /// <summary>Sends an operator's request to the node's gateway. Returns false if nothing is listening.</summary>
     public bool Ask(object request, Action<object> onReply)
     {
         if (_operator is null || IsDead)
@@ -116,7 +117,8 @@ internal sealed class Daemon
 
     private async Task End(ActorSystem system)
     {
-        var isLogged = !_machine.World.Settings.Arbiters.Contains(_machine.Name) && (await CleanLeave.TryAsync(system)).IsCommitted;
+        var isLogged = !_machine.World.Settings.Arbiters.Contains(_machine.Name)
+            && (await CleanLeave.TryAsync(system)).IsCommitted;
         if (isLogged)
         {
             _machine.World.Trace.Add(_machine.Name.Value, "has left cleanly");
@@ -124,7 +126,8 @@ internal sealed class Daemon
         }
         else if (_machine.Guests.Count > 0 && !_machine.IsGoingDown)
         {
-            isLogged = await RestartLeases.TryAsync(system, _leaseGuard, _machine.World.Configuration.SettingsOf(_machine.Name).Lease.RestartTtl);
+            var restartTtl = _machine.World.Configuration.SettingsOf(_machine.Name).Lease.RestartTtl;
+            isLogged = await RestartLeases.TryAsync(system, _leaseGuard, restartTtl);
             _machine.World.Trace.Add(_machine.Name.Value, isLogged ? "has a lease for its restart" : "has no lease for its restart");
         }
 
@@ -178,7 +181,8 @@ internal sealed class Daemon
     {
         var world = _machine.World;
         var node = NodeContexts.Of(settings, new NodeMachine(
-            _machine.Boot, _machine.BoottimeNanos, _machine.Identity, VmHost, _leaseGuard, "simulated", FenceLevels().RemoveRange(world.Machines.Keys.Except(settings.Nodes.Keys)),
+            _machine.Boot, _machine.BoottimeNanos, _machine.Identity, VmHost, _leaseGuard, "simulated",
+            FenceLevels().RemoveRange(world.Machines.Keys.Except(settings.Nodes.Keys)),
             _machine.Chance.NextGuid, () => (long)(_machine.Chance.NextBits() >> 1))) with
         {
             MigratesLive = true,
@@ -226,7 +230,9 @@ internal sealed class Daemon
         if (settings.HasBmcs && settings.Fenceable?.Contains(target.Name) != false)
             levels = levels.Add([new SimulatedPowerDevice(_machine, target.Bmc)]);
         if (settings.HasPdus)
-            levels = levels.Insert(settings.ArePdusFirst ? 0 : levels.Count, [.. target.Outlets.Select(outlet => new SimulatedPowerDevice(_machine, outlet))]);
+            levels = levels.Insert(
+                settings.ArePdusFirst ? 0 : levels.Count,
+                [.. target.Outlets.Select(outlet => new SimulatedPowerDevice(_machine, outlet))]);
         return settings.HasSbd ? levels.Add([new SimulatedSbdDevice(_machine, target)]) : levels;
     }
 }

@@ -3,16 +3,13 @@ using AkkaHa.Simulation.Network;
 
 namespace AkkaHa.Simulation.World;
 
-/// <summary>
-/// The links between machines. A link is cut as long as at least one fault cuts it, so that faults can overlap and end in any order.
-/// </summary>
+/// <summary>The links between machines. Cuts are counted, so that faults can overlap and end in any order.</summary>
 internal sealed class Links(SimulatedWorld world)
 {
     private readonly Dictionary<(NodeName From, NodeName To), int> _cuts = [];
 
     public bool IsCut(NodeName from, NodeName to) => _cuts.GetValueOrDefault((from, to)) > 0;
 
-    /// <summary>Nothing arrives in this direction.</summary>
     public void Cut(NodeName from, NodeName to)
     {
         var count = _cuts[(from, to)] = _cuts.GetValueOrDefault((from, to)) + 1;
@@ -21,7 +18,7 @@ internal sealed class Links(SimulatedWorld world)
         world.Oracles.TopologyChanged();
     }
 
-    /// <summary>One of the faults that cut this direction has ended.</summary>
+    /// <summary>Removes one cut from this direction.</summary>
     public void Mend(NodeName from, NodeName to)
     {
         if (_cuts.GetValueOrDefault((from, to)) is not (> 0 and var count))

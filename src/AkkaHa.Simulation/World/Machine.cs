@@ -8,7 +8,7 @@ using AkkaHa.Simulation.Persistence;
 
 namespace AkkaHa.Simulation.World;
 
-/// <summary>A machine: power, boots, the processes of guests, a disk, a power device, and the node's daemon.</summary>
+/// <summary>A simulated host with its power, boots, guests, disk, power devices and daemon.</summary>
 internal sealed class Machine
 {
     private readonly double _clockRate;
@@ -31,7 +31,8 @@ internal sealed class Machine
         {
             Durable = e => world.Oracles.Durable(this, e),
         };
-        Bmc = new PowerControl(this, world.Loop, $"bmc-{name}", () => Stranger ?? ((BmcWiredTo ?? this).IsOn ? PowerState.On : PowerState.Off), wanted =>
+        PowerState ReadPower() => Stranger ?? ((BmcWiredTo ?? this).IsOn ? PowerState.On : PowerState.Off);
+        Bmc = new PowerControl(this, world.Loop, $"bmc-{name}", ReadPower, wanted =>
         {
             if (Stranger is null)
                 (BmcWiredTo ?? this).Turn(wanted);
@@ -62,54 +63,54 @@ internal sealed class Machine
     /// <summary>Whether a firewall rejects connections to it while it does not answer.</summary>
     public bool IsBehindRejectingFirewall { get; set; }
 
-    /// <summary>The machine whose power <see cref="Bmc"/> really switches; null where that is this one.</summary>
+    /// <summary>The machine that <see cref="Bmc"/> really controls; null if it is this one.</summary>
     public Machine? BmcWiredTo { get; set; }
 
-    /// <summary>The power of the machine outside the cluster that <see cref="Bmc"/> switches instead; null where it switches none.</summary>
+    /// <summary>The power of the machine outside the cluster that <see cref="Bmc"/> controls instead, if any.</summary>
     public PowerState? Stranger { get; set; }
 
-    /// <summary>It has two power supplies, each on an outlet of another PDU: off is only what has neither.</summary>
+    /// <summary>One outlet on each of two PDUs. The machine loses power only when both are off.</summary>
     public ImmutableArray<PowerControl> Outlets { get; }
 
-    /// <summary>For each of its two outlets the machine that it feeds, where cords are exchanged.</summary>
+    /// <summary>The machine that each outlet really feeds, if cords are swapped.</summary>
     public Machine?[] OutletsFeed { get; } = new Machine?[2];
 
-    /// <summary>How long it runs on when both of its outlets read off.</summary>
+    /// <summary>How long it keeps running after both outlets are off.</summary>
     public TimeSpan RunDown { get; set; }
 
     public SimulatedWatchdog Watchdog { get; }
 
     public SortedDictionary<ResourceId, Guest> Guests { get; } = [];
 
-    /// <summary>Its daemon's process; null where none runs.</summary>
+    /// <summary>Null while no daemon runs.</summary>
     public Daemon? Daemon { get; private set; }
 
     public bool IsOn { get; private set; }
 
-    /// <summary>It has no mains: whoever presses its power button presses in vain, and a power device without own power is dead.</summary>
+    /// <summary>
+    /// Without mains power it cannot be powered on, and a power device without its own supply is dead.
+    /// </summary>
     public bool MainsCut { get; private set; }
 
-    /// <summary>An operator relies on it that this machine is off, and has pulled its plugs.</summary>
+    /// <summary>An operator has unplugged it, and relies on it staying off.</summary>
     public bool IsUnplugged { get; private set; }
 
-    /// <summary>The whole host stands still: its processes and guests, not the hardware's watchdog.</summary>
+    /// <summary>The whole host is suspended, including its guests but not its hardware watchdog.</summary>
     public bool IsPaused { get; private set; }
 
-    /// <summary>It is switched off by its power device or by an operator, and stays so until it is switched on.</summary>
+    /// <summary>It was powered off deliberately, so it stays off when mains power returns.</summary>
     public bool StaysOff { get; private set; }
 
-    /// <summary>An operator does not want its daemon to run.</summary>
+    /// <summary>An operator keeps its daemon from starting.</summary>
     public bool DaemonHeld { get; set; }
 
-    /// <summary>The host goes down as soon as its daemon has ended.</summary>
+    /// <summary>The host shuts down as soon as its daemon has exited.</summary>
     public bool IsGoingDown => _onDaemonEnded is not null;
 
-    /// <summary>Its mailbox on the SBD disks.</summary>
     public Mailbox Mailbox => field ??= new Mailbox(this);
 
     public SimulatedHostJobs Jobs => field ??= new SimulatedHostJobs(this);
 
-    /// <summary>How it sees the shared storage.</summary>
     public StorageState Storage { get; set; }
 
     public StorageState SecondStorage { get; set; }
@@ -122,7 +123,7 @@ internal sealed class Machine
 
     public bool StopsHang { get; set; }
 
-    /// <summary>Processes hang in the kernel; those that were killed meanwhile end when they hang no more.</summary>
+    /// <summary>Processes hang in the kernel. Those that are killed meanwhile exit when the hang ends.</summary>
     public bool KillsHang
     {
         get;
@@ -136,42 +137,51 @@ internal sealed class Machine
 
     public bool HandOversBreak { get; set; }
 
-    /// <summary>What runs its guests gives no answer. They can still be killed, as processes.</summary>
+    /// <summary>The hypervisor does not answer. Guest processes can still be killed.</summary>
     public bool IsHypervisorSilent { get; set; }
 
-    /// <summary>The disks that a process writes which is no guest of HA, as a rescue system does. Only the loss of power ends it.</summary>
+    /// <summary>
+    /// The disks written by a process outside HA, such as a rescue system. Only a power loss kills it.
+    /// </summary>
     public HashSet<string> AttachedDisks { get; } = [];
 
     /// <summary>Whether a disk of a guest is among the <see cref="AttachedDisks"/>.</summary>
     public bool Rescues(VmDefinition guest) => guest.Disks.Any(disk => AttachedDisks.Contains(disk.Path));
 
-    /// <summary>Whether this machine reaches none of the power devices, which are well.</summary>
+    /// <summary>Whether this machine cannot reach any power device, although they work.</summary>
     public bool IsFencePathCut { get; set; }
 
-    public Boot Boot => new(Name, _boots == 1 && _firstBoot is { } first ? first : new BootId(FormattableString.Invariant($"b{_boots}-{Name}")));
+    public Boot Boot => new(
+        Name,
+        _boots == 1 && _firstBoot is { } first ? first : new BootId(FormattableString.Invariant($"b{_boots}-{Name}")));
 
-    /// <summary>What a clone of it would not have as well.</summary>
+    /// <summary>The machine id, which distinguishes it from a clone.</summary>
     public string Identity { get; private set; }
 
-    /// <summary>The end of this boot's lease on CLOCK_BOOTTIME; survives its daemon.</summary>
+    /// <summary>The expiry of this boot's lease on CLOCK_BOOTTIME. It survives a daemon restart.</summary>
     public TimeSpan LeaseUntil { get; set; }
 
-    /// <summary>Whether that lease may be one for the restart of its daemon.</summary>
+    /// <summary>Whether that lease may be a restart lease.</summary>
     public bool IsRestarting { get; set; }
 
-    /// <summary>The disarming under which this boot's guests need no lease; survives its daemon, too.</summary>
+    /// <summary>The log index of the disarming that made this boot lease-free. It survives a daemon restart.</summary>
     public long? LeaseFreeSince { get; set; }
 
-    /// <summary>What its daemons have kept of the migrations away from this boot.</summary>
-    public ImmutableSortedDictionary<ResourceId, Leaving> Departures { get; set; } = ImmutableSortedDictionary<ResourceId, Leaving>.Empty;
+    /// <summary>The daemons' records of this boot's outgoing migrations.</summary>
+    public ImmutableSortedDictionary<ResourceId, Leaving> Departures { get; set; } =
+        ImmutableSortedDictionary<ResourceId, Leaving>.Empty;
 
     /// <summary>CLOCK_BOOTTIME, which runs a little faster or slower on each machine.</summary>
     public TimeSpan BootTime => (World.Elapsed - _bootedAt) * _clockRate;
 
-    /// <summary>Grows with every call within a boot, as CLOCK_BOOTTIME in nanoseconds does between two processes.</summary>
+    /// <summary>
+    /// CLOCK_BOOTTIME in nanoseconds. It strictly increases within a boot, as it does between two processes.
+    /// </summary>
     public long BoottimeNanos() => _lastBoottime = Math.Max(_lastBoottime + 1, BootTime.Ticks * 100);
 
-    /// <summary>How long a span of this machine's clock takes; a little more, so that it has passed then.</summary>
+    /// <summary>
+    /// Converts a span on this machine's clock to world time, rounded up so that it has fully passed.
+    /// </summary>
     public TimeSpan InWorldTime(TimeSpan bootTime) => (bootTime / _clockRate) + TimeSpan.FromTicks(1);
 
     public void PowerOn()
@@ -193,7 +203,7 @@ internal sealed class Machine
         World.Oracles.TopologyChanged();
         var boot = _boots;
         World.Trace.Add(Name.Value, $"power on, boot {boot}");
-        // No two machines are equally fast.
+        // Boot times vary.
         World.Loop.After(World.Settings.BootTime * (0.9 + 0.2 * Chance.NextDouble()), () =>
         {
             if (IsOn && _boots == boot)
@@ -201,13 +211,13 @@ internal sealed class Machine
         });
     }
 
-    /// <summary>It is on since before the world began, as a log knows it; its daemon is started now.</summary>
-    /// <param name="boot">The boot that the log admits.</param>
-    /// <param name="identity">The identity that is pinned there.</param>
-    /// <param name="upSince">How long that boot has lasted.</param>
-    /// <param name="lease">How long its lease still lasts.</param>
-    /// <param name="guests">What runs there.</param>
-    public void BeginAs(BootId boot, string identity, TimeSpan upSince, TimeSpan lease, IEnumerable<(VmDefinition Definition, Token Token)> guests)
+    /// <summary>
+    /// Starts as a running machine with the boot, identity and guests that an existing log records, and starts its
+    /// daemon. <paramref name="lease"/> is the remaining time of its lease.
+    /// </summary>
+    public void BeginAs(
+        BootId boot, string identity, TimeSpan upSince, TimeSpan lease,
+        IEnumerable<(VmDefinition Definition, Token Token)> guests)
     {
         (_firstBoot, Identity, IsOn, _boots) = (boot, identity, true, 1);
         _bootedAt = World.Elapsed - upSince;
@@ -218,7 +228,7 @@ internal sealed class Machine
         StartDaemon();
     }
 
-    /// <summary>Another machine takes its name and address, as one that was replaced and is switched on again.</summary>
+    /// <summary>Another machine takes its name and address, as when a replaced host is powered on again.</summary>
     public void SwapFor(string identity)
     {
         CutPower("another machine takes its place");
@@ -230,7 +240,7 @@ internal sealed class Machine
     {
         StaysOff = true;
         CutPower(why);
-        // Somebody comes, looks, and switches it on again.
+        // An operator powers it on again later.
         if (World.Settings.RepairAfter is { } repair)
         {
             World.Loop.After(repair * (0.5 + Chance.NextDouble()), () =>
@@ -269,7 +279,7 @@ internal sealed class Machine
             PowerOn();
     }
 
-    /// <summary>The kernel starts over without warning (a watchdog, a panic).</summary>
+    /// <summary>A hard reset, as by a watchdog or a kernel panic.</summary>
     public void Reset(string why)
     {
         if (!IsOn)
@@ -290,14 +300,14 @@ internal sealed class Machine
             Daemon.Freeze();
     }
 
-    /// <summary>The daemon is stopped in good order and not started again before it is wanted.</summary>
+    /// <summary>Stops the daemon cleanly, and keeps it from restarting.</summary>
     public void HoldDaemon()
     {
         DaemonHeld = true;
         Daemon?.Stop(restartAfter: null);
     }
 
-    /// <summary>The host goes down in good order: its daemon first, then what still runs. A reboot comes up again, else it stays off.</summary>
+    /// <summary>Shuts down or reboots cleanly: first the daemon stops, then the remaining guests.</summary>
     public void Shutdown(bool isReboot)
     {
         World.Trace.Add(Name.Value, isReboot ? "reboots" : "shuts down");
@@ -320,7 +330,7 @@ internal sealed class Machine
         daemon.Stop(restartAfter: null);
     }
 
-    /// <summary>The daemon's process dies; its guests live on, and it is started again after a while.</summary>
+    /// <summary>Kills the daemon and restarts it later. Its guests keep running.</summary>
     public void CrashDaemon(TimeSpan restartAfter)
     {
         if (Daemon is null)
@@ -334,7 +344,7 @@ internal sealed class Machine
         RestartDaemonAfter(restartAfter);
     }
 
-    /// <summary>The daemon's process ended by itself.</summary>
+    /// <summary>Called when the daemon has exited by itself.</summary>
     public void DaemonEnded(Daemon daemon, TimeSpan? restartAfter)
     {
         if (Daemon != daemon)
@@ -351,7 +361,7 @@ internal sealed class Machine
         then?.Invoke();
     }
 
-    /// <summary>The daemon's process stands still.</summary>
+    /// <summary>Suspends the daemon's process.</summary>
     public void Freeze()
     {
         Daemon?.Freeze();
@@ -367,7 +377,7 @@ internal sealed class Machine
         World.Oracles.TopologyChanged();
     }
 
-    /// <summary>The host stands still.</summary>
+    /// <summary>Suspends the whole host.</summary>
     public void Pause()
     {
         if (!IsOn || IsPaused)
@@ -377,7 +387,7 @@ internal sealed class Machine
         Freeze();
     }
 
-    /// <summary>The host goes on, unless its watchdog has reset it.</summary>
+    /// <summary>Resumes the host, unless its watchdog has reset it.</summary>
     public void Resume()
     {
         if (!IsPaused)
@@ -401,7 +411,7 @@ internal sealed class Machine
         World.Oracles.GuestRuns(this, guest);
     }
 
-    /// <summary>A command of this host is called to let a guest run. What it does goes on when its caller dies.</summary>
+    /// <summary>Runs a command that starts a guest. It continues if its caller dies.</summary>
     public void CallStart(Guest guest, TimeSpan lasts)
     {
         _startCalls.Add(guest);
@@ -415,10 +425,12 @@ internal sealed class Machine
             return;
         World.Trace.Add(Name.Value, $"{guest.Id} ended: {detail}");
         World.Oracles.GuestEnds(this, guest);
-        Daemon?.VmHost.Tell(new GuestExit(guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId, guest.HasLeft ? GuestExitReason.MigratedAway : reason, $"{guest.Id}: {detail}"));
+        Daemon?.VmHost.Tell(new GuestExit(
+            guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId,
+            guest.HasLeft ? GuestExitReason.MigratedAway : reason, $"{guest.Id}: {detail}"));
     }
 
-    /// <summary>All that works on the start is ended, not the command alone.</summary>
+    /// <summary>Kills every process that works on the start, not only the command.</summary>
     private void BreakStartOff(Guest guest) => _startCalls.Remove(guest);
 
     private void EndCall(Guest guest)
@@ -432,7 +444,7 @@ internal sealed class Machine
         }
 
         _startCalls.Remove(guest);
-        // Whoever was not ended lets the guest run, whatever was said of it meanwhile.
+        // A surviving start process runs the guest, even if it was reported as stopped meanwhile.
         if (Guests.TryAdd(guest.Id, guest) || Guests[guest.Id] == guest)
             Continue(guest);
     }
@@ -446,7 +458,8 @@ internal sealed class Machine
     }
 
     private PowerControl Outlet(int number) => new(
-        this, World.Loop, FormattableString.Invariant($"pdu{number + 1}-{Name}"), () => (OutletsFeed[number] ?? this)._outletsOff.Contains(number) ? PowerState.Off : PowerState.On,
+        this, World.Loop, FormattableString.Invariant($"pdu{number + 1}-{Name}"),
+        () => (OutletsFeed[number] ?? this)._outletsOff.Contains(number) ? PowerState.Off : PowerState.On,
         wanted => (OutletsFeed[number] ?? this).Feed(number, wanted));
 
     private void Feed(int supply, PowerState wanted)

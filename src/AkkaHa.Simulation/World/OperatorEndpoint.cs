@@ -12,7 +12,7 @@ internal sealed class OperatorEndpoint : ReceiveActor
 
     private sealed class Call : ReceiveActor
     {
-        // Longer than the gateway takes at most: it answers always, unless its node dies.
+        // Longer than any gateway timeout. The gateway always answers, unless its node dies.
         private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
         private readonly Request _request;

@@ -8,16 +8,14 @@ using AkkaHa.Simulation.Oracles;
 namespace AkkaHa.Simulation.World;
 
 /// <summary>
-/// A whole cluster in this process: the real actors on simulated machines, in virtual time, on one thread. Everything that happens follows
-/// from the seed, and the oracles look at everything that happens.
+/// A whole cluster in this process: the real actors on simulated machines, in virtual time, on one thread. The seed
+/// determines every event, and the oracles check each one.
 /// </summary>
 internal sealed class SimulatedWorld
 {
     private readonly Dictionary<ResourceId, GuestBehaviour> _behaviours = [];
     private readonly GuestBehaviour _wellBehaved = new();
 
-    /// <param name="settings">What it is made of.</param>
-    /// <param name="sink">Gets every line of the trace; null for none.</param>
     public SimulatedWorld(WorldSettings settings, Action<string>? sink = null)
     {
         Settings = settings;
@@ -41,7 +39,7 @@ internal sealed class SimulatedWorld
 
     public Links Links => field ??= new Links(this);
 
-    /// <summary>The world outside of the machines.</summary>
+    /// <summary>Runs the work that belongs to no machine.</summary>
     public Coroutines Loop { get; }
 
     public Chance Chance { get; }
@@ -52,7 +50,6 @@ internal sealed class SimulatedWorld
 
     public OracleBoard Oracles { get; }
 
-    /// <summary>The content of the heartbeat areas by storage.</summary>
     public Dictionary<string, byte[]> HeartbeatAreas { get; } = [];
 
     /// <summary>The client that each guest instance has registered on the storage.</summary>
@@ -64,7 +61,9 @@ internal sealed class SimulatedWorld
 
     public Machine Machine(NodeName node) => Machines[node];
 
-    /// <summary>The node that a plan names: by its name, or as <c>crm</c> or <c>crm+N</c>, the CRM's node at that moment and those after it.</summary>
+    /// <summary>
+    /// Resolves a node name in a plan. <c>crm</c> is the CRM's current node, and <c>crm+N</c> the Nth node after it.
+    /// </summary>
     public NodeName NodeOf(string name)
     {
         if (!name.StartsWith("crm", StringComparison.Ordinal))
@@ -78,15 +77,13 @@ internal sealed class SimulatedWorld
 
     public void Misbehave(ResourceId id, GuestBehaviour behaviour) => _behaviours[id] = behaviour;
 
-    /// <summary>Switches every machine on.</summary>
     public void PowerOn()
     {
         foreach (var machine in Machines.Values)
             machine.PowerOn();
     }
 
-    /// <summary>Lets time pass, or stops at the first violation, or when it is ended from outside.</summary>
-    /// <returns>Whether all of the time has passed.</returns>
+    /// <summary>Advances time. Returns false if a violation or a cancellation stopped it early.</summary>
     public bool RunFor(TimeSpan span)
     {
         try
@@ -100,10 +97,9 @@ internal sealed class SimulatedWorld
         }
     }
 
-    /// <summary>Lets time pass until a condition holds, or a violation happens.</summary>
-    /// <param name="condition">Looked at every so often.</param>
-    /// <param name="atMost">How long.</param>
-    /// <returns>Whether it holds.</returns>
+    /// <summary>
+    /// Advances time, polling the condition. Returns false on a timeout, a violation or a cancellation.
+    /// </summary>
     public bool RunUntil(Func<bool> condition, TimeSpan atMost)
     {
         var step = TimeSpan.FromMilliseconds(100);
@@ -116,7 +112,10 @@ internal sealed class SimulatedWorld
         return false;
     }
 
-    /// <summary>A person looks twice a second until something is so, or the patience ends, and then acts on which of the two it was.</summary>
+    /// <summary>
+    /// Polls twice a second, as an operator would, until the condition holds or the time is up. Then calls back with
+    /// its value.
+    /// </summary>
     public void When(Func<bool> isSo, TimeSpan patience, Action<bool> then)
     {
         var pause = TimeSpan.FromSeconds(0.5);

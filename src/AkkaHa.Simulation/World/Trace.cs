@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaHa.Simulation.World;
 
-/// <summary>What happened in a run, line by line: the newest lines are kept, and a hash of all of them tells whether two runs were the same.</summary>
+/// <summary>The trace of a run. It keeps the newest lines, and a hash of all lines for comparing two runs.</summary>
 internal sealed class Trace(Func<TimeSpan> elapsed, Action<string>? sink)
 {
     private const int MaxKept = 400;
@@ -13,11 +13,10 @@ internal sealed class Trace(Func<TimeSpan> elapsed, Action<string>? sink)
     /// <summary>The newest lines, oldest first.</summary>
     public IReadOnlyCollection<string> Tail => _tail;
 
-    /// <summary>Of every line and every step so far.</summary>
+    /// <summary>The hash of all lines and steps so far.</summary>
     public string Hash => _hash.ToString("x16", CultureInfo.InvariantCulture);
 
-    /// <param name="who">The node or part that it is about.</param>
-    /// <param name="text">What happened.</param>
+    /// <summary>Adds a line about a node or component.</summary>
     public void Add(string who, string text)
     {
         var line = string.Create(CultureInfo.InvariantCulture, $"{elapsed().TotalSeconds,10:0.0000} {who,-8} {text}");
@@ -28,7 +27,7 @@ internal sealed class Trace(Func<TimeSpan> elapsed, Action<string>? sink)
         sink?.Invoke(line);
     }
 
-    /// <summary>A step of the loop: counted, not kept.</summary>
+    /// <summary>Hashes a line without keeping it, as for the steps of the loop.</summary>
     public void AddToHash(string line)
     {
         foreach (var c in line)

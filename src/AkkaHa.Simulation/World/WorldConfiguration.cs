@@ -16,7 +16,9 @@ using ConfigurationFactory = Akka.Configuration.ConfigurationFactory;
 
 namespace AkkaHa.Simulation.World;
 
-/// <summary>The nodes' configuration: the real one, read by the real reader, with the simulated journal in place of the database.</summary>
+/// <summary>
+/// The nodes' real configuration, read by the real reader, with the simulated journal in place of the database.
+/// </summary>
 internal sealed class WorldConfiguration
 {
     private const int Port = 4400;
@@ -27,21 +29,26 @@ internal sealed class WorldConfiguration
 
     public WorldConfiguration(WorldSettings world)
     {
-        // n10 comes after n9 here, not before n2.
-        var voters = world.Nodes.OrderByDescending(world.Arbiters.Contains).ThenBy(n => n.Value.Length).ThenBy(n => n).Take(Configuration.MaxVoters).ToHashSet();
+        // Sorts n10 after n9, not before n2.
+        var voters = world.Nodes.OrderByDescending(world.Arbiters.Contains).ThenBy(n => n.Value.Length).ThenBy(n => n)
+            .Take(Configuration.MaxVoters).ToHashSet();
+        string VoteSettings(NodeName n) => world.Live is null
+            ? $", votes = {(voters.Contains(n) ? 1 : 0)}{(world.Arbiters.Contains(n) ? ", role = arbiter" : "")}"
+            : "";
         var nodes = string.Join('\n', world.Nodes.Select(n => string.Create(
-            CultureInfo.InvariantCulture, $"{n} {{ address = \"{n}:{Port}\"{(world.Live is null ? $", votes = {(voters.Contains(n) ? 1 : 0)}{(world.Arbiters.Contains(n) ? ", role = arbiter" : "")}" : "")} }}")));
+            CultureInfo.InvariantCulture, $"{n} {{ address = \"{n}:{Port}\"{VoteSettings(n)} }}")));
         (_world, SharedText) = (world, $"akkaha.nodes {{\n{nodes}\n}}\n");
         var plugins = Plugins(world);
         foreach (var name in world.Nodes)
         {
             var own = HoconConfigurationFactory.ParseString(NodeText(name, SharedText));
             var settings = SettingsReader.Read(world.Live is null ? own : own.WithFallback(world.Live), "the simulation");
-            _nodes[name] = (settings, plugins.WithFallback(Engine).WithFallback(AkkaConfiguration.Of(settings)).WithFallback(References));
+            var akka = plugins.WithFallback(Engine).WithFallback(AkkaConfiguration.Of(settings));
+            _nodes[name] = (settings, akka.WithFallback(References));
         }
     }
 
-    /// <summary>Puts actor systems on the loop of the simulation and on its network.</summary>
+    /// <summary>Runs actor systems on the simulation's loop and network.</summary>
     public static Config Engine { get; } = ConfigurationFactory.ParseString($$"""
         akka {
           scheduler.implementation = {{Class<LoopScheduler>()}}
@@ -67,8 +74,8 @@ internal sealed class WorldConfiguration
         """);
 
     /// <summary>
-    /// What the parts of Akka.NET would add to the configuration of each actor system when they start, the last of them first. Each time a part does, the system makes all of its
-    /// serializers anew.
+    /// The reference configurations that Akka.NET's modules would add when they start, the last module first. They are
+    /// added up front, because each addition makes the system recreate all its serializers.
     /// </summary>
     private static Config References { get; } = ClusterClientReceptionist.DefaultConfig()
         .WithFallback(DistributedPubSub.DefaultConfig())
@@ -99,7 +106,7 @@ internal sealed class WorldConfiguration
         ? ConfigurationFactory.ParseString("akka.cluster.roles = [voter]").WithFallback(_nodes[node].Akka)
         : _nodes[node].Akka;
 
-    /// <summary>Whether the CRM may run on a node, from its daemon's next start on.</summary>
+    /// <summary>Sets whether the CRM may run on a node, from the daemon's next start.</summary>
     public void SetCrm(NodeName node, bool isAllowed) => _withoutCrm = isAllowed ? _withoutCrm.Remove(node) : _withoutCrm.Add(node);
 
     private static Config Plugins(WorldSettings world) => ConfigurationFactory.ParseString($$"""
