@@ -18,7 +18,7 @@ public sealed record NewResource
     public string? Node { get; set; }
 
     /// <summary>
-    /// Whether to take over a guest that already runs on that node (see /v1/found). It keeps running, and its
+    /// Whether to adopt a guest that already runs on that node (see /v1/found). It keeps running, and its
     /// hypervisor autostart is disabled.
     /// </summary>
     public bool TakeOver { get; set; }

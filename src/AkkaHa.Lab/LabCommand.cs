@@ -207,7 +207,7 @@ internal static class LabCommand
             (lab, _, tell, stop) => new NoQuorumDrill(lab, TimeSpan.FromSeconds(15)).Run(tell, stop)),
         ("power-off-twice", "Power off the CRM's node, bring it back, then repeat.",
             (lab, limit, tell, stop) => new TwiceDrill(lab, limit).Run(tell, stop)),
-        ("migrate", "Move every VM to another node and back, live.",
+        ("migrate", "Migrate every VM live to another node.",
             (lab, _, tell, stop) => new MigrationDrill(lab).Run(tell, stop)),
         ("migrate-cut", "Cut the power of the CRM's node while a VM moves between the two others.",
             (lab, _, tell, stop) => new MigrationCutDrill(lab).Run(tell, stop)),
